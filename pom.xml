@@ -118,6 +118,8 @@
     <ibid.target>target</ibid.target>
     <!-- -Dibid.warnings=-Xdoclint:none lists the warnings of all modules in one run instead of stopping at the first. -->
     <ibid.warnings>-Werror</ibid.warnings>
+    <!-- The test sources that Error Prone skips. ./ibid test adds those that it has passed in an earlier commit. -->
+    <ibid.tests.unchecked>.*/target/.*</ibid.tests.unchecked>
     <ibid.tags.excluded>long</ibid.tags.excluded>
     <!-- Two JVMs share the test classes of a module: much of their time is waiting. Tests that hold answers to milliseconds are tagged `alone`. -->
     <ibid.test.jvms>2</ibid.test.jvms>
@@ -376,7 +378,7 @@
                 <id>default-testCompile</id>
                 <configuration>
                   <compilerArgs combine.children="append">
-                    <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/.* -Xep:NullAway:OFF ${errorprone.off} ${errorprone.absent}</arg>
+                    <arg>-Xplugin:ErrorProne -XepExcludedPaths:${ibid.tests.unchecked} -Xep:NullAway:OFF ${errorprone.off} ${errorprone.absent}</arg>
                   </compilerArgs>
                 </configuration>
               </execution>

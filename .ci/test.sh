@@ -74,17 +74,22 @@ start_core_tests() {
   [ -n "$broken" ] || start_tests core default-test 10 -pl engine/core -am < <(test_sources engine/core)
 }
 
-# The core and the simulator only compute, so they get the niceness $1. They fill the time in which the others wait, and delay no timer.
-# The steps "devices" and "servers" take about the same time, because the second has the Wasm host, whose tests start servers.
-start_suite() {
-  start_tests simulation default-test "$1" < <(test_sources dev/simulation)
-  start_tests devices default-test 0 < <(test_sources engine/runtime hosts sdks | grep -v '^hosts/wasm/')
-  start_tests servers default-test 0 < <(test_sources server cli dev examples hosts/wasm | grep -v '^dev/simulation/')
+# The modules are divided so that the steps "devices" and "servers" take about the same time.
+start_devices_and_servers() {
+  start_tests devices default-test 0 < <(test_sources engine/runtime hosts sdks cli server/transfer server/postgres | grep -v '^hosts/wasm/')
+  start_tests servers default-test 0 < <(test_sources server dev examples hosts/wasm | grep -v -E '^(dev/simulation|server/transfer|server/postgres)/')
 }
 
+# Starts the simulator's tests with the niceness $1.
+start_simulation() { start_tests simulation default-test "$1" < <(test_sources dev/simulation); }
+
+# The core and the simulator only compute, so they run at a low priority. They fill the time in which the others wait, and delay no timer.
+# The simulator follows the core, so that some of its work is left for the processor that the step "alone" does not use.
 run_suite() {
-  start_suite 10
-  await_mavens core simulation
+  start_devices_and_servers
+  await_mavens devices servers
+  start_simulation 10
+  await_mavens simulation
   start_tests alone alone 0 < <(test_sources dev/acceptance)
   await_mavens
 }
@@ -142,6 +147,21 @@ run_part() {
   await_mavens
   start_tests tagged-alone alone 0 "$only_long" < <(grep '^dev/acceptance/' <<<"$tagged")
   await_mavens
+}
+
+# --- Which sources are checked --------------------------------------------------------------------------------------
+
+# All sources of this commit have passed the formatter and Error Prone. Any later commit that has passed the suite may replace it.
+checked_commit=fba5e8000db7af691fff140d1411e6ff21ff64e2
+
+# Limits the formatter, and Error Prone in tests, to the sources with the name of one that differs from the checked commit.
+# All sources are checked if the clone lacks that commit, or if the names would not fit into an argument.
+check_only_changed_sources() {
+  local changed names
+  changed=$(cd "$root" && { git diff --name-only --no-renames "$checked_commit" -- && git ls-files --others --exclude-standard; } 2>/dev/null) || return 0
+  names=$(grep -E '\.(java|kts?)$' <<<"$changed" | sed -e 's|.*/||' -e 's/[^A-Za-z0-9]/./g' | sort -u | paste -s -d '|' -)
+  [ ${#names} -lt 30000 ] || return 0
+  checks=("-DspotlessFiles=.*/($names)" "-Dibid.tests.unchecked=.*/target/.*|(?!.*/($names)\$).*")
 }
 
 # --- Running Maven --------------------------------------------------------------------------------------------------
@@ -337,7 +357,7 @@ choose_path() {
 
 run_tests() {
   local log=$home/test.log work=$home/test reports=target/surefire-reports started=$SECONDS reported=$SECONDS
-  local options=() quick= long= part= path= modules= running= broken=
+  local options=() checks=() quick= long= part= path= modules= running= broken=
   while [ $# -gt 0 ]; do
     case $1 in
       # Fast tests cost less than warming up their JVM, so each module gets only one.
@@ -370,7 +390,8 @@ run_tests() {
   rm -rf "$work" "$root"/*/"$reports" "$root"/*/*/"$reports"
   mkdir "$work" && : >"$log" || fail "cannot write to $home"
   [ -z "$long" ] || prepare_swift
-  start_maven build 0 -T2 -DskipTests ${modules:+-pl "$modules" -am} verify
+  [ -n "$long" ] || check_only_changed_sources
+  start_maven build 0 -T2 -DskipTests ${checks[@]+"${checks[@]}"} ${modules:+-pl "$modules" -am} verify
   [ -n "$part$path" ] || start_core_tests $!
   await_mavens core
   if [ -n "$broken" ]; then
@@ -388,7 +409,8 @@ run_tests() {
   elif [ -n "$part" ]; then
     run_part "$part"
   elif [ -n "$quick" ]; then
-    start_suite 0
+    start_simulation 0
+    start_devices_and_servers
     await_mavens
   else
     run_suite

@@ -22,7 +22,7 @@ class SimulateCommandTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("long")
     void a_seed_is_repeated_exactly() {
         assertThat(run("simulate", "--seed", "3", "--peers", "4")).isZero();
         assertThat(run("simulate", "--seed", "3", "--peers", "4")).isZero();

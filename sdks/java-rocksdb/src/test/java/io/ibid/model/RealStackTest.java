@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  *   <li>{@code -Dibid.store=sorted-files} or {@code =rocksdb} gives all peers this store.
  * </ul>
  */
-@Tag("slow")
+@Tag("long")
 class RealStackTest {
     static LongStream seeds() {
         String chosen = System.getProperty("ibid.model.seeds", Boolean.getBoolean("ibid.long") ? "1..10" : "1");

@@ -8,7 +8,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -18,7 +20,8 @@ class SuiteScriptTest {
         #!/bin/sh
         case "$*" in
           --version) echo "Apache Maven 3.9.0"; exit ;;
-          *verify) [ ! -f slow ] || { echo "[INFO] --- compiler:compile @ ibid-core ---"; sleep 3; }
+          *verify) printf '%s\\n' "$@" >build-arguments
+            [ ! -f slow ] || { echo "[INFO] --- compiler:compile @ ibid-core ---"; sleep 3; }
             [ ! -f unformatted ] || { echo "[ERROR] Some.java is not formatted"; exit 1; }; exit ;;
         esac
         tags=all
@@ -66,6 +69,7 @@ class SuiteScriptTest {
     }
 
     @Test
+    @Tag("long")
     void the_parts_together_run_each_long_test_and_each_scaled_class_once() throws Exception {
         List<String> parts = test("--help")
                 .output()
@@ -159,6 +163,45 @@ class SuiteScriptTest {
         Command.Result result = test();
         assertThat(result.code()).isEqualTo(1);
         assertThat(result.output()).contains("Some.java is not formatted", "the build broke");
+    }
+
+    @Test
+    void the_checks_skip_only_the_sources_that_are_as_in_the_checked_commit() throws Exception {
+        Path edited = write("cli/src/test/java/Edited.java", "");
+        git("init");
+        test("engine/core");
+        assertThat(buildProperty("spotlessFiles")).isEmpty();
+
+        git("add", ".");
+        git("-c", "user.name=test", "-c", "user.email=test@example.com", "commit", "--no-gpg-sign", "-m", "Check");
+        String commit = git("rev-parse", "HEAD").strip();
+        String script = Files.readString(root.resolve(".ci/test.sh"));
+        write(".ci/test.sh", script.replaceFirst("checked_commit=\\w+", "checked_commit=" + commit));
+        Files.writeString(edited, "class Edited {}");
+        Path added = write("cli/src/test/java/package-info.java", "");
+        test("engine/core");
+        String formatted = buildProperty("spotlessFiles").orElseThrow();
+        String unchecked = buildProperty("ibid.tests.unchecked").orElseThrow();
+        assertThat(edited.toString()).matches(formatted).doesNotMatch(unchecked);
+        assertThat(added.toString()).matches(formatted).doesNotMatch(unchecked);
+        assertThat(root + "/engine/core/src/test/java/PlainTest.java")
+                .doesNotMatch(formatted)
+                .matches(unchecked);
+
+        test("engine/core", "--long");
+        assertThat(buildProperty("spotlessFiles")).isEmpty();
+    }
+
+    private String git(String... arguments) throws IOException, InterruptedException {
+        return Command.of("git").arguments((Object[]) arguments).in(root).output();
+    }
+
+    private Optional<String> buildProperty(String name) throws IOException {
+        String prefix = "-D" + name + "=";
+        return Files.readAllLines(root.resolve("build-arguments")).stream()
+                .filter(argument -> argument.startsWith(prefix))
+                .map(argument -> argument.substring(prefix.length()))
+                .findFirst();
     }
 
     private Command.Result test(String... arguments) throws IOException, InterruptedException {

@@ -125,6 +125,7 @@ class ConsoleMeshTest {
     }
 
     @Test
+    @Tag("long")
     void the_graph_loads_in_few_requests_under_a_rate_limit_and_tells_namesakes_apart(
             ConsoleBrowser browser, @TempDir Path folder) {
         try (Child server =

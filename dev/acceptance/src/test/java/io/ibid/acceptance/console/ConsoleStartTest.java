@@ -37,6 +37,7 @@ class ConsoleStartTest {
     }
 
     @Test
+    @Tag("long")
     void an_empty_database_shows_a_java_program_that_connects(ConsoleBrowser browser, Site site) throws Exception {
         browser.open(site, "/");
         browser.awaitText("No device online");

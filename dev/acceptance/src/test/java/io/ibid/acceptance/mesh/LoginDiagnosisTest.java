@@ -100,6 +100,7 @@ class LoginDiagnosisTest extends LoginFixture {
     }
 
     @Test
+    @Tag("long")
     void a_revoked_login() throws IOException {
         Member till = logIn(fixture.peer("till").subscribe(CARS)).start(url);
         till.awaitHealthy(1);

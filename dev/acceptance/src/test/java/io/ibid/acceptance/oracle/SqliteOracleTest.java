@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Timeout;
  * and objects.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("slow")
+@Tag("long")
 class SqliteOracleTest {
     private static final boolean LONG = Boolean.getBoolean("ibid.long");
     private static final int STATEMENTS = LONG ? 50_000 : 1_000;

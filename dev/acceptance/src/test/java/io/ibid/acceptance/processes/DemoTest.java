@@ -28,6 +28,7 @@ class DemoTest {
     }
 
     @Test
+    @Tag("long")
     void a_server_that_cannot_start_is_named_with_its_reason() throws Exception {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             String port = String.valueOf(taken.getLocalPort());

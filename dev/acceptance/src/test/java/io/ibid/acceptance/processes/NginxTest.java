@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Runs the nginx configuration of docs/operations/tls.md between a server and its clients: curl, and a device that
  * serves HTTPS itself.
  */
-@Tag("slow")
+@Tag("long")
 class NginxTest {
     private static final String TOKEN = "token-of-the-devices";
     private static final String CURL = "curl -sS --max-time 120 -H 'Authorization: Bearer " + Child.API_KEY + "' ";

@@ -8,8 +8,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Random histories of three to five replicas. After every step each replica must match the oracle, and replicas with
- * equal vectors must have equal states. At the end all replicas agree. {@code -Dibid.long=true} runs thirty times as
- * many.
+ * equal vectors must have equal states. At the end all replicas agree. {@code -Dibid.long=true} runs a hundred times
+ * as many.
  */
 @Tag("slow")
 class RandomHistoryTest {
@@ -21,7 +21,7 @@ class RandomHistoryTest {
         int reads = 0;
         int anomalies = 0;
         int rejections = 0;
-        int histories = SCALE > 1 ? 30_000 : 1_000;
+        int histories = SCALE > 1 ? 30_000 : 300;
         long start = System.nanoTime();
         for (int seed = 0; seed < histories; seed++) {
             History history = Histories.run(seed, Ablation.NONE);

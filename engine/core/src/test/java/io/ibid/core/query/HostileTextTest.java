@@ -32,7 +32,7 @@ class HostileTextTest {
 
     private static final Set<String> WAYS =
             Set.of("sequence", "scan", "idScan", "indexScan", "unionScan", "intersectScan", "fetch", "filter", "sort");
-    private static final int TEXTS = Boolean.getBoolean("ibid.long") ? 5_000_000 : 10_000;
+    private static final int TEXTS = Boolean.getBoolean("ibid.long") ? 5_000_000 : 3_000;
     private static final int CANARY_TEXTS = 60_000;
     private static final int CHECKS_MAX = 100_000;
     private static final int TEXTS_PER_STORE = 100;

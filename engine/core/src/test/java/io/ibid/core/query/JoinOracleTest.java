@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 /**
  * A join must give the same rows with any indexes as a naive join does. A join that no index serves must be rejected.
  */
-@Tag("slow")
+@Tag("long")
 public class JoinOracleTest {
     private static final int ROUNDS = Boolean.getBoolean("ibid.long") ? 1_000_000 : 10_000;
     /** Counting the coverage plans each statement again, so only the first rounds count. */

@@ -274,7 +274,7 @@ class LimitsTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("long")
     void nested_comprehensions_cannot_exhaust_memory() {
         String range = "date_range(0, 10000, 'ms', 1)";
         assertThatThrownBy(() -> run(

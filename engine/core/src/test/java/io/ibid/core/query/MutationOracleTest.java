@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Timeout;
  * Runs generated mutations on the real store and its indexes. Their effects and results must match the reference. A
  * later SELECT, through any index, must find the same rows as the naive evaluator in a naive store.
  */
-@Tag("slow")
+@Tag("long")
 public class MutationOracleTest {
     private static final int STORES = Boolean.getBoolean("ibid.long") ? 20_000 : 60;
     private static final int STATEMENTS_PER_STORE = 20;

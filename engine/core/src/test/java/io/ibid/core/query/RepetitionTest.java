@@ -15,7 +15,7 @@ import org.junit.jupiter.api.TestFactory;
  * Repeats each repeatable part of a statement ten thousand times. Random statements are too short to reveal quadratic
  * time in a plan, a row or an error. Here it would take minutes.
  */
-@Tag("slow")
+@Tag("long")
 class RepetitionTest {
     private static final int TIMES = 10_000;
     private static final Duration LIMIT = Duration.ofSeconds(20);

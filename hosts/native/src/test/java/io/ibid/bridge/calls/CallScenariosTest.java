@@ -59,6 +59,7 @@ class CallScenariosTest {
 
     /** The header joins the parts of a result, which {@code LibraryTest} checks. */
     @ParameterizedTest(name = "{0}")
+    @Tag("long")
     @MethodSource("scenariosWithoutParts")
     void passesThroughTheHeader(Value.Struct scenario) throws Exception {
         if (relay == null) {

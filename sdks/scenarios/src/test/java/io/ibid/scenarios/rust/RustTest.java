@@ -47,6 +47,7 @@ final class RustTest extends ScenarioSuite {
     }
 
     @Test
+    @Tag("long")
     void the_tests_pass_and_the_guide_compiles() throws Exception {
         assertThat(rust.cargo("test").with("IBID_TEST_PORT", FreePort.choose()).output())
                 .contains("test callbacks::", "Guide (line");

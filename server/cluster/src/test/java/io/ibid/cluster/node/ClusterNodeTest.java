@@ -126,6 +126,7 @@ class ClusterNodeTest {
     }
 
     @Test
+    @Tag("long")
     void an_encrypted_server_joins_and_each_replica_has_its_own_key() {
         String secret = "planted-secret";
         NodeOptions first = encrypted("a");

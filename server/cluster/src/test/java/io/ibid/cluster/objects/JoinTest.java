@@ -187,6 +187,7 @@ class JoinTest {
     }
 
     @Test
+    @Tag("long")
     void aBackupOfFollowersRestoresIntoASingleServerAndIntoAnotherCluster() throws IOException {
         StoreId original = storeId(main);
         ClusterObjects objects = cluster.objects(RARELY);

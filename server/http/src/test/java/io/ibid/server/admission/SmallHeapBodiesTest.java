@@ -15,7 +15,7 @@ class SmallHeapBodiesTest {
     Path directory;
 
     @Test
-    @Tag("slow")
+    @Tag("long")
     void values_are_accepted_up_to_the_limit_in_both_formats() throws Exception {
         run("limit");
     }

@@ -37,7 +37,7 @@ class DeviceKeyTest {
     }
 
     @ParameterizedTest
-    @Tag("slow")
+    @Tag("long")
     @ValueSource(strings = {"device_key", "device_key.pub", "device_key.copy"})
     void a_flipped_bit_in_any_byte_of_one_file_is_repaired(String name) throws IOException {
         String key = open(REFUSE);
