@@ -50,7 +50,7 @@ final class Backfill {
 
     /** Starts the backfill of a table that has grown since its shape was stored, or returns null if none has. */
     static @Nullable Backfill start(Session session, Connection sql, Map<String, Table> tables) throws SQLException {
-        Value.Struct shapes = session.store().shapes();
+        Value.Struct shapes = session.store().configuration().shapes();
         for (Table table : tables.values()) {
             Table.Additions additions = table.additionsSince(shapes.get(table.collection()));
             if (!additions.isEmpty()) {
@@ -90,7 +90,7 @@ final class Backfill {
     }
 
     private void complete(Image head, DocumentWriter documents, DocumentKey key, Value.Struct wanted) {
-        Value.Struct document = ConnectorStore.document(head, key);
+        Value.Struct document = StoredDocuments.document(head, key);
         if (document == null) {
             documents.write(table, key, wanted);
             return;
@@ -125,7 +125,7 @@ final class Backfill {
                     table.collection(),
                     addedColumns);
         }
-        session.store().extendShape(table);
+        session.store().configuration().extendShape(table);
         return false;
     }
 }

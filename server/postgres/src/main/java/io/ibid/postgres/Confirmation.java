@@ -27,7 +27,7 @@ import java.util.concurrent.atomic.AtomicLong;
 final class Confirmation {
     private static final int ROWS_PER_QUERY = 200;
 
-    private final ConnectorStore store;
+    private final ConnectorFeed feed;
     private final Outbox.Position start;
     private final Outbox.Position end;
 
@@ -36,10 +36,10 @@ final class Confirmation {
 
     private final Map<Long, Refusal> refusals = new HashMap<>();
 
-    Confirmation(ConnectorStore store, Outbox.Position confirmed, long sequence) {
-        this.store = store;
+    Confirmation(ConnectorFeed feed, Outbox.Position confirmed, long sequence) {
+        this.feed = feed;
         this.start = confirmed;
-        this.end = store.readUpTo(confirmed, sequence, event -> {
+        this.end = feed.readUpTo(confirmed, sequence, event -> {
             DocumentKey key = ConnectorEvent.keyOf(event);
             unechoed.computeIfAbsent(key.collection(), any -> new HashSet<>())
                     .add(key.id().value());
@@ -70,7 +70,7 @@ final class Confirmation {
         Map<Table, Map<Value, Value.Struct>> stale = new LinkedHashMap<>();
         Map<String, Table> tables = session.tables();
         AtomicLong lastSequence = new AtomicLong(start.sequence());
-        store.readUpTo(start, end.sequence(), stored -> {
+        feed.readUpTo(start, end.sequence(), stored -> {
             ConnectorEvent event = ConnectorEvent.decode(stored);
             String collection = event.key().collection();
             Value id = event.key().id().value();

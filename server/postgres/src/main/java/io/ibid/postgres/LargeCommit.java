@@ -46,15 +46,15 @@ final class LargeCommit {
     /** Returns the commit with which a batch begins, or null if the batch has all of it. */
     static @Nullable LargeCommit beyond(Session session, Connection sql, Checkpoint from, List<ConnectorEvent> batch)
             throws SQLException {
-        long end = endOf(session.store(), from.confirmed(), batch.getFirst().commit());
+        long end = endOf(session.feed(), from.confirmed(), batch.getFirst().commit());
         return end > from.confirmed().sequence() + batch.size()
                 ? new LargeCommit(session, from, session.reloadTables(sql), end)
                 : null;
     }
 
-    private static long endOf(ConnectorStore store, Outbox.Position start, long commit) {
+    private static long endOf(ConnectorFeed feed, Outbox.Position start, long commit) {
         Outbox.Position at = start;
-        for (List<FeedEvent> read = store.events(at); !read.isEmpty(); read = store.events(at)) {
+        for (List<FeedEvent> read = feed.events(at); !read.isEmpty(); read = feed.events(at)) {
             for (FeedEvent event : read) {
                 if (ConnectorEvent.decode(event).commit() != commit
                         || at.offset() - start.offset() >= PARTS_MAX * CONNECTOR_PUSH_BYTES.value()) {
@@ -99,7 +99,7 @@ final class LargeCommit {
         long bytes = 0;
         Outbox.Position at = from.confirmed();
         while (at.sequence() < end) {
-            for (FeedEvent stored : session.store().eventsUpTo(at, end)) {
+            for (FeedEvent stored : session.feed().eventsUpTo(at, end)) {
                 Outbox.Position next = at.after(stored);
                 if (isIncluded.test(next.sequence())) {
                     ConnectorEvent event = ConnectorEvent.decode(stored);

@@ -29,7 +29,7 @@ final class PostgresConnector implements Connector {
     public void requestFirstCopy() throws InterruptedException {
         // The feed exists already, so a document that is not seen here has an event.
         List<String> uploads = session.settings().collections().stream()
-                .filter(collection -> ConnectorStore.hasDocuments(store.database(), collection))
+                .filter(collection -> StoredDocuments.hasDocuments(store.database(), collection))
                 .toList();
         planCopy(CopyPlan.Kind.FIRST, uploads);
     }

@@ -91,7 +91,7 @@ public final class PostgresConnectorType implements ConnectorType {
         }
         try (Connection sql = settings.connect()) {
             for (Table table : Catalog.check(sql, settings)) {
-                if (ConnectorStore.hasDocuments(database, table.collection())) {
+                if (StoredDocuments.hasDocuments(database, table.collection())) {
                     requireUploadable(sql, table);
                 }
             }

@@ -38,7 +38,7 @@ final class Puller implements AutoCloseable {
         this.store = session.store();
         this.sql = sql;
         this.stored = stored;
-        this.unconfirmed = new Unconfirmed(store, stored.confirmed());
+        this.unconfirmed = new Unconfirmed(session.feed(), stored.confirmed());
         this.rows = new PulledRows(store.database());
         this.confirmed = stored.confirmed();
         this.lsn = stored.lsn();
@@ -47,7 +47,7 @@ final class Puller implements AutoCloseable {
     /** Runs a copy if one is due, and then streams until something fails. */
     static void run(Session session, Worker worker) throws SQLException, InterruptedException {
         Checkpoint stored = session.store().checkpoint();
-        session.store().events(stored.confirmed()); // a restored server must halt before it touches the slot
+        session.feed().events(stored.confirmed()); // a restored server must halt before it touches the slot
         if (stored.copy() != null) {
             stored = Reconciler.copy(session, worker, stored, stored.copy());
         }
@@ -143,7 +143,7 @@ final class Puller implements AutoCloseable {
         Positions.requireOwn(position.generation(), position.sequence(), stored.advanced(lsn, confirmed));
         hasOwnPosition = true;
         return position.sequence() > confirmed.sequence()
-                ? new Confirmation(store, confirmed, position.sequence())
+                ? new Confirmation(session.feed(), confirmed, position.sequence())
                 : null;
     }
 

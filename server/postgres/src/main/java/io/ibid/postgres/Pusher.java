@@ -36,7 +36,7 @@ final class Pusher {
     private static final int CONTENDED_ATTEMPTS_MAX = 5;
 
     private final Session session;
-    private final ConnectorStore store;
+    private final ConnectorFeed feed;
     private final Connection sql;
 
     /** Shrinks under contention, because a large batch would meet a deadlock in every attempt. */
@@ -52,7 +52,7 @@ final class Pusher {
 
     private Pusher(Session session, Connection sql) {
         this.session = session;
-        this.store = session.store();
+        this.feed = session.feed();
         this.sql = sql;
     }
 
@@ -74,15 +74,15 @@ final class Pusher {
 
     /** Pushes a batch or waits for one. Returns false if the batch must be tried again. */
     private boolean step() throws SQLException, InterruptedException {
-        long commit = store.database().publishedCommit();
+        long commit = feed.database().publishedCommit();
         Checkpoint from = session.awaitStreaming();
         boolean isAcknowledgementDue = StoreThreshold.FEED_ACKNOWLEDGE_MS.isReachedBy(millisSince(acknowledgedAtNs));
-        if (isAcknowledgementDue && store.acknowledge(from.confirmed())) {
+        if (isAcknowledgementDue && feed.acknowledge(from.confirmed())) {
             acknowledgedAtNs = System.nanoTime();
         }
         List<ConnectorEvent> events = nextBatch(from.confirmed());
         if (events.isEmpty()) {
-            store.database()
+            feed.database()
                     .awaitCommit(
                             commit + 1,
                             isAcknowledgementDue ? IDLE_POLL_MS : StoreThreshold.FEED_ACKNOWLEDGE_MS.value());
@@ -116,7 +116,7 @@ final class Pusher {
     private List<ConnectorEvent> nextBatch(Outbox.Position from) {
         List<ConnectorEvent> batch = new ArrayList<>();
         Outbox.Position at = from;
-        for (List<FeedEvent> read = store.events(at); !read.isEmpty(); read = store.events(at)) {
+        for (List<FeedEvent> read = feed.events(at); !read.isEmpty(); read = feed.events(at)) {
             for (FeedEvent stored : read) {
                 ConnectorEvent event = ConnectorEvent.decode(stored);
                 long bytes = at.offset() - from.offset();

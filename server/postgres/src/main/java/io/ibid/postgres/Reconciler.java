@@ -36,7 +36,7 @@ final class Reconciler implements Copy.Documents {
         this.worker = worker;
         this.plan = plan;
         this.stored = stored;
-        this.unconfirmed = new Unconfirmed(store, stored.confirmed());
+        this.unconfirmed = new Unconfirmed(session.feed(), stored.confirmed());
     }
 
     /** Runs a copy from a new slot, and returns the checkpoint from which streaming starts. */
@@ -46,10 +46,10 @@ final class Reconciler implements Copy.Documents {
         try (Connection sql = worker.own(session.connect());
                 Connection replication = worker.own(session.settings().connectForReplication())) {
             List<Table> tables = Catalog.read(sql, session.settings());
-            store.storeShapes(tables);
+            store.configuration().storeShapes(tables);
             // The rows of the snapshot include a push whose confirmation has not arrived.
             long pushed = session.positions().claim(sql, planned);
-            Outbox.Position confirmed = store.readUpTo(planned.confirmed(), pushed, event -> {});
+            Outbox.Position confirmed = session.feed().readUpTo(planned.confirmed(), pushed, event -> {});
             Reconciler reconciler =
                     new Reconciler(session, worker, store.commit(planned, planned.advanced(0, confirmed)), plan);
             long lsn = Copy.run(sql, replication, session.slot(), tables, reconciler);
@@ -61,7 +61,7 @@ final class Reconciler implements Copy.Documents {
 
     @Override
     public List<Value> ids(String collection, @Nullable Value after, int limit) {
-        return ConnectorStore.ids(store.database(), collection, after, limit);
+        return StoredDocuments.ids(store.database(), collection, after, limit);
     }
 
     @Override
@@ -91,7 +91,7 @@ final class Reconciler implements Copy.Documents {
         Value.Struct expected = unconfirmed.replay(head, table, key, row.fields());
         boolean documentWins = plan.documentWins(table, row.fields() != null) && !isEvicted(head, key);
         if (plan.listsLosses()) {
-            Value.Struct document = ConnectorStore.document(head, key);
+            Value.Struct document = StoredDocuments.document(head, key);
             Value.Struct lost =
                     documentWins ? lostValues(table, expected, document) : lostValues(table, document, expected);
             if (lost != null) {
@@ -143,7 +143,7 @@ final class Reconciler implements Copy.Documents {
     /** Returns the event that makes a row equal to its document, or null if the pending events do that already. */
     private static @Nullable ConnectorEvent eventFor(
             Image head, Table table, DocumentKey key, Value.@Nullable Struct expected) {
-        Value.Struct document = ConnectorStore.document(head, key);
+        Value.Struct document = StoredDocuments.document(head, key);
         if (expected == null && document == null) {
             return null;
         }

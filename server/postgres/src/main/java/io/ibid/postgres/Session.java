@@ -41,7 +41,7 @@ final class Session {
     private @Nullable Checkpoint streamed;
 
     Session(ConnectorStore store, Runnable requireAllowed, Activity activity) {
-        Fields configuration = new Fields(store.definition().sink());
+        Fields configuration = store.configuration().fields();
         this.store = store;
         this.settings = ConnectorSettings.parse(configuration);
         this.positions = new Positions(configuration.text(PostgresConnectorType.SLOT));
@@ -55,6 +55,10 @@ final class Session {
 
     ConnectorStore store() {
         return store;
+    }
+
+    ConnectorFeed feed() {
+        return store.feed();
     }
 
     ConnectorSettings settings() {
@@ -90,7 +94,8 @@ final class Session {
 
     /** Reads the catalog, and halts the connector if a table has changed in a way that needs a resync. */
     Map<String, Table> reloadTables(Connection sql) throws SQLException {
-        Value.Struct shapes = store.shapes(); // first, because a backfill may store newer ones at any time
+        Value.Struct shapes =
+                store.configuration().shapes(); // first, because a backfill may store newer ones at any time
         List<Table> read = Catalog.read(sql, settings);
         read.forEach(table -> table.requireShape(shapes.get(table.collection())));
         Map<String, Table> byCollection =

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class Unconfirmed {
     private static final int BUCKETS = 1 << 16;
 
-    private final ConnectorStore store;
+    private final ConnectorFeed feed;
 
     /** For each bucket, the sequence number of its newest event. Sequence numbers start at 1. */
     private final long[] newest = new long[BUCKETS];
@@ -34,8 +34,8 @@ final class Unconfirmed {
     private long confirmed;
     private Outbox.Position indexed;
 
-    Unconfirmed(ConnectorStore store, Outbox.Position confirmed) {
-        this.store = store;
+    Unconfirmed(ConnectorFeed feed, Outbox.Position confirmed) {
+        this.feed = feed;
         this.confirmed = confirmed.sequence();
         this.indexed = confirmed;
     }
@@ -49,7 +49,7 @@ final class Unconfirmed {
 
     /** Indexes the durable events, so that little is left to do under the write lock. */
     void catchUp() {
-        store.read(image -> {
+        feed.read(image -> {
             catchUp(image);
             return indexed;
         });
@@ -57,9 +57,9 @@ final class Unconfirmed {
 
     /** Indexes all events of a state that is at least as new as any earlier one. */
     void catchUp(Image image) {
-        for (List<FeedEvent> events = store.events(image, indexed);
+        for (List<FeedEvent> events = feed.events(image, indexed);
                 !events.isEmpty();
-                events = store.events(image, indexed)) {
+                events = feed.events(image, indexed)) {
             events.forEach(this::add);
         }
     }
@@ -103,7 +103,7 @@ final class Unconfirmed {
         }
         Value.Struct replayed = row;
         for (long found : newestFirst.reversed()) {
-            ConnectorEvent event = ConnectorEvent.decode(store.event(image, found - 1));
+            ConnectorEvent event = ConnectorEvent.decode(feed.event(image, found - 1));
             if (event.key().equals(key)) {
                 replayed = new RowChange(table, event).replayOn(replayed);
             }
