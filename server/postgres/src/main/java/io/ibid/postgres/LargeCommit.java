@@ -10,6 +10,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -19,12 +20,15 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies the rest of a commit that exceeds a batch in one SQL transaction, so that a row may reference one of a later
+ * Applies the rest of a commit that is pushed in parts in one SQL transaction, so that a row may reference one of a later
  * part. Memory holds the events of one part at a time. Used once.
  */
 final class LargeCommit {
-    /** Limits the transaction, since its confirmation keeps the id of each document in memory. */
-    private static final int PARTS_MAX = 8;
+    /**
+     * Limits the transaction, since its confirmation keeps the id of each document in memory. A commit has needed more
+     * of the heap for each of its documents, so only the events of a resync can reach this number.
+     */
+    private static final long EVENTS_MAX = Runtime.getRuntime().maxMemory() / 512;
 
     private interface PartAction {
         void run(List<PendingChange> part) throws SQLException;
@@ -33,37 +37,61 @@ final class LargeCommit {
     private final Session session;
     private final Checkpoint from;
     private final Map<String, Table> tables;
+    private final long commit;
     private final long end;
+    private final Set<String> collections;
     private final Map<Long, Refusal> refusals = new HashMap<>();
 
-    private LargeCommit(Session session, Checkpoint from, Map<String, Table> tables, long end) {
+    private LargeCommit(
+            Session session,
+            Checkpoint from,
+            Map<String, Table> tables,
+            long commit,
+            long end,
+            Set<String> collections) {
         this.session = session;
         this.from = from;
         this.tables = tables;
+        this.commit = commit;
         this.end = end;
+        this.collections = collections;
     }
 
     /** Returns the commit with which a batch begins, or null if the batch has all of it. */
     static @Nullable LargeCommit beyond(Session session, Connection sql, Checkpoint from, List<ConnectorEvent> batch)
             throws SQLException {
-        long end = endOf(session.feed(), from.confirmed(), batch.getFirst().commit());
+        long commit = batch.getFirst().commit();
+        Set<String> collections = new HashSet<>();
+        long end = scan(session.feed(), from.confirmed(), commit, collections);
         return end > from.confirmed().sequence() + batch.size()
-                ? new LargeCommit(session, from, session.reloadTables(sql), end)
+                ? new LargeCommit(session, from, session.reloadTables(sql), commit, end, collections)
                 : null;
     }
 
-    private static long endOf(ConnectorFeed feed, Outbox.Position start, long commit) {
+    /** Adds the commit's collections to the set, and returns the sequence number of its last event. */
+    private static long scan(ConnectorFeed feed, Outbox.Position start, long commit, Set<String> collections) {
         Outbox.Position at = start;
         for (List<FeedEvent> read = feed.events(at); !read.isEmpty(); read = feed.events(at)) {
-            for (FeedEvent event : read) {
-                if (ConnectorEvent.decode(event).commit() != commit
-                        || at.offset() - start.offset() >= PARTS_MAX * CONNECTOR_PUSH_BYTES.value()) {
+            for (FeedEvent stored : read) {
+                ConnectorEvent event = ConnectorEvent.decode(stored);
+                if (event.commit() != commit || at.sequence() - start.sequence() >= EVENTS_MAX) {
                     return at.sequence();
                 }
-                at = at.after(event);
+                collections.add(event.key().collection());
+                at = at.after(stored);
             }
         }
         return at.sequence();
+    }
+
+    long commit() {
+        return commit;
+    }
+
+    List<Table> writtenTables() {
+        return tables.values().stream()
+                .filter(table -> collections.contains(table.collection()) && !table.isReadOnly())
+                .toList();
     }
 
     /** Returns the sequence number of the last event. */

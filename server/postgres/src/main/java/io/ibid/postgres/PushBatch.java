@@ -11,6 +11,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +33,7 @@ final class PushBatch {
             new TreeMap<>(Comparator.comparingLong(PendingChange::sequence));
 
     private final List<RowStatement> all = new ArrayList<>();
+    private final Map<List<Column>, String> upserts = new HashMap<>();
 
     /** Converts the events, without using the connection. */
     PushBatch(Connection sql, List<PendingChange> changes) {
@@ -59,7 +61,7 @@ final class PushBatch {
             refusals.put(pending, Refusal.READ_ONLY);
         } else {
             try {
-                return RowStatement.of(pending);
+                return RowStatement.of(pending, upserts);
             } catch (UnfitValue e) {
                 refusals.put(pending, new Refusal(e.sqlState(), null, String.valueOf(e.getMessage())));
             }

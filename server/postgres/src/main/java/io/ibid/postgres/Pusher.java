@@ -7,10 +7,10 @@ import io.ibid.core.store.image.ConnectorEvent;
 import io.ibid.core.store.image.FeedEvent;
 import io.ibid.core.store.image.Outbox;
 import io.ibid.core.threshold.StoreThreshold;
+import io.ibid.postgres.table.Sql;
 import io.ibid.postgres.table.Table;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -22,12 +22,12 @@ import java.util.concurrent.TimeUnit;
  * One instance for each connection, confined to the push's thread.
  */
 final class Pusher {
-    /**
-     * The lock timeout is below PostgreSQL's default deadlock timeout, so that in a deadlock the push usually yields, and
-     * not the application. The other timeout frees the locks of a leader that is frozen or cut off.
-     */
+    /** Below PostgreSQL's default deadlock timeout, so that in a deadlock the push usually yields, and not the application. */
+    static final long LOCK_TIMEOUT_MS = 250;
+
+    /** The second timeout frees the locks of a leader that is frozen or cut off. */
     private static final String TIMEOUTS =
-            "SET lock_timeout = '250ms'; SET idle_in_transaction_session_timeout = '30s'";
+            "SET lock_timeout = " + LOCK_TIMEOUT_MS + "; SET idle_in_transaction_session_timeout = '30s'";
 
     /** How often an idle push looks at its feed, which a new store id changes without a commit. */
     private static final long IDLE_POLL_MS = 1_000;
@@ -36,6 +36,7 @@ final class Pusher {
     private static final int CONTENDED_ATTEMPTS_MAX = 5;
 
     private final Session session;
+    private final Worker worker;
     private final ConnectorFeed feed;
     private final Connection sql;
 
@@ -50,8 +51,9 @@ final class Pusher {
     private long progressAtNs = System.nanoTime();
     private long acknowledgedAtNs = System.nanoTime();
 
-    private Pusher(Session session, Connection sql) {
+    private Pusher(Session session, Worker worker, Connection sql) {
         this.session = session;
+        this.worker = worker;
         this.feed = session.feed();
         this.sql = sql;
     }
@@ -59,11 +61,9 @@ final class Pusher {
     static void run(Session session, Worker worker) throws SQLException, InterruptedException {
         session.awaitStreaming();
         Connection sql = worker.own(session.connect());
-        try (Statement statement = sql.createStatement()) {
-            statement.execute(TIMEOUTS);
-        }
+        Sql.execute(sql, TIMEOUTS);
         session.reloadTables(sql);
-        Pusher pusher = new Pusher(session, sql);
+        Pusher pusher = new Pusher(session, worker, sql);
         while (!worker.isStopping()) {
             if (pusher.step()) {
                 pusher.progressAtNs = System.nanoTime();
@@ -96,7 +96,7 @@ final class Pusher {
             }
             session.awaitConfirmed(end);
         } catch (SQLException e) {
-            if (!SqlErrors.isContention(e) || CONNECTOR_PATIENCE_MS.isExceededBy(millisSince(progressAtNs))) {
+            if (!SqlErrors.isContention(e)) {
                 throw e;
             }
             sql.rollback();
@@ -104,6 +104,9 @@ final class Pusher {
             eventsMax = Math.max(1, events.size() / 4);
             if (++contendedAttempts >= CONTENDED_ATTEMPTS_MAX) {
                 dividedCommit = events.getFirst().commit();
+            }
+            if (CONNECTOR_PATIENCE_MS.isExceededBy(millisSince(progressAtNs))) {
+                worker.onStall(e);
             }
             return false;
         }
@@ -140,25 +143,21 @@ final class Pusher {
     }
 
     /** Returns the sequence number that PostgreSQL has afterwards. */
-    private long push(Checkpoint from, List<ConnectorEvent> events) throws SQLException {
+    private long push(Checkpoint from, List<ConnectorEvent> events) throws SQLException, InterruptedException {
         List<PendingChange> changes = changes(from, events, session.tables());
         if (changes.stream().anyMatch(pending -> pending.change().changesOtherFields())) {
             changes = changes(from, events, session.reloadTables(sql));
         }
         PushBatch batch = new PushBatch(sql, changes); // before the transaction, which must not be idle for long
         sql.setAutoCommit(false);
+        if (events.size() == 1 && contendedAttempts > 0) {
+            // One event holds no other's row, so it can keep its place in the queue of its own.
+            Sql.execute(sql, "SET LOCAL lock_timeout = " + CONNECTOR_PATIENCE_MS.value());
+        }
         long end = from.confirmed().sequence() + events.size();
         if (session.positions().advance(sql, from, end)) {
             Map<PendingChange, Refusal> refusals = batch.apply();
             boolean mayNeedLaterRows = refusals.values().stream().anyMatch(Refusal::mayDependOnOtherRows);
-            if (mayNeedLaterRows && events.getLast().commit() == dividedCommit) {
-                // A later part may bring the row that this one references, so only the whole rest can decide.
-                dividedCommit = -1;
-                contendedAttempts = 0;
-                sql.rollback();
-                sql.setAutoCommit(true);
-                return from.confirmed().sequence();
-            }
             LargeCommit large = mayNeedLaterRows ? LargeCommit.beyond(session, sql, from, events) : null;
             if (large != null) {
                 sql.rollback();
@@ -179,7 +178,10 @@ final class Pusher {
     }
 
     /** Returns the sequence number that PostgreSQL has afterwards, or the confirmed one if the push must be repeated. */
-    private long pushWhole(Checkpoint from, LargeCommit large) throws SQLException {
+    private long pushWhole(Checkpoint from, LargeCommit large) throws SQLException, InterruptedException {
+        if (large.commit() == dividedCommit) {
+            TableLocks.acquireUnlessHeld(sql, large.writtenTables());
+        }
         long end = from.confirmed().sequence();
         if (session.positions().advance(sql, from, large.end())) {
             large.apply(sql);

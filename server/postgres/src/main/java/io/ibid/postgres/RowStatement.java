@@ -9,6 +9,7 @@ import java.sql.SQLException;
 import java.sql.Types;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -22,8 +23,12 @@ import org.jspecify.annotations.Nullable;
  */
 record RowStatement(PendingChange pending, String text, List<@Nullable String> arguments, boolean needsRow) {
 
-    /** Returns null if the event changes no column that can be written. */
-    static @Nullable RowStatement of(PendingChange pending) throws UnfitValue {
+    /**
+     * Returns null if the event changes no column that can be written.
+     *
+     * @param upserts the texts of the batch's inserts so far, by their columns; this call may add one
+     */
+    static @Nullable RowStatement of(PendingChange pending, Map<List<Column>, String> upserts) throws UnfitValue {
         RowChange change = pending.change();
         Table table = change.table();
         List<String> key = table.keyToSql(change.event().key().id().value());
@@ -33,7 +38,7 @@ record RowStatement(PendingChange pending, String text, List<@Nullable String> a
         }
         List<Column> columns = change.writtenColumns();
         if (change.event().before() == null) {
-            return upsert(pending, key, columns);
+            return upsert(pending, key, columns, upserts);
         }
         return columns.isEmpty() ? null : update(pending, key, columns, Value.Struct.EMPTY);
     }
@@ -52,7 +57,8 @@ record RowStatement(PendingChange pending, String text, List<@Nullable String> a
         return pending.change().event().key().id().value();
     }
 
-    private static RowStatement upsert(PendingChange pending, List<String> key, List<Column> columns)
+    private static RowStatement upsert(
+            PendingChange pending, List<String> key, List<Column> columns, Map<List<Column>, String> upserts)
             throws UnfitValue {
         Table table = pending.change().table();
         List<@Nullable String> arguments = new ArrayList<>(key);
@@ -60,14 +66,18 @@ record RowStatement(PendingChange pending, String text, List<@Nullable String> a
             arguments.add(column.toSql(pending.change().newValue(column)));
         }
         List<Column> all = Stream.concat(table.key().stream(), columns.stream()).toList();
-        String text = "INSERT INTO " + table.sqlName() + " (" + join(all, ", ", Column::sqlName)
+        String text = upserts.computeIfAbsent(all, any -> upsertText(table, all, columns));
+        return new RowStatement(pending, text, arguments, !columns.isEmpty());
+    }
+
+    private static String upsertText(Table table, List<Column> all, List<Column> columns) {
+        return "INSERT INTO " + table.sqlName() + " (" + join(all, ", ", Column::sqlName)
                 + ") OVERRIDING SYSTEM VALUE VALUES (" + join(all, ", ", column -> "?") + ") ON CONFLICT ("
                 + join(table.key(), ", ", Column::sqlName) + ") DO "
                 + (columns.isEmpty()
                         ? "NOTHING"
                         : "UPDATE SET "
                                 + join(columns, ", ", column -> column.sqlName() + " = EXCLUDED." + column.sqlName()));
-        return new RowStatement(pending, text, arguments, !columns.isEmpty());
     }
 
     private static RowStatement update(PendingChange pending, List<String> key, List<Column> columns, Value.Struct row)

@@ -77,11 +77,22 @@ final class Worker {
         }
     }
 
+    /** Shows why the task makes no progress, and pauses it. Unlike after a failure, the task keeps its state. */
+    void onStall(SQLException cause) throws InterruptedException {
+        failures = Math.max(failures, QUIET_FAILURES);
+        report(SqlErrors.describe(cause), SqlErrors.remedy(cause), null);
+        backOff();
+    }
+
+    private void backOff() throws InterruptedException {
+        Thread.sleep(StoreThreshold.FEED_BACKOFF_MS.cap(FIRST_BACKOFF_MS << Math.min(failures, 10)));
+    }
+
     private void run() {
         try {
             while (!isStopping && !session.store().database().isClosed()) {
                 attempt();
-                Thread.sleep(StoreThreshold.FEED_BACKOFF_MS.cap(FIRST_BACKOFF_MS << Math.min(failures, 10)));
+                backOff();
             }
         } catch (InterruptedException stopping) {
             // Only requestStop() interrupts this thread.

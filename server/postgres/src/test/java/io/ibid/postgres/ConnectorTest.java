@@ -16,6 +16,7 @@ import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.postgres.table.SetupSql;
+import io.ibid.postgres.table.Sql;
 import io.ibid.runtime.statement.ExecuteOptions;
 import io.ibid.runtime.statement.Execution;
 import io.ibid.server.feed.Connector;
@@ -34,6 +35,10 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -324,17 +329,107 @@ class ConnectorTest {
             sql("CREATE TABLE staff (id int PRIMARY KEY, boss int REFERENCES staff)");
             connect("staff");
             connectors.close();
-            dql("INSERT INTO staff DOCUMENTS ({'_id': 100})");
-            dql(IntStream.range(1, 40)
+            dql("INSERT INTO staff DOCUMENTS ({'_id': 1000})");
+            dql(IntStream.range(1, 400)
                     .mapToObj(id -> "({'_id': %d, 'boss': %d})".formatted(id, id + 1))
                     .collect(Collectors.joining(
-                            ", ", "INSERT INTO staff DOCUMENTS ", ", ({'_id': 40}), ({'_id': 41, 'boss': 99})")));
+                            ", ", "INSERT INTO staff DOCUMENTS ", ", ({'_id': 400}), ({'_id': 401, 'boss': 999})")));
             connectors = new Connectors(database, () -> allowed);
             awaitConfirmation();
 
-            assertThat(sql("SELECT count(*) FROM staff")).containsExactly("41");
-            awaitDocuments("SELECT count(*) AS n FROM staff", "{'n':41}");
-            awaitDocuments("SELECT _id.id AS id, sqlState FROM connector_rejections", "{'id':41,'sqlState':'23503'}");
+            assertThat(sql("SELECT count(*) FROM staff")).containsExactly("401");
+            awaitDocuments("SELECT count(*) AS n FROM staff", "{'n':401}");
+            awaitDocuments("SELECT _id.id AS id, sqlState FROM connector_rejections", "{'id':401,'sqlState':'23503'}");
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void a_commit_that_cannot_be_divided_passes_rows_that_are_always_locked() throws Exception {
+        sql("""
+                CREATE TABLE staff (id int PRIMARY KEY, boss int REFERENCES staff);
+                INSERT INTO staff SELECT generate_series(1, 12)""");
+        connect("staff");
+        whileLocking("staff", IntStream.rangeClosed(1, 12), () -> {
+            dql(IntStream.rangeClosed(1, 12)
+                    .mapToObj("({'_id': %d, 'boss': 100})"::formatted)
+                    .collect(Collectors.joining(
+                            ", ", "INSERT INTO staff DOCUMENTS ", ", ({'_id': 100}) ON ID CONFLICT DO UPDATE")));
+            awaitConfirmation();
+        });
+
+        assertThat(sql("SELECT count(*) FROM staff WHERE boss = 100")).containsExactly("12");
+        assertThat(progress().rejections()).isZero();
+    }
+
+    @Test
+    @Tag("long")
+    void a_change_keeps_its_place_in_the_queue_of_a_row() throws Exception {
+        sql(STOCK + "INSERT INTO stock VALUES (1, 5)");
+        connect("stock");
+        whileLocking("stock", IntStream.of(1, 1, 1, 1), () -> {
+            dql("UPDATE stock APPLY shelf INCREMENT BY 1");
+            awaitConfirmation();
+        });
+
+        assertThat(sql("SELECT shelf FROM stock")).containsExactly("6");
+    }
+
+    @Test
+    @Tag("long")
+    void a_forgotten_transaction_is_reported_and_makes_the_push_lock_no_table() throws Exception {
+        try (Tuning.Scope scope =
+                        Tuning.production().with(CONNECTOR_PATIENCE_MS, 3_000).install();
+                Connection other = session();
+                Statement forgotten = other.createStatement()) {
+            sql(
+                    "CREATE TABLE staff (id int PRIMARY KEY, boss int REFERENCES staff); INSERT INTO staff VALUES (1), (2)");
+            connect("staff");
+            forgotten.execute("BEGIN; SELECT FROM staff WHERE id = 2 FOR UPDATE");
+            dql("INSERT INTO staff DOCUMENTS ({'_id': 1, 'boss': 3}), ({'_id': 2, 'boss': 3}), ({'_id': 3})"
+                    + " ON ID CONFLICT DO UPDATE");
+            waiting().untilTrue(() -> {
+                assertThat(sql("SELECT pid FROM pg_locks WHERE relation = 'staff'::regclass"
+                                + " AND locktype = 'relation' AND mode = 'ExclusiveLock'"))
+                        .isEmpty();
+                return progress().state() == Connector.State.FAILING;
+            });
+            forgotten.execute("COMMIT");
+            awaitConfirmation();
+
+            assertThat(sql("SELECT id FROM staff WHERE boss = 3 ORDER BY id")).containsExactly("1", "2");
+        }
+    }
+
+    /** Runs an action while a session for each id locks that row again and again, for longer than the lock timeout. */
+    private void whileLocking(String table, IntStream ids, Runnable action) throws Exception {
+        AtomicBoolean isDone = new AtomicBoolean();
+        List<Future<?>> sessions = new ArrayList<>();
+        try (ExecutorService threads = Executors.newCachedThreadPool()) {
+            try {
+                for (int id : ids.toArray()) {
+                    String hold = "SELECT FROM %s WHERE id = %d FOR UPDATE; SELECT pg_sleep(0.6 + random() / 2)"
+                            .formatted(table, id);
+                    sessions.add(threads.submit(() -> {
+                        try (Connection other = session()) {
+                            while (!isDone.get()) {
+                                Sql.execute(other, hold);
+                            }
+                        }
+                        return null;
+                    }));
+                }
+                Wait.until(() -> sql("SELECT pid FROM pg_locks WHERE mode = 'RowShareLock' AND relation = '" + table
+                                        + "'::regclass")
+                                .size()
+                        >= sessions.size());
+                action.run();
+            } finally {
+                isDone.set(true);
+            }
+            for (Future<?> session : sessions) {
+                session.get();
+            }
         }
     }
 

@@ -14,6 +14,7 @@ public final class Column {
     }
 
     private final String name;
+    private final String sqlName;
     private final int number;
     private final DeclaredType declared;
     private final DeclaredType.Resolved type;
@@ -22,6 +23,7 @@ public final class Column {
     /** @param number PostgreSQL's attnum, which a renamed column keeps; 0 if the catalog no longer has the column */
     Column(String name, int number, DeclaredType declared, DeclaredType.Resolved type, Role role) {
         this.name = name;
+        this.sqlName = Sql.identifier(name);
         this.number = number;
         this.declared = declared;
         this.type = type;
@@ -33,7 +35,7 @@ public final class Column {
     }
 
     public String sqlName() {
-        return Sql.identifier(name);
+        return sqlName;
     }
 
     /** Returns the column for a comparison. A domain over an enum has no equality of its own. */

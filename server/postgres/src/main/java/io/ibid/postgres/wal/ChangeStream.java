@@ -31,6 +31,7 @@ public final class ChangeStream implements AutoCloseable {
     private static final Duration STATUS_INTERVAL = Duration.ofSeconds(1);
     private static final String CONNECTION_FAILURE = "08006";
     private static final int STATUS_BYTES = 34;
+    private static final int DATA_HEADER_BYTES = 25;
 
     /**
      * A flush position that confirms nothing. A PostgreSQL that shuts down then waits only until its WAL is received.
@@ -39,6 +40,7 @@ public final class ChangeStream implements AutoCloseable {
 
     private final Connection connection;
     private final CopyDual copy;
+    private final CopyReader frames;
     private final PgOutput decoder;
 
     /** The messages of the last frame that have not been returned: at most two. */
@@ -47,9 +49,11 @@ public final class ChangeStream implements AutoCloseable {
     private long receivedLsn;
     private long statusSentNanos = System.nanoTime();
 
-    private ChangeStream(Connection connection, CopyDual copy, PgOutput decoder) {
+    private ChangeStream(Connection connection, CopyDual copy, PgOutput decoder) throws SQLException {
         this.connection = connection;
         this.copy = copy;
+        this.frames = new CopyReader(
+                connection, copy, frame -> decoder.tableOf(frame.position(frame.position() + DATA_HEADER_BYTES)));
         this.decoder = decoder;
     }
 
@@ -87,7 +91,7 @@ public final class ChangeStream implements AutoCloseable {
             if (!copy.isActive()) {
                 throw new SQLException("PostgreSQL has ended the replication stream", CONNECTION_FAILURE);
             }
-            byte[] frame = copy.readFromCopy(waits);
+            byte[] frame = frames.read(waits);
             if (frame != null) {
                 receive(ByteBuffer.wrap(frame));
             } else if (!waits) {

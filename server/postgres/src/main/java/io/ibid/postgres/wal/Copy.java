@@ -99,11 +99,10 @@ public final class Copy {
     /** Uses COPY, which delivers row by row. A cursor would fetch a fixed number of rows, whatever their size. */
     private static void reportRows(Connection sql, Table table, Documents documents)
             throws SQLException, InterruptedException {
-        CopyOut copy =
-                sql.unwrap(PGConnection.class).getCopyAPI().copyOut("COPY (" + table.selectAll() + ") TO STDOUT");
+        CopyReader lines = lines(sql, table, table.selectAll());
         List<RowImage> batch = new ArrayList<>();
         long batchBytes = 0;
-        for (byte[] line = copy.readFromCopy(); line != null; line = copy.readFromCopy()) {
+        for (byte[] line = lines.read(true); line != null; line = lines.read(true)) {
             batch.add(table.image(values(line)));
             batchBytes += line.length;
             if (batch.size() == BATCH_ROWS || batchBytes >= BATCH_BYTES) {
@@ -113,6 +112,11 @@ public final class Copy {
             }
         }
         report(table, batch, documents);
+    }
+
+    static CopyReader lines(Connection sql, Table table, String query) throws SQLException {
+        CopyOut copy = sql.unwrap(PGConnection.class).getCopyAPI().copyOut("COPY (" + query + ") TO STDOUT");
+        return new CopyReader(sql, copy, line -> table.sqlName());
     }
 
     private static void report(Table table, List<RowImage> rows, Documents documents) throws InterruptedException {

@@ -9,8 +9,6 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.postgresql.PGConnection;
-import org.postgresql.copy.CopyOut;
 
 /** Reads rows in the order of their key. Each page has its own snapshot, and the limits of a {@link Copy}'s batch. */
 public final class Pages {
@@ -34,10 +32,10 @@ public final class Pages {
     /** Returns the next rows, or none at the end. */
     public List<RowImage> next() throws SQLException {
         String query = table.selectAfter(condition, order, lastRow) + " LIMIT " + rowsMax;
-        CopyOut copy = sql.unwrap(PGConnection.class).getCopyAPI().copyOut("COPY (" + query + ") TO STDOUT");
+        CopyReader lines = Copy.lines(sql, table, query);
         List<RowImage> rows = new ArrayList<>();
         long bytes = 0;
-        for (byte[] line = copy.readFromCopy(); line != null; line = copy.readFromCopy()) {
+        for (byte[] line = lines.read(true); line != null; line = lines.read(true)) {
             if (bytes < Copy.BATCH_BYTES) {
                 lastRow = Copy.values(line);
                 rows.add(table.image(lastRow));

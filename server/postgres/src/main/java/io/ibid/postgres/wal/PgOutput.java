@@ -80,6 +80,14 @@ final class PgOutput {
         }
     }
 
+    /** Names the table of an insert, an update or a deletion, given the start of its message. */
+    String tableOf(ByteBuffer in) {
+        in.get(); // the kind
+        long oid = oid(in);
+        Relation relation = relations.get(oid);
+        return relation == null ? "with the oid " + oid : relation.name.toString();
+    }
+
     private void describe(ByteBuffer in) throws SQLException {
         long oid = oid(in);
         TableName name = new TableName(string(in), string(in));

@@ -39,8 +39,12 @@ public final class ConnectedStore implements AutoCloseable {
                 status -> status.progress().state() == Connector.State.STREAMING && status.pendingEvents() == 0);
     }
 
-    public void resync(Connector.Keep keep) throws InterruptedException {
+    public void startResync(Connector.Keep keep) throws InterruptedException {
         connectors.resync("shop", keep);
+    }
+
+    public void resync(Connector.Keep keep) throws InterruptedException {
+        startResync(keep);
         settle();
     }
 

@@ -53,6 +53,30 @@ class LargeCopyTest {
         assertThat(totals()).isEqualTo(before);
     }
 
+    @Test
+    void a_row_beyond_the_heap_halts_the_stream_and_the_copy_until_it_is_gone() throws Exception {
+        fill(2);
+        assertThat(server("copy").output()).contains(totals());
+        database.execute("UPDATE t SET note = repeat('x', 300 << 20) WHERE n = 2");
+
+        String error = "a row of the table \"public\".\"t\" takes 300 MiB";
+        assertThat(server("halt").output()).contains(error, "shorten or delete that row", "{\"n\":2,");
+        assertThat(server("resync-and-halt").output()).contains(error);
+
+        database.execute("DELETE FROM t WHERE n = 2");
+        assertThat(server("copy").output()).contains(totals());
+    }
+
+    @Test
+    void a_row_just_below_a_tenth_of_the_heap_is_skipped() throws Exception {
+        fill(2);
+        database.execute("UPDATE t SET note = repeat('x', 24 << 20) WHERE n = 2");
+        assertThat(server("copy").output()).contains("{\"n\":1,\"total\":1}");
+
+        database.execute("INSERT INTO t VALUES (gen_random_uuid(), 3, repeat('x', 24 << 20))");
+        assertThat(server("await-second-rejection").output()).contains("{\"n\":1,\"total\":1}");
+    }
+
     private void fill(int rows) throws Exception {
         database.execute(
                 "CREATE TABLE t AS SELECT md5(n::text)::uuid AS id, n, repeat('note ', 20) AS note, now() AS at"
@@ -81,12 +105,24 @@ class LargeCopyTest {
                     Runtime.getRuntime().halt(KILLED);
                 }
                 case "restore" -> store.resync(Connector.Keep.IBID);
+                case "halt" -> printHalt(store);
+                case "resync-and-halt" -> {
+                    store.startResync(Connector.Keep.POSTGRES);
+                    printHalt(store);
+                }
+                case "await-second-rejection" ->
+                    Wait.until(() -> store.status().progress().rejections() == 2);
                 default -> store.settle();
             }
             System.out.println("Settled after " + (System.nanoTime() - startNanos) / 1_000_000 + " ms");
             System.out.println(Json.write(store.execute("SELECT count(*) AS n, sum(n) AS total FROM t")
                     .getFirst()));
             Runtime.getRuntime().halt(0);
+        }
+
+        private static void printHalt(ConnectedStore store) {
+            Wait.until(() -> store.status().progress().state() == Connector.State.HALTED);
+            System.out.println(store.status().progress().problem());
         }
     }
 }
