@@ -156,6 +156,7 @@ public final class Bench {
                 "query/scan-filter-2-nested",
                 "query/group-3-aggregates",
                 "query/join-1000-by-index");
+        List<Benchmark> postgres = PostgresBenchmarks.all(divisor);
         List<String> beyondCache = List.of("query/by-id", "query/scan-filter-2-nested", "query/join-1000-by-index");
         return List.of(
                 Step.unwarmed(find(cold, "cold/first-10k"), Settings.ROUNDS_MIN),
@@ -175,6 +176,9 @@ public final class Bench {
                 Step.warmed(find("server/writes"), Settings.WARM_UP),
                 Step.warmed(find("server/archive"), Settings.WARM_UP),
                 Step.unwarmed(ServerBenchmarks.idleDevices("server/idle-1000", 1_000 / divisor), 1),
+                Step.warmed(find(postgres, "postgres/pull"), SHORT_WARM_UP),
+                Step.warmed(find(postgres, "postgres/push"), SHORT_WARM_UP),
+                Step.unwarmed(find(postgres, "postgres/latency"), Settings.ROUNDS_MIN),
                 new Step(find("cluster/failover"), FEW_ROUNDS, Settings.WARM_UP));
     }
 
@@ -243,7 +247,7 @@ public final class Bench {
         int failed = 0;
         long startNs = System.nanoTime();
         try {
-            for (Step step : steps) {
+            for (Step step : options.page() == null ? steps : withoutImpossible(steps, progress)) {
                 String name = step.benchmark().name();
                 progress.println(
                         "measuring " + name + " after " + since(startNs).toSeconds() + " s ...");
@@ -276,6 +280,19 @@ public final class Bench {
             ResultsFile.append(options.csv(), measurements);
         }
         return failed == 0 ? 0 : 1;
+    }
+
+    private static List<Step> withoutImpossible(List<Step> steps, PrintWriter progress) {
+        List<Step> possible = new ArrayList<>();
+        for (Step step : steps) {
+            Benchmark row = step.benchmark();
+            row.missingProgram()
+                    .ifPresentOrElse(
+                            program -> progress.println(
+                                    "leaving out " + row.name() + ", because this machine has no " + program),
+                            () -> possible.add(step));
+        }
+        return possible;
     }
 
     private static List<Measurement> measure(Step step, boolean large, Path folder)

@@ -2,6 +2,7 @@ package io.ibid.bench;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 
 /** One named row of results, or a few rows that share their work. */
 public interface Benchmark {
@@ -12,6 +13,11 @@ public interface Benchmark {
     /** Returns false for a row that needs more than a JDK, and so runs only when it is named. */
     default boolean runsByDefault() {
         return true;
+    }
+
+    /** Names a program that this row needs and the machine lacks. The run of a page then leaves the row out. */
+    default Optional<String> missingProgram() {
+        return Optional.empty();
     }
 
     /**

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
@@ -87,6 +88,33 @@ final class PageTest {
                         |---|---|
                         | `a` | stays |
                         """);
+    }
+
+    @Test
+    void a_row_whose_program_is_missing_is_left_out_by_name() throws IOException, InterruptedException {
+        Path page = Files.writeString(folder.resolve("page.md"), OLD);
+        Benchmark impossible = new Benchmark() {
+            @Override
+            public String name() {
+                return "a/broken";
+            }
+
+            @Override
+            public Optional<String> missingProgram() {
+                return Optional.of("PostgreSQL");
+            }
+
+            @Override
+            public List<Measurement> run(Settings settings) {
+                throw new BenchmarkFailure("found no PostgreSQL");
+            }
+        };
+
+        assertThat(run(page, List.of(Step.unwarmed(impossible, 1), Step.unwarmed(new Fixed("a/fine", List::of), 1))))
+                .isZero();
+
+        assertThat(progress.toString()).contains("leaving out a/broken, because this machine has no PostgreSQL");
+        assertThat(Files.readString(page)).contains("| `a/broken` | fails | ms | not measured |");
     }
 
     @Test

@@ -19,6 +19,7 @@ import io.ibid.testbed.LocalPostgres;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -162,6 +163,11 @@ public final class PostgresBenchmarks {
         @Override
         public boolean runsByDefault() {
             return false;
+        }
+
+        @Override
+        public Optional<String> missingProgram() {
+            return LocalPostgres.find().isPresent() ? Optional.empty() : Optional.of("PostgreSQL");
         }
 
         @Override
