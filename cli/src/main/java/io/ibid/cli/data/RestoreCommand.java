@@ -73,6 +73,12 @@ public final class RestoreCommand implements Callable<Integer> {
     private @Nullable String timeline;
 
     @Option(
+            names = "--partial",
+            description =
+                    "If the archive is known to lack a database or its last writes, restore what it has and list what is missing.")
+    private boolean acceptsPartial;
+
+    @Option(
             names = "--data",
             required = true,
             paramLabel = "DIR",
@@ -137,6 +143,9 @@ public final class RestoreCommand implements Callable<Integer> {
         if (until != null || timeline != null) {
             throw CommandFailure.usage("--until and --timeline need --archive, because a backup file holds one moment");
         }
+        if (acceptsPartial) {
+            throw CommandFailure.usage("--partial needs --archive");
+        }
         s3.requireAbsent("--archive");
         if (!Files.isRegularFile(source)) {
             throw failure(Files.exists(source) ? "it is a folder, pipe or device, not a file" : "no such file");
@@ -151,8 +160,8 @@ public final class RestoreCommand implements Callable<Integer> {
     }
 
     private void restoreArchive(String location) throws IOException {
-        ArchiveRestore.Request request =
-                new ArchiveRestore.Request(until, timeline, encryption.key(), onDamage(), credentials());
+        ArchiveRestore.Request request = new ArchiveRestore.Request(
+                until, timeline, encryption.key(), onDamage(), credentials(), acceptsPartial);
         ArchiveRestore.Result result = ArchiveRestore.run(
                 s3.opener("--archive", location, System.getenv()).get(), data, request);
         warnIfPlain(result.wasEncrypted());

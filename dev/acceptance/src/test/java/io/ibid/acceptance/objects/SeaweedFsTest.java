@@ -72,7 +72,7 @@ class SeaweedFsTest {
         ArchiveRestore.run(
                 settings.opener().get(),
                 folder.resolve("restored"),
-                new ArchiveRestore.Request(null, null, null, Restore.OnDamage.REFUSE, Restore.Amendment.NONE));
+                new ArchiveRestore.Request(null, null, null, Restore.OnDamage.REFUSE, Restore.Amendment.NONE, false));
         try (OpenDatabase restored = OpenDatabase.open(options.in(folder.resolve("restored/shop")))) {
             assertThat(restored.localState().get("test", "setting")).isEqualTo(Value.TRUE);
         }

@@ -68,6 +68,42 @@ class SynchronousArchiveTest {
         }
     }
 
+    @Test
+    @Tag("long")
+    void a_server_starts_without_its_archive_serves_reads_and_confirms_nothing_until_it_returns() throws Exception {
+        Path disk = Files.createDirectory(folder.resolve("disk"));
+        Path mount = Files.createSymbolicLink(folder.resolve("mount"), disk);
+        ArchiveSettings settings = new ArchiveSettings(
+                () -> new FolderStore(mount.resolve("archive")), ArchiveSettings.STANDARD_RETENTION);
+        DatabaseOptions main = DatabaseOptions.server(folder.resolve("data/demo"), "demo");
+        String repeatable = "INSERT INTO orders DOCUMENTS ({'_id': 'waiting'}) ON ID CONFLICT DO NOTHING";
+        Path beneath = Files.createDirectory(folder.resolve("beneath"));
+        try (ContinuousArchive archive = ContinuousArchive.open(settings, main);
+                RunningServer server =
+                        new RunningServer(main.recordedBy(archive), options -> options.archive(archive))) {
+            Wait.until(() -> Files.exists(folder.resolve("data/demo/ibid_archive")));
+            remount(mount, beneath);
+            assertThat(server.execute(KEY, repeatable).statusCode()).isEqualTo(200);
+        }
+        try (ContinuousArchive archive = ContinuousArchive.open(settings.synchronous(Duration.ofSeconds(1)), main);
+                RunningServer server =
+                        new RunningServer(main.recordedBy(archive), options -> options.archive(archive));
+                OpenDatabase till = OpenDatabase.open(DatabaseOptions.peer(null, "demo"))) {
+            assertThat(orders(server)).contains("waiting");
+            assertThat(server.execute(KEY, repeatable).body()).contains(CAUSE);
+            server.database.sync().start(List.of("127.0.0.1:0"), List.of());
+            till.sync().expectRemotePeer(true);
+            till.sync().start(List.of(), server.database.sync().listening());
+            long during = sellAndEvict(till, "during");
+            Wait.until(() -> till.sync().remotePeers().toString(), peers -> peers.contains("during the handshake"));
+            assertThat(till.sync().hasArrived(during, null)).isFalse();
+
+            remount(mount, disk);
+            Wait.until(() -> till.sync().hasArrived(during, null));
+            assertThat(orders(server)).contains("waiting", "during");
+        }
+    }
+
     private static void remount(Path mount, Path target) throws Exception {
         Path next = Files.createSymbolicLink(mount.resolveSibling("next"), target);
         Files.move(next, mount, StandardCopyOption.ATOMIC_MOVE);

@@ -9,6 +9,7 @@ import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.attachment.HeldBlob;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
+import io.ibid.peer.runtime.folder.FileTree;
 import io.ibid.runtime.statement.ExecuteOptions;
 import io.ibid.runtime.statement.Execution;
 import io.ibid.testkit.Wait;
@@ -21,7 +22,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
@@ -190,11 +190,7 @@ class LostDiskTest {
     }
 
     private void replaceDisk() throws IOException {
-        try (Stream<Path> files = Files.walk(data())) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
-            }
-        }
+        FileTree.delete(data());
         StringWriter output = new StringWriter();
         PrintWriter out = new PrintWriter(output, true);
         int code = Main.run(out, out, "restore", "--archive", archive(), "--data", data().toString());
@@ -203,7 +199,8 @@ class LostDiskTest {
 
     /** Returns the acknowledged orders of all rounds that the restored folder lacks, or whose photo it lacks. */
     private List<Order> lostOrders() throws IOException {
-        try (OpenDatabase restored = OpenDatabase.open(DatabaseOptions.server(data().resolve("demo"), "demo"));
+        try (OpenDatabase restored =
+                        OpenDatabase.open(DatabaseOptions.server(copyOfData().resolve("demo"), "demo"));
                 Execution all =
                         restored.execute("SELECT _id FROM orders", Value.Struct.EMPTY, ExecuteOptions.FLEXIBLE)) {
             Set<Value> ids =
@@ -216,6 +213,18 @@ class LostDiskTest {
             }
             return lost;
         }
+    }
+
+    /** Returns a copy to inspect, because an opening without the archive would leave a gap in it. */
+    private Path copyOfData() throws IOException {
+        Path copy = folder.resolve("copy");
+        FileTree.delete(copy);
+        try (Stream<Path> files = Files.walk(data())) {
+            for (Path file : files.toList()) {
+                Files.copy(file, copy.resolve(data().relativize(file)));
+            }
+        }
+        return copy;
     }
 
     private static boolean has(OpenDatabase database, AttachmentId photo) throws IOException {

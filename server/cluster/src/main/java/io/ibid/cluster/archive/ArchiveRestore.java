@@ -44,13 +44,15 @@ public final class ArchiveRestore {
      * @param until null for the newest state
      * @param timeline the id of a timeline, or null for the one that had begun last
      * @param key opens an encrypted archive, and encrypts the databases that are restored from any archive
+     * @param acceptsPartial whether to restore what there is, if the archive is known to lack a database or its writes
      */
     public record Request(
             @Nullable Instant until,
             @Nullable String timeline,
             @Nullable EncryptionKey key,
             Restore.OnDamage onDamage,
-            Restore.Amendment amendment) {}
+            Restore.Amendment amendment,
+            boolean acceptsPartial) {}
 
     /** A restored database, which has the state of the time {@code asOf}. */
     public record Restored(String id, long commit, Instant asOf) {}
@@ -72,6 +74,9 @@ public final class ArchiveRestore {
     private final List<String> published = new ArrayList<>();
     private final List<String> notes = new ArrayList<>();
 
+    /** Why the restore is not whole. */
+    private final List<String> shortfalls = new ArrayList<>();
+
     private ArchiveRestore(Request request, SealedFiles files) {
         this.request = request;
         this.untilUs = request.until() == null ? Long.MAX_VALUE : Micros.of(request.until());
@@ -86,7 +91,7 @@ public final class ArchiveRestore {
      *
      * @param archive closed by this call
      * @throws IbidException {@code store/corrupt}, naming a damaged or missing object; {@code io/not-found} if the
-     *     archive does not cover the time; and as {@link Restore#run}
+     *     archive does not cover the time, or the restore would not be whole; and as {@link Restore#run}
      */
     public static Result run(ObjectStore archive, Path dataFolder, Request request) throws IOException {
         try (GuardedStore guarded = new GuardedStore(archive)) {
@@ -98,7 +103,7 @@ public final class ArchiveRestore {
                         "it is no archive that serve --archive has written: it lacks the object " + Marker.NAME);
             }
             ArchiveRestore restore = new ArchiveRestore(request, new SealedFiles(store, keyOf(marker, request.key())));
-            restore.into(dataFolder, marker);
+            restore.into(dataFolder, marker, store.location());
             return new Result(
                     restore.published,
                     restore.restored,
@@ -122,7 +127,7 @@ public final class ArchiveRestore {
         return Marker.sealingKey(given);
     }
 
-    private void into(Path dataFolder, Marker marker) throws IOException {
+    private void into(Path dataFolder, Marker marker, String location) throws IOException {
         List<String> ids = Stream.concat(
                         Stream.of(marker.database()), listing.keySet().stream().map(DatabaseFiles::id))
                 .distinct()
@@ -140,6 +145,8 @@ public final class ArchiveRestore {
             } else {
                 staging.begin();
                 buildAll(marker.database(), staging);
+                reportShortfalls();
+                new UsedLocation(staging.folderOf(marker.database()), location).save();
             }
             staging.publish();
             ids.stream()
@@ -148,26 +155,48 @@ public final class ArchiveRestore {
         }
     }
 
+    private void reportShortfalls() {
+        if (!shortfalls.isEmpty() && !request.acceptsPartial()) {
+            throw new IbidException(
+                    ErrorCode.IO_NOT_FOUND,
+                    "the restore would not be whole (" + String.join("; ", shortfalls)
+                            + "); add --partial to restore what the archive has");
+        }
+        shortfalls.forEach(shortfall -> notes.add("not whole: " + shortfall));
+    }
+
     private void buildAll(String mainId, RestoreStaging staging) throws IOException {
         History main = historyOf(mainId, 0);
         Generation newest = chooseTimeline(main);
+        Generation later = request.timeline() == null ? main.laterWithoutBase(newest, untilUs) : null;
+        if (later != null) {
+            shortfalls.add(lacksTimeline(mainId, later.timeline(), newest));
+        }
         Map<String, Integer> others = build(main, newest, staging);
         for (var other : others.entrySet()) {
             History history = historyOf(other.getKey(), other.getValue());
             Generation generation = history.newestAt(untilUs, newest.timeline());
             if (generation == null) {
-                generation = history.newestAt(untilUs, null); // a restored server may not have completed its own base
+                generation = history.newestAt(untilUs, null);
+                if (generation != null) {
+                    shortfalls.add(lacksTimeline(other.getKey(), newest.timeline(), generation));
+                }
             }
             if (generation != null) {
                 build(history, generation, staging);
             } else if (history.firstBaseAfter(untilUs) != null) {
                 throw beginsLater(history);
             } else {
-                notes.add(other.getKey()
-                        + ": not restored, because the archive has no complete base of it; the server lists it as"
+                shortfalls.add(other.getKey()
+                        + ": the archive has no complete base of it, so the server lists it as"
                         + " unavailable until you drop it");
             }
         }
+    }
+
+    private static String lacksTimeline(String id, String timeline, Generation used) {
+        return id + ": the writes of the timeline " + timeline + " are lost, because it has no complete base; the state"
+                + " is that of the timeline " + used.timeline();
     }
 
     private History historyOf(String id, int drops) {
@@ -220,14 +249,15 @@ public final class ArchiveRestore {
         DurableDirectory.createPrivate(staging.folderOf(".base"));
         int baseIndex = downloadBase(history.files(), ancestry, download);
         SegmentReplay replay =
-                new SegmentReplay(history, ancestry.subList(0, baseIndex + 1).reversed(), untilUs, notes);
+                new SegmentReplay(history, ancestry.subList(0, baseIndex + 1).reversed(), untilUs, notes, shortfalls);
         try (BackupFile base = BackupFile.open(download, request.key())) {
             notes.addAll(Restore.buildContinued(
                     base, replay, staging.folderOf(id), request.onDamage(), request.amendment()));
         }
         Files.delete(download);
-        try (DatabaseDirectory directory = new DatabaseDirectory(
-                        DatabaseOptions.peer(staging.folderOf(id), id).encryptedWith(request.key()));
+        try (DatabaseDirectory directory = new DatabaseDirectory(DatabaseOptions.peer(staging.folderOf(id), id)
+                        .encryptedWith(request.key())
+                        .recordedBy(replay.recorder()));
                 Snapshot store = directory.durable().snapshot()) {
             restored.add(new Restored(id, Metadata.head(store).commit(), replay.reached()));
             return DatabaseCatalog.generationsIn(store);

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param opener opens the store; the caller closes it
  * @param retention how far back a restore can go
  * @param spoolBytes how much of one database's writes may wait on the local disk. Beyond that, a new base replaces them
- * @param syncTimeout how long an fsync waits for the archive before it fails; null if no write waits for the archive
+ * @param syncTimeout how long an fsync waits for an archive that fails; null if no write waits for the archive
  */
 public record ArchiveSettings(
         Supplier<ObjectStore> opener,
@@ -23,7 +23,7 @@ public record ArchiveSettings(
 
     public static final Duration STANDARD_SYNC_TIMEOUT = Duration.ofSeconds(10);
 
-    private static final long STANDARD_SPOOL_BYTES = 1L << 30;
+    static final long STANDARD_SPOOL_BYTES = 1L << 30;
 
     public ArchiveSettings(Supplier<ObjectStore> opener, Duration retention) {
         this(opener, retention, STANDARD_SPOOL_BYTES);

@@ -54,10 +54,11 @@ final class Archiver implements DatabaseArchive {
 
     private void run() {
         try {
+            boolean hasSucceeded = true;
             while (!isCancelled) {
                 boolean isLast = isClosing.get();
                 long startNs = System.nanoTime();
-                boolean hasSucceeded = tryRound(isLast);
+                hasSucceeded = tryRound(isLast, !hasSucceeded);
                 if (isLast && !(hasSucceeded && shipper.isUploadingBase())) {
                     return;
                 }
@@ -76,10 +77,10 @@ final class Archiver implements DatabaseArchive {
         }
     }
 
-    private boolean tryRound(boolean isLast) {
+    private boolean tryRound(boolean isLast, boolean isRetry) {
         try {
             destination.probe();
-            shipper.round(isLast);
+            shipper.round(isLast, isRetry);
             report(shipper.baseFailure());
             return true;
         } catch (RuntimeException | OutOfMemoryError e) {

@@ -36,6 +36,9 @@ public final class ContinuousArchive implements Archive, StoreRecorder, AutoClos
 
     private static final long FIRST_RETENTION_US = TimeUnit.MINUTES.toMicros(1);
 
+    /** How long a start waits for a synchronous archive. The creation of a database waits as long as a write. */
+    private static final Duration OPENING_PATIENCE = Duration.ofSeconds(1);
+
     /** What the databases of a server have in common, once the main one is open. */
     record Shared(ArchiveSettings settings, Destination destination, Marker marker, String timeline) {}
 
@@ -55,7 +58,8 @@ public final class ContinuousArchive implements Archive, StoreRecorder, AutoClos
 
     private ContinuousArchive(ArchiveSettings settings, DatabaseOptions main) {
         this.settings = settings;
-        this.destination = new Destination(settings.opener().get(), main.encryptionKey());
+        this.destination = new Destination(
+                settings.opener().get(), Objects.requireNonNull(main.directory()), main.encryptionKey());
     }
 
     /**
@@ -113,7 +117,7 @@ public final class ContinuousArchive implements Archive, StoreRecorder, AutoClos
         if (syncTimeout != null) {
             ArchiveBarrier barrier = new ArchiveBarrier(archiver, syncTimeout);
             storage.afterSync(barrier::await);
-            barrier.awaitOpening();
+            barrier.guardOpening(database.open(), storage, storage.isNew() ? syncTimeout : OPENING_PATIENCE);
         }
         return archiver;
     }

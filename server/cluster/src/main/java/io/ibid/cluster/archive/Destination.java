@@ -16,9 +16,13 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The object store of an archive, as all databases of one server share it. Thread-safe. */
 final class Destination implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Destination.class);
+
     /** How long a request may take with its retries. The archiver then reports the failure, and tries again. */
     private static final long REQUEST_MS = 30_000;
 
@@ -27,6 +31,7 @@ final class Destination implements AutoCloseable {
     private final GuardedStore store;
     private final ClusterKey key;
     private final boolean isFolder;
+    private final UsedLocation used;
 
     // Each upload holds one part of a file in memory, so these bound the memory of any number of databases.
     private final Semaphore bases = new Semaphore(2, true);
@@ -37,10 +42,12 @@ final class Destination implements AutoCloseable {
         void close();
     }
 
-    Destination(ObjectStore store, @Nullable EncryptionKey key) {
-        this.store = new GuardedStore(store);
-        this.key = Marker.sealingKey(key);
+    /** @param main the directory of the main database */
+    Destination(ObjectStore store, Path main, @Nullable EncryptionKey key) {
         this.isFolder = store instanceof FolderStore;
+        this.used = new UsedLocation(main, store.location());
+        this.store = new GuardedStore(isFolder ? new MarkedFolder(store, used) : store);
+        this.key = Marker.sealingKey(key);
     }
 
     String location() {
@@ -64,18 +71,33 @@ final class Destination implements AutoCloseable {
         return Marker.read(store.client(GuardedStore.BRIEF_MS, () -> false));
     }
 
-    /** Marks an unused archive as this server's, and rejects another server's. */
+    /** Marks an unused archive as this server's, and rejects another server's, and one that has vanished. */
     void claim(Marker own, BooleanSupplier isCancelled) {
         ObjectStore client = store.client(REQUEST_MS, isCancelled);
+        boolean wasUsed = used.isSaved(); // first, because another database may be claiming the archive too
         Marker found = Marker.read(client);
         if (found != null) {
             found.requireSame(own, location());
+        } else if (wasUsed) {
+            throw used.markerIsGone();
         }
         if (isFolder) {
             createPrivateFolders();
         }
         if (found == null) {
             own.write(client);
+        }
+        if (!wasUsed) {
+            recordUse();
+        }
+    }
+
+    /** A full disk must not stop the archiving. The next claim tries again. */
+    private synchronized void recordUse() {
+        try {
+            used.save();
+        } catch (IOException e) {
+            LOG.warn("Cannot record that the archive {} is in use: {}", location(), e.toString());
         }
     }
 
@@ -104,8 +126,9 @@ final class Destination implements AutoCloseable {
         return new DatabaseFiles(files(isCancelled), databaseId, drops);
     }
 
-    Permit permitBase(BooleanSupplier isCancelled) {
-        return acquire(bases, isCancelled);
+    /** @param isTiny whether it is the base of a new database, which must not wait for those of large ones */
+    Permit permitBase(boolean isTiny, BooleanSupplier isCancelled) {
+        return acquire(isTiny ? segments : bases, isCancelled);
     }
 
     Permit permitSegment(BooleanSupplier isCancelled) {

@@ -125,6 +125,16 @@ final class History {
                 .orElse(null);
     }
 
+    /** Returns a generation of another timeline that began between this one and a time and has no base, or null. */
+    @Nullable
+    Generation laterWithoutBase(Generation generation, long untilUs) {
+        return generations.tailMap(generation.id(), false).descendingMap().values().stream()
+                .filter(later -> !later.timeline().equals(generation.timeline()))
+                .filter(later -> later.createdUs() <= untilUs && !isRestorable(later))
+                .findFirst()
+                .orElse(null);
+    }
+
     /** Returns the time of the first complete base after a time, or null. */
     @Nullable
     Instant firstBaseAfter(long timeUs) {

@@ -35,6 +35,7 @@ final class RecordingStorage implements Storage {
     private final Storage store;
     private final Spool spool;
     private final Spool.@Nullable Shipped recovered;
+    private final boolean isNew;
 
     /** Guards the spool, and keeps it in step with the store. */
     private final ReentrantLock writes = new ReentrantLock();
@@ -59,7 +60,8 @@ final class RecordingStorage implements Storage {
             if (position != null) {
                 written.set(new ByteReader(position).varint());
             }
-            if (snapshot.get(Keys.meta(Keys.HEAD)) != null) {
+            this.isNew = snapshot.get(Keys.meta(Keys.HEAD)) == null;
+            if (!isNew) {
                 commit = Metadata.head(snapshot).commit();
             }
         }
@@ -70,6 +72,21 @@ final class RecordingStorage implements Storage {
     /** Returns how far an earlier process has archived; null if a base is needed. */
     Spool.@Nullable Shipped recovered() {
         return recovered;
+    }
+
+    /** Whether the store was empty when it was opened. */
+    boolean isNew() {
+        return isNew;
+    }
+
+    /** Declares that the store has exactly a state that the archive has, and spools every later write. */
+    void continueFrom(Spool.Shipped state) {
+        locked(() -> {
+            written.set(state.write());
+            isRecording = true;
+            store.write(position(new Batch(), state.write()));
+            spool.saveShipped(state);
+        });
     }
 
     /** Returns the number of the last write. Does not block. */
@@ -103,7 +120,11 @@ final class RecordingStorage implements Storage {
     }
 
     private Batch withPosition(Batch batch) {
-        batch.put(POSITION, Metadata.number(written() + 1));
+        return position(batch, written() + 1);
+    }
+
+    private static Batch position(Batch batch, long write) {
+        batch.put(POSITION, Metadata.number(write));
         return batch;
     }
 

@@ -12,14 +12,19 @@ import io.ibid.core.store.check.BatchedWrites;
 import io.ibid.core.store.image.BlobTable;
 import io.ibid.core.store.image.Grace;
 import io.ibid.core.store.record.AttachmentId;
+import io.ibid.peer.runtime.folder.StoreRecorder;
 import io.ibid.server.backup.Restore;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Applies the segments that follow a base to a restored store, up to a time. Used once. */
+/**
+ * Applies the segments that follow a base to a restored store, up to a time. The restore's own changes go to the spool,
+ * so the restored server continues the archive from that state, and need not wait for a base. Used once.
+ */
 final class SegmentReplay implements Restore.Continuation {
     private static final int HEADS_PER_PAGE = 1_000;
 
@@ -27,6 +32,10 @@ final class SegmentReplay implements Restore.Continuation {
     private final List<Generation> chain;
     private final long untilUs;
     private final List<String> notes;
+    private final List<String> shortfalls;
+
+    /** The store as it was last opened. */
+    private @Nullable RecordingStorage recording;
 
     /** The last write that is applied. */
     private long write;
@@ -40,8 +49,10 @@ final class SegmentReplay implements Restore.Continuation {
      * @param chain the generation of the base, and then those that continue it
      * @param untilUs {@link Long#MAX_VALUE} for all writes
      * @param notes receives sentences for the operator
+     * @param shortfalls receives a sentence if the server is known to have had later writes
      */
-    SegmentReplay(History history, List<Generation> chain, long untilUs, List<String> notes) {
+    SegmentReplay(History history, List<Generation> chain, long untilUs, List<String> notes, List<String> shortfalls) {
+        this.shortfalls = shortfalls;
         this.history = history;
         this.chain = chain;
         this.untilUs = untilUs;
@@ -60,11 +71,22 @@ final class SegmentReplay implements Restore.Continuation {
     }
 
     @Override
+    public StoreRecorder recorder() {
+        return (store, database, spool, cipher) -> {
+            RecordingStorage opened =
+                    new RecordingStorage(store, new Spool(spool, cipher, ArchiveSettings.STANDARD_SPOOL_BYTES));
+            recording = opened;
+            return opened;
+        };
+    }
+
+    @Override
     public void apply(Storage store, Blobs blobs) {
+        Generation generation = chain.getFirst();
         BatchedWrites writes = new BatchedWrites(store);
         boolean hasReachedEnd = true;
         for (int i = 0; i < chain.size() && hasReachedEnd; i++) {
-            Generation generation = chain.get(i);
+            generation = chain.get(i);
             NavigableMap<Long, Segment> segments = Segment.list(history.files(), generation.id());
             long last = i + 1 < chain.size()
                     ? chain.get(i + 1).start().write()
@@ -74,7 +96,7 @@ final class SegmentReplay implements Restore.Continuation {
                                     ? 0
                                     : segments.lastEntry().getValue().last());
             while (write < last && hasReachedEnd) {
-                hasReachedEnd = applyNext(generation, segments.get(write + 1), writes, blobs);
+                hasReachedEnd = applyNext(generation, segments.get(write + 1), last, writes, blobs);
             }
         }
         writes.flush();
@@ -85,12 +107,18 @@ final class SegmentReplay implements Restore.Continuation {
         } else {
             reachedUs = untilUs;
         }
+        Objects.requireNonNull(recording).continueFrom(new Spool.Shipped(generation.id(), write, reachedUs));
         Store.recover(store);
         settleAttachments(store, blobs);
     }
 
-    /** Applies the segment with the next write. Returns false once the time is reached. */
-    private boolean applyNext(Generation generation, @Nullable Segment segment, BatchedWrites writes, Blobs blobs) {
+    /**
+     * Applies the segment with the next write. Returns false once the time is reached.
+     *
+     * @param last the last write to apply. It lies within a segment if the next generation stems from a restore to a time
+     */
+    private boolean applyNext(
+            Generation generation, @Nullable Segment segment, long last, BatchedWrites writes, Blobs blobs) {
         if (segment != null && segment.timeUs() > untilUs) {
             return false;
         }
@@ -101,13 +129,16 @@ final class SegmentReplay implements Restore.Continuation {
                         ErrorCode.STORE_CORRUPT,
                         "the segment " + Segment.prefix(history.files(), generation.id(), write + 1) + "* is missing");
             }
-            boolean isWhole = segment.read(history.files().files(), blobs, piece -> applyPiece(piece, writes));
+            boolean isWhole = segment.read(
+                    history.files().files(),
+                    blobs,
+                    piece -> applyPiece(piece, writes) && (write < last || last >= segment.last()));
             if (isWhole && (write != segment.last() || isInWrite)) {
                 throw new IbidException(
                         ErrorCode.STORE_CORRUPT,
                         "the segment " + segment.name() + " has other writes than its name says");
             }
-            return isWhole;
+            return isWhole || write == last;
         } catch (IbidException e) {
             if (e.code() != ErrorCode.STORE_CORRUPT) {
                 throw e;
@@ -143,7 +174,7 @@ final class SegmentReplay implements Restore.Continuation {
         }
         String database = history.files().id();
         if (untilUs == Long.MAX_VALUE) {
-            notes.add(database + ": the writes after " + reached() + " are lost: the server still ran at "
+            shortfalls.add(database + ": the writes after " + reached() + " are lost: the server still ran at "
                     + Micros.toInstant(next.createdUs()) + ", but did not complete the base that it began then");
             return;
         }

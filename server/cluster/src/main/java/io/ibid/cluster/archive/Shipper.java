@@ -101,8 +101,15 @@ final class Shipper {
         this.phase = shipped == null ? new Phase.Starting(storage.cutForBase()) : new Phase.Resuming(shipped);
     }
 
-    /** @param isLast whether the database is closing */
-    void round(boolean isLast) {
+    /**
+     * @param isLast whether the database is closing
+     * @param isRetry whether the previous round has failed
+     */
+    void round(boolean isLast, boolean isRetry) {
+        if (isRetry && phase instanceof Phase.Shipping shipping) {
+            claim(); // the operator may have chosen to start a new archive
+            boolean unused = isStillArchived(shipping);
+        }
         switch (phase) {
             case Phase.Starting(RecordingStorage.State state) -> beginAfterGap(state);
             case Phase.Resuming(Spool.Shipped shipped) -> resume(shipped);
@@ -152,8 +159,14 @@ final class Shipper {
                 BackupSource.ofSnapshot(options, blobs, state.snapshot()).verbatim();
         Phase.Shipping shipping = begin(
                 previous, new Generation.Point(state.cut().write(), state.cut().timeUs()), earlierBase);
-        shipping.upload =
-                new BaseUpload(shared.destination(), files.id(), files.drops(), shipping.generation.id(), source, wake);
+        shipping.upload = new BaseUpload(
+                shared.destination(),
+                files.id(),
+                files.drops(),
+                shipping.generation.id(),
+                source,
+                storage.isNew() && state.cut().write() == 0,
+                wake);
     }
 
     private Phase.Shipping begin(String previous, Generation.Point start, @Nullable Generation base) {
@@ -349,6 +362,7 @@ final class Shipper {
     }
 
     private void onArchiveLost() {
+        claim(); // fails if the whole archive is gone, so that the spool is kept for its return
         LOG.warn(
                 "The archive {} lacks the base of the database {}, and gets a new one",
                 shared.destination().location(),

@@ -44,8 +44,9 @@ class ArchiveBarrierTest {
 
     @Test
     void after_a_timeout_fsyncs_fail_without_waiting_until_the_archive_has_caught_up() {
-        for (int i = 0; i < 3; i++) {
-            assertThatThrownBy(barrier::await).hasMessageContaining("s3://safe confirms no writes: it is 12 s behind");
+        archive.error = "access denied";
+        for (int i = 0; i < 2; i++) {
+            assertThatThrownBy(barrier::await).hasMessageContaining("s3://safe confirms no writes: access denied");
         }
         assertThat(archive.flushes).isEqualTo(1);
         barrier.await();
@@ -53,14 +54,8 @@ class ArchiveBarrierTest {
     }
 
     @Test
-    void an_opening_outwaits_a_slow_archive() {
-        barrier.awaitOpening();
+    void an_fsync_outwaits_a_slow_archive() {
+        barrier.await();
         assertThat(archive.caughtUp).isCompleted();
-    }
-
-    @Test
-    void an_opening_fails_with_an_archive_that_fails() {
-        archive.error = "access denied";
-        assertThatThrownBy(barrier::awaitOpening).hasMessageContaining("access denied");
     }
 }

@@ -30,6 +30,7 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
@@ -53,6 +54,10 @@ final class ArchiveTest {
     private long spoolBytes = 1 << 30;
     private @Nullable EncryptionKey key;
     private int restores;
+    private boolean acceptsPartial;
+
+    /** While this is not null, the uploads of the bases whose names begin with it hang. */
+    private volatile @Nullable String slowBases;
 
     /** A folder that can fail and hang. */
     private final class Unreliable implements ObjectStore {
@@ -72,6 +77,13 @@ final class ArchiveTest {
 
         @Override
         public void put(String name, byte[] content) {
+            try {
+                for (String slow = slowBases; slow != null && name.startsWith("bases/" + slow); slow = slowBases) {
+                    Thread.sleep(20);
+                }
+            } catch (InterruptedException e) {
+                throw new IllegalStateException(e);
+            }
             reach().put(name, content);
         }
 
@@ -105,7 +117,8 @@ final class ArchiveTest {
         return ArchiveRestore.run(
                 new FolderStore(root.resolve("archive")),
                 root.resolve(data),
-                new ArchiveRestore.Request(until, timeline, key, Restore.OnDamage.REFUSE, Restore.Amendment.NONE));
+                new ArchiveRestore.Request(
+                        until, timeline, key, Restore.OnDamage.REFUSE, Restore.Amendment.NONE, acceptsPartial));
     }
 
     private ArchivedServer restored(@Nullable Instant until) throws IOException {
@@ -252,6 +265,7 @@ final class ArchiveTest {
             server.flush();
             assertThat(files("bases")).hasSize(3);
             Files.move(root.resolve("archive"), root.resolve("emptied"));
+            Files.delete(root.resolve("data/shop/ibid_archive"));
             server.order(MAIN, 3);
             server.flush();
         }
@@ -363,6 +377,116 @@ final class ArchiveTest {
         }
     }
 
+    @Test
+    void the_writes_of_a_restored_server_are_restorable_before_its_first_base() throws Exception {
+        key = KEY;
+        Instant withinSegment;
+        try (ArchivedServer server = serve("data")) {
+            server.flush();
+            hang = new CountDownLatch(1);
+            server.order(MAIN, 1);
+            withinSegment = Instant.now();
+            server.order(MAIN, 2);
+            hang.countDown();
+            server.flush();
+        }
+        restore("second", withinSegment, null);
+        slowBases = "";
+        try (ArchivedServer server = serve("second")) {
+            server.order(MAIN, 3);
+            server.flush();
+            assertThat(files("bases")).hasSize(1);
+            assertThat(restoredOrders(null)).containsExactly(1, 3);
+            slowBases = null;
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void a_new_database_does_not_wait_for_the_bases_of_others() throws Exception {
+        try (ArchivedServer server = new ArchivedServer(root.resolve("data"), null, null)) {
+            server.server.databases().create("south");
+        }
+        slowBases = "s";
+        try (ArchivedServer server = serve("data")) {
+            Wait.until(() -> files("generations").size() == 2);
+            server.server.databases().create("north");
+            server.order("north", 1);
+            server.archive("north").flush().get(Wait.LIMIT_SECONDS, TimeUnit.SECONDS);
+            assertThat(files("bases")).hasSize(1);
+            slowBases = null;
+        }
+    }
+
+    @Test
+    void a_restore_that_is_not_whole_must_be_accepted() throws Exception {
+        try (ArchivedServer server = serve("data")) {
+            slowBases = "north";
+            server.server.databases().create("north");
+            server.archive(MAIN).flush().get(Wait.LIMIT_SECONDS, TimeUnit.SECONDS);
+            assertThatThrownBy(() -> restore("second", null, null))
+                    .hasMessageContainingAll("not be whole", "north: the archive has no complete base", "--partial");
+            assertThat(root.resolve("second")).doesNotExist();
+            acceptsPartial = true;
+            assertThat(restore("second", null, null).notes()).anyMatch(note -> note.startsWith("not whole: north"));
+            slowBases = null;
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {MAIN, "north"})
+    @Tag("long")
+    void a_database_from_an_older_timeline_must_be_accepted(String id) throws Exception {
+        try (ArchivedServer server = serve("data")) {
+            server.server.databases().create("north");
+            server.flush();
+        }
+        restore("second", null, null);
+        new ArchivedServer(root.resolve("second"), null, null).close(); // so that it needs new bases
+        slowBases = id;
+        try (ArchivedServer server = serve("second")) {
+            server.archive(id.equals(MAIN) ? "north" : MAIN).flush().get(Wait.LIMIT_SECONDS, TimeUnit.SECONDS);
+            Wait.until(() -> files("generations").size() == 4);
+            assertThatThrownBy(() -> restore("third", null, null))
+                    .hasMessageContainingAll(id + ": the writes of the timeline", "--partial");
+            slowBases = null;
+        }
+    }
+
+    @Test
+    void an_unmounted_folder_is_not_written_to_and_catches_up_or_is_replaced_on_purpose() throws Exception {
+        Path archive = root.resolve("archive");
+        Path disk = root.resolve("disk");
+        ArchiveSettings settings = new ArchiveSettings(() -> new FolderStore(archive), retention);
+        try (ArchivedServer server = new ArchivedServer(root.resolve("data"), settings, null)) {
+            server.flush();
+            Wait.until(() -> server.archive(MAIN).status().pendingBytes() == 0);
+        }
+        Files.move(archive, disk);
+        try (ArchivedServer server = new ArchivedServer(root.resolve("data"), settings, null)) {
+            orderWithoutMarker(server, 1);
+            Files.move(disk, archive);
+            server.flush();
+            assertThat(files("bases")).hasSize(1);
+            assertThat(restoredOrders(null)).containsExactly(1);
+
+            Files.move(archive, disk);
+            orderWithoutMarker(server, 2);
+            Files.delete(root.resolve("data/shop/ibid_archive"));
+            server.flush();
+        }
+        assertThat(restoredOrders(null)).containsExactly(1, 2);
+    }
+
+    private void orderWithoutMarker(ArchivedServer server, int number) throws InterruptedException {
+        server.order(MAIN, number);
+        DatabaseArchive.Status status = Wait.until(server.archive(MAIN)::status, now -> now.error() != null);
+        assertThat(status.error()).contains("not mounted", "ibid_archive");
+        assertThat(status.pendingBytes()).isPositive();
+        assertThat(files("segments")).isEmpty();
+        assertThat(root.resolve("archive/ibid-archive")).doesNotExist();
+    }
+
     /** The fixtures were written by release 0.4.0, and never change. */
     @ParameterizedTest
     @ValueSource(strings = {"plain", "encrypted"})
@@ -396,8 +520,10 @@ final class ArchiveTest {
             server.flush();
         }
         restore("second", null, null);
+        Instant restoredAt = Instant.now();
         try (ArchivedServer server = serve("second")) {
             server.flush();
+            Wait.until(() -> server.archive(MAIN).status().lastBase().isAfter(restoredAt));
             Value text = Value.of("x".repeat(50_000));
             server.database(MAIN).transaction(scope -> {
                 for (int number = 1; number <= 400; number++) {

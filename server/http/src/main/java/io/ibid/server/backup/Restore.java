@@ -21,6 +21,7 @@ import io.ibid.peer.runtime.folder.Inspection;
 import io.ibid.peer.runtime.folder.Salvage;
 import io.ibid.peer.runtime.folder.SideFiles;
 import io.ibid.peer.runtime.folder.StoreKind;
+import io.ibid.peer.runtime.folder.StoreRecorder;
 import io.ibid.runtime.encryption.DataCipher;
 import java.io.DataInputStream;
 import java.io.EOFException;
@@ -75,6 +76,9 @@ public final class Restore {
 
         /** Applies the later writes, before the check. */
         void apply(Storage store, Blobs blobs);
+
+        /** Returns the recorder that sees the restore's own changes, unless it has to salvage the store. */
+        StoreRecorder recorder();
     }
 
     private final BackupFile backup;
@@ -82,10 +86,13 @@ public final class Restore {
     private final OnDamage onDamage;
     private final List<String> notes = new ArrayList<>();
 
+    private @Nullable StoreRecorder recorder;
+
     private Restore(BackupFile backup, @Nullable Continuation continuation, OnDamage onDamage) {
         this.continuation = continuation;
         this.backup = backup;
         this.onDamage = onDamage;
+        this.recorder = continuation == null ? null : continuation.recorder();
     }
 
     /** Works like {@link #run(BackupFile, Path, OnDamage, Amendment)}, without an amendment. */
@@ -143,7 +150,7 @@ public final class Restore {
             loadAuthFiles(database, folder, cipher);
             loadLogFiles(database, folder, cipher);
         }
-        try (DatabaseDirectory directory = new DatabaseDirectory(options)) {
+        try (DatabaseDirectory directory = new DatabaseDirectory(recorded(options))) {
             loadStore(database, directory.durable());
             requireOwner(database.id(), directory.durable());
             loadAttachments(database, directory.blobs());
@@ -156,8 +163,9 @@ public final class Restore {
         } catch (ZipException | EOFException | IllegalArgumentException e) {
             throw BackupFile.damaged("the database " + database.id() + " cannot be decoded: " + e);
         }
-        List<Finding> findings = Inspection.run(options);
+        List<Finding> findings = Inspection.run(recorded(options));
         if (!findings.isEmpty() && onDamage == OnDamage.SALVAGE) {
+            recorder = null; // it cannot see a salvage, and the next opening deletes its files
             Salvage.run(options).losses().forEach(loss -> notes.add(database.id() + ": " + loss));
             findings = Inspection.run(options);
         }
@@ -167,6 +175,10 @@ public final class Restore {
                     "the database " + database.id() + " was damaged when it was backed up (" + findings.getFirst() + ")"
                             + (onDamage == OnDamage.REFUSE ? "; add --salvage to restore what is intact" : ""));
         }
+    }
+
+    private DatabaseOptions recorded(DatabaseOptions options) {
+        return recorder == null ? options : options.recordedBy(recorder);
     }
 
     private void loadAuthFiles(Manifest.Database database, Path folder, DataCipher cipher) throws IOException {
@@ -201,7 +213,7 @@ public final class Restore {
 
     private void amend(String databaseId, Path folder, Amendment amendment) throws IOException {
         try (DatabaseDirectory directory = new DatabaseDirectory(
-                        DatabaseOptions.peer(folder, databaseId).encryptedWith(backup.key()));
+                        recorded(DatabaseOptions.peer(folder, databaseId).encryptedWith(backup.key())));
                 Snapshot snapshot = directory.durable().snapshot()) {
             Checkpoint store = new Checkpoint(snapshot, snapshot);
             amendment
