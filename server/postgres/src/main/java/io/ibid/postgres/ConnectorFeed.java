@@ -43,8 +43,7 @@ final class ConnectorFeed {
             throw new Halt(
                     "the connector no longer knows which changes PostgreSQL lacks: the server was restored, or the"
                             + " unconfirmed changes have exceeded retentionBytes",
-                    "choose the side: after a long outage of PostgreSQL keep ibid, and after a restore let all devices"
-                            + " connect and then keep postgres");
+                    "choose the side: after a long outage of PostgreSQL keep ibid, and after a restore keep postgres");
         }
         return image.feeds().read(image.snapshot(), feed, from).events();
     }
@@ -58,6 +57,13 @@ final class ConnectorFeed {
         return from.equals(outbox.first())
                 && outbox.pendingEvents() > 0
                 && event(image, from.sequence()).isRequeryRequired();
+    }
+
+    /** Returns the position from which the feed has all events since it lost some, or else its end. */
+    Outbox.Position afterLoss(Image image) {
+        Outbox outbox = image.feeds().outbox(feed);
+        FeedEvent first = outbox.pendingEvents() == 0 ? null : event(image, outbox.first().sequence());
+        return first != null && first.isRequeryRequired() ? outbox.first().after(first) : outbox.next();
     }
 
     /** Returns the event that has this many predecessors. */

@@ -1,5 +1,6 @@
 package io.ibid.postgres;
 
+import io.ibid.core.crdt.Actor;
 import io.ibid.core.crdt.HybridClock;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
@@ -18,6 +19,8 @@ import io.ibid.peer.runtime.feed.FeedStore;
 import io.ibid.postgres.table.Halt;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +37,7 @@ final class ConnectorStore {
     private final int feed;
     private final ConnectorFeed events;
     private final StoredConfiguration configuration;
+    private final Set<Actor> actors = ConcurrentHashMap.newKeySet();
 
     ConnectorStore(OpenDatabase database, int feed) {
         this.database = database;
@@ -53,6 +57,11 @@ final class ConnectorStore {
 
     StoredConfiguration configuration() {
         return configuration;
+    }
+
+    /** Returns the actors under which the connector has written since the database was opened. */
+    Set<Actor> actors() {
+        return Set.copyOf(actors);
     }
 
     @Nullable
@@ -97,7 +106,7 @@ final class ConnectorStore {
                     usual.hardBytesMax(),
                     usual.hintFields(),
                     usual.retention()));
-            DocumentWriter documents = new DocumentWriter(name, image, transaction);
+            DocumentWriter documents = new DocumentWriter(name, image, transaction, actors);
             writing.run(image, documents);
             Checkpoint counted = next.withMoreRejections(documents.rejections());
             written.set(counted);
@@ -123,13 +132,14 @@ final class ConnectorStore {
     }
 
     /**
-     * Stores that a copy is due. Pending events are dropped if the documents win anyway, or if the feed has lost some:
-     * after a restore, PostgreSQL may have the others already.
+     * Stores that a copy is due. Pending events are dropped if the documents win anyway, or if the feed has lost some
+     * and there is no {@link Ledger}: after a restore, PostgreSQL may have the others already.
      */
     void planCopy(CopyPlan plan, String newGeneration) throws InterruptedException {
         if (feeds.hasGap()) {
             feeds.closeGap();
         }
+        boolean keepsEvents = plan.kind() == CopyPlan.Kind.KEEP_POSTGRES && configuration.hasLedger();
         feeds.write(head -> {
             Image image = head.newest().image();
             Checkpoint old = Checkpoint.read(image, feed);
@@ -140,7 +150,7 @@ final class ConnectorStore {
                     && !events.hasLostEvents(image, old.confirmed())) {
                 planned = old.withCopy(plan);
             } else {
-                Outbox.Position start = plan.kind() == CopyPlan.Kind.FIRST ? outbox.first() : outbox.next();
+                Outbox.Position start = plan.kind() == CopyPlan.Kind.FIRST ? outbox.first() : keepsEvents ? events.afterLoss(image) : outbox.next();
                 planned = new Checkpoint(newGeneration, 0, start, old == null ? 0 : old.rejections(), plan);
             }
             return head.localState(List.of(planned.toSidePut(feed)));

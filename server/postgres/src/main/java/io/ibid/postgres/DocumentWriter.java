@@ -1,5 +1,6 @@
 package io.ibid.postgres;
 
+import io.ibid.core.crdt.Actor;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.data.Modification;
@@ -37,12 +38,16 @@ final class DocumentWriter {
     private final String connector;
     private final Image head;
     private final Transaction transaction;
+    private final Set<Actor> actors;
     private long rejections;
 
-    DocumentWriter(String connector, Image head, Transaction transaction) {
+    /** @param actors receives each actor under which the transaction writes */
+    DocumentWriter(String connector, Image head, Transaction transaction, Set<Actor> actors) {
         this.connector = connector;
         this.head = head;
         this.transaction = transaction;
+        this.actors = actors;
+        actors.add(transaction.lastActor());
     }
 
     long rejections() {
@@ -140,6 +145,7 @@ final class DocumentWriter {
         transaction.savepoint();
         try {
             writes.run();
+            actors.add(transaction.lastActor());
             return null;
         } catch (IbidException e) {
             if (!VALUE_ERRORS.contains(e.code())) {

@@ -49,6 +49,7 @@ final class PostgresConnector implements Connector {
     public void releaseSlot() {
         try (Connection sql = session.connect()) {
             session.positions().release(sql);
+            session.ledger().removeAll(sql);
         } catch (SQLException e) {
             throw slotRemains(SqlErrors.describe(e));
         } catch (IbidException e) {

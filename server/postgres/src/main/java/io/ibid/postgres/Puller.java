@@ -48,6 +48,9 @@ final class Puller implements AutoCloseable {
     static void run(Session session, Worker worker) throws SQLException, InterruptedException {
         Checkpoint stored = session.store().checkpoint();
         session.feed().events(stored.confirmed()); // a restored server must halt before it touches the slot
+        try (Connection brief = worker.own(session.connect())) {
+            session.ledger().open(brief);
+        }
         if (stored.copy() != null) {
             stored = Reconciler.copy(session, worker, stored, stored.copy());
         }
@@ -82,6 +85,7 @@ final class Puller implements AutoCloseable {
         }
         commit();
         stream.confirm(stored.lsn());
+        session.ledger().recordAuthors(sql);
     }
 
     private void advanceBackfill() throws SQLException, InterruptedException {

@@ -52,6 +52,7 @@ final class Reconciler implements Copy.Documents {
             Outbox.Position confirmed = session.feed().readUpTo(planned.confirmed(), pushed, event -> {});
             Reconciler reconciler =
                     new Reconciler(session, worker, store.commit(planned, planned.advanced(0, confirmed)), plan);
+            session.ledger().recordAuthors(sql);
             long lsn = Copy.run(sql, replication, session.slot(), tables, reconciler);
             return store.commit(
                     reconciler.stored,
@@ -89,7 +90,7 @@ final class Reconciler implements Copy.Documents {
     /** Lists the losing values, and writes the document if the row wins. Returns whether the row must change. */
     private boolean settle(Image head, DocumentWriter documents, Table table, DocumentKey key, RowImage row) {
         Value.Struct expected = unconfirmed.replay(head, table, key, row.fields());
-        boolean documentWins = plan.documentWins(table, row.fields() != null) && !isEvicted(head, key);
+        boolean documentWins = plan.documentWins(table, row.fields() != null) && isKnown(head, key);
         if (plan.listsLosses()) {
             Value.Struct document = StoredDocuments.document(head, key);
             Value.Struct lost =
@@ -144,15 +145,15 @@ final class Reconciler implements Copy.Documents {
     private static @Nullable ConnectorEvent eventFor(
             Image head, Table table, DocumentKey key, Value.@Nullable Struct expected) {
         Value.Struct document = StoredDocuments.document(head, key);
-        if (expected == null && document == null) {
+        if (document == null && (expected == null || !isKnown(head, key))) {
             return null;
         }
         ConnectorEvent event = new ConnectorEvent(head.head().commit(), key, expected, document, false);
         return new RowChange(table, event).concernsRow() ? event : null;
     }
 
-    /** An eviction deletes nothing, so the row must stay. */
-    private static boolean isEvicted(Image head, DocumentKey key) {
-        return head.eviction(head.collection(key.collection()), key.id()) != null && head.record(key) == null;
+    /** Whether the store has the document or its deletion. One that is only absent may be evicted, so its row stays. */
+    private static boolean isKnown(Image head, DocumentKey key) {
+        return head.record(key) != null;
     }
 }

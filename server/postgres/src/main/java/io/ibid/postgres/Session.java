@@ -29,6 +29,7 @@ final class Session {
     private final ConnectorStore store;
     private final ConnectorSettings settings;
     private final Positions positions;
+    private final Ledger ledger;
     private final Runnable requireAllowed;
     private final Activity activity;
     private final Worker pull;
@@ -45,6 +46,7 @@ final class Session {
         this.store = store;
         this.settings = ConnectorSettings.parse(configuration);
         this.positions = new Positions(configuration.text(PostgresConnectorType.SLOT));
+        this.ledger = new Ledger(store, positions.slot());
         this.requireAllowed = requireAllowed;
         this.activity = activity;
         String prefix = "ibid-" + store.database().databaseId() + "-connector-" + settings.name() + "-";
@@ -67,6 +69,10 @@ final class Session {
 
     Positions positions() {
         return positions;
+    }
+
+    Ledger ledger() {
+        return ledger;
     }
 
     String slot() {

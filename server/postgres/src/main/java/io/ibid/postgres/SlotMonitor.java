@@ -16,7 +16,7 @@ final class SlotMonitor {
     /** How often the monitor looks for a slot that does not exist yet. */
     private static final long NO_SLOT_POLL_MS = 500;
 
-    /** The heartbeats between two warnings, and between two removals of old rejections. */
+    /** The heartbeats between two warnings, and between two removals of old rejections and ledger entries. */
     private static final int BEATS_PER_CHORE = 60;
 
     private SlotMonitor() {}
@@ -39,6 +39,7 @@ final class SlotMonitor {
                 session.positions().heartbeat(sql); // also wakes the pull, which starts a backfill if one is due
                 if (hasChores) {
                     session.positions().removeOldRejections(sql);
+                    session.ledger().removeExpired(sql);
                 }
             }
             worker.onSuccess();

@@ -13,6 +13,7 @@ import java.util.Objects;
 /** A connector's settings in the definition of its feed, with what it has learned about PostgreSQL. Thread-safe. */
 final class StoredConfiguration {
     private static final String SHAPES = "shapes";
+    private static final String HAS_LEDGER = "hasLedger";
 
     private final FeedStore feeds;
     private final int feed;
@@ -42,6 +43,17 @@ final class StoredConfiguration {
     void extendShape(Table table) throws InterruptedException {
         Value.Struct shapes = shapes();
         store(SHAPES, shapes.with(table.collection(), table.shapeExtending(shapes.get(table.collection()))));
+    }
+
+    /** Whether pushes are recorded in the {@link Ledger}. In a restored store, this holds since the backup. */
+    boolean hasLedger() {
+        return fields().get(HAS_LEDGER).equals(Value.of(true));
+    }
+
+    void storeHasLedger(boolean hasLedger) throws InterruptedException {
+        if (hasLedger != hasLedger()) {
+            store(HAS_LEDGER, Value.of(hasLedger));
+        }
     }
 
     private void store(String name, Value value) throws InterruptedException {

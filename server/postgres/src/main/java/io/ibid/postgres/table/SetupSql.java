@@ -50,6 +50,10 @@ public final class SetupSql {
               connector text, generation text, sequence bigint, collection text NOT NULL, id text NOT NULL,
               sql_state text NOT NULL, constraint_name text, message text NOT NULL,
               rejected_at timestamptz NOT NULL DEFAULT now(), PRIMARY KEY (connector, generation, sequence));
+            CREATE TABLE IF NOT EXISTS ibid.ledger (
+              connector text, key uuid, hlc bigint NOT NULL, epoch bigint NOT NULL, total bigint NOT NULL,
+              expires date, PRIMARY KEY (connector, key));
+            CREATE INDEX IF NOT EXISTS ledger_expires ON ibid.ledger (expires);
 
             DO %1$s
             DECLARE
@@ -90,6 +94,7 @@ public final class SetupSql {
                 EXECUTE format('GRANT SELECT ON %%s TO %%I', t, login);
               END LOOP;
 
+              EXECUTE format('GRANT SELECT, INSERT, UPDATE, DELETE ON ibid.ledger TO %%I', login);
               FOREACH t IN ARRAY writable LOOP
                 EXECUTE format('GRANT INSERT, UPDATE, DELETE ON %%s TO %%I', t, login);
                 FOR part IN SELECT s.oid FROM pg_attrdef a

@@ -42,6 +42,7 @@ final class FeedWriter {
     private final Batch batch;
     private final long commit;
     private final long timeMs;
+    private final boolean isLocal;
     private final StoreId storeId;
     private final SortedMap<Integer, Outbox> outboxes;
     private SortedMap<Integer, FeedDefinition> definitions;
@@ -57,6 +58,7 @@ final class FeedWriter {
         this.batch = batch;
         this.commit = commit;
         this.timeMs = HybridClock.milliseconds(change.hlc());
+        this.isLocal = change instanceof Change.Local;
         this.storeId = base.identity().storeId();
         this.definitions = before.definitions();
         this.outboxes = new TreeMap<>(before.outboxes());
@@ -85,7 +87,7 @@ final class FeedWriter {
                 continue;
             }
             if (source.isOfConnector()) {
-                ConnectorEvent event = ConnectorEvent.of(commit, old, now);
+                ConnectorEvent event = ConnectorEvent.of(commit, old, now, isLocal);
                 if (event != null) {
                     record(feed, entry.getValue(), new Stored(event.encode(timeMs)));
                 }

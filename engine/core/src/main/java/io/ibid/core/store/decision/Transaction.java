@@ -2,6 +2,7 @@ package io.ibid.core.store.decision;
 
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.crdt.Arrivals;
+import io.ibid.core.crdt.Actor;
 import io.ibid.core.crdt.Author;
 import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.Document;
@@ -85,6 +86,7 @@ public final class Transaction implements Target {
     private int sidePutsAtSavepoint;
     private final Author epochAuthor;
     private final int opening;
+    private @Nullable Dot lastEvent;
     private Permissions author = Permissions.ALL;
     /** The store's epoch after this transaction. */
     private long nextEpoch;
@@ -506,8 +508,14 @@ public final class Transaction implements Target {
             }
             dot = new Dot(time, pending.stub().author(vv, epochAuthor).actorFor(vv, opening));
             pending.begin(dot);
+            lastEvent = dot;
         }
         return dot;
+    }
+
+    /** Returns the actor of the event that was begun last. Before the first, it is the actor for a new document. */
+    public Actor lastActor() {
+        return lastEvent == null ? epochAuthor.actor(opening) : lastEvent.actor();
     }
 
     /**

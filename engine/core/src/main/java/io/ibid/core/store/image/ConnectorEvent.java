@@ -1,5 +1,6 @@
 package io.ibid.core.store.image;
 
+import io.ibid.core.crdt.Document;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.value.ByteReader;
@@ -8,6 +9,8 @@ import io.ibid.core.value.Cbor;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,18 +19,42 @@ import org.jspecify.annotations.Nullable;
  * @param before null if the document was absent or a husk
  * @param after null if the document is deleted, even if concurrent updates have left a husk of it
  * @param isHusk whether {@code after} holds only updates that have reached a deleted document
+ * @param writes what a merge has brought; empty for a write of this store
  */
 public record ConnectorEvent(
-        long commit, DocumentKey key, Value.@Nullable Struct before, Value.@Nullable Struct after, boolean isHusk) {
+        long commit, DocumentKey key, Value.@Nullable Struct before, Value.@Nullable Struct after, boolean isHusk, List<FieldWrite> writes) {
 
-    /** Returns the event of a write, or null if a connector sees no change. */
-    public static @Nullable ConnectorEvent of(long commit, @Nullable Record old, Record now) {
+    public ConnectorEvent(long commit, DocumentKey key, Value.@Nullable Struct before, Value.@Nullable Struct after, boolean isHusk) {
+        this(commit, key, before, after, isHusk, List.of());
+    }
+
+    /** Returns the event of a write or a merge, or null if a connector sees no change. */
+    public static @Nullable ConnectorEvent of(long commit, @Nullable Record old, Record now, boolean isLocal) {
         Value.Struct before = old != null && old.isVisible(true) ? old.row().document() : null;
         Value.Struct after = now.isVisible(before != null) ? now.row().document() : null;
-        if (after == null ? before == null : after.equals(before)) {
+        if (before == null && after == null) {
             return null;
         }
-        return new ConnectorEvent(commit, now.key(), before, after, after != null && !now.isVisible(true));
+        List<FieldWrite> writes = isLocal ? List.of() : FieldWrite.between(old == null ? new Document() : old.document(), now.document());
+        if (after != null && after.equals(before) && !hasShare(writes)) {
+            return null;
+        }
+        return new ConnectorEvent(commit, now.key(), before, after, after != null && !now.isVisible(true), writes);
+    }
+
+    /** Increments that cancel out still make an event, because PostgreSQL may have only some of them. */
+    private static boolean hasShare(List<FieldWrite> writes) {
+        for (FieldWrite write : writes) {
+            if (write.share() != null) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns this event as a change between other values. */
+    public ConnectorEvent between(Value.@Nullable Struct from, Value.@Nullable Struct to) {
+        return new ConnectorEvent(commit, key, from, to, isHusk, writes);
     }
 
     public FeedEvent encode(long timeMs) {
@@ -36,6 +63,9 @@ public record ConnectorEvent(
         out.varint(commit).varint(isHusk ? 1 : 0);
         Cbor.write(out, before == null ? Value.NULL : before);
         Cbor.write(out, after == null ? Value.NULL : after);
+        for (FieldWrite write : writes) {
+            write.write(out);
+        }
         return new FeedEvent(timeMs, key.collection().getBytes(StandardCharsets.UTF_8), out.toByteArray());
     }
 
@@ -45,7 +75,13 @@ public record ConnectorEvent(
         DocumentKey key = readKey(event, in);
         long commit = in.varint();
         boolean isHusk = in.varint(1) == 1;
-        return new ConnectorEvent(commit, key, readDocument(in), readDocument(in), isHusk);
+        Value.Struct before = readDocument(in);
+        Value.Struct after = readDocument(in);
+        List<FieldWrite> writes = new ArrayList<>();
+        while (in.remaining() > 0) {
+            writes.add(FieldWrite.read(in));
+        }
+        return new ConnectorEvent(commit, key, before, after, isHusk, writes);
     }
 
     /** Decodes only the key. */

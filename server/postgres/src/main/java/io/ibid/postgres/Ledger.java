@@ -1,0 +1,215 @@
+package io.ibid.postgres;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.ibid.core.crdt.Actor;
+import io.ibid.core.store.image.ConnectorEvent;
+import io.ibid.core.store.image.FieldWrite;
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.value.ByteWriter;
+import io.ibid.core.value.Cbor;
+import io.ibid.postgres.table.Sql;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The table {@code ibid.ledger}, which makes the push idempotent. For each row and actor it has the time of the newest
+ * write that was pushed, and for a counter also the actor's total. It also names the authors under which the server
+ * writes. So a write that the server has lost, in a restore or by an eviction, is not applied again when a device brings
+ * it back. Thread-safe.
+ */
+final class Ledger {
+    private static final Logger LOG = LoggerFactory.getLogger(Ledger.class);
+
+    private static final int KEPT_DAYS = 90;
+
+    /** An actor begins with its author, which outlasts a restart. */
+    private static final int AUTHOR_BYTES = 12;
+
+    private static final String IS_WRITABLE = """
+            SELECT FROM unnest(ARRAY['SELECT', 'INSERT', 'UPDATE', 'DELETE']) AS privilege
+            HAVING bool_and(has_table_privilege(to_regclass('ibid.ledger'), privilege))""";
+
+    /** Looks up each key alone, so that no plan scans the table while its statistics are stale. */
+    private static final String FIND = """
+            SELECT wanted, hlc, epoch, total FROM unnest(CAST(? AS uuid[])) AS wanted,
+            LATERAL (SELECT * FROM ibid.ledger WHERE connector = ? AND key = wanted LIMIT 1) AS found""";
+
+    private static final String UPSERT = """
+            INSERT INTO ibid.ledger AS old (connector, expires, key, hlc, epoch, total)
+            SELECT ?, CASE WHEN ? THEN current_date + %d END, *
+            FROM unnest(CAST(? AS uuid[]), CAST(? AS bigint[]), CAST(? AS bigint[]), CAST(? AS bigint[]))
+            ON CONFLICT (connector, key) DO UPDATE
+            SET hlc = EXCLUDED.hlc, epoch = EXCLUDED.epoch, total = EXCLUDED.total, expires = EXCLUDED.expires
+            WHERE old.hlc < EXCLUDED.hlc""".formatted(KEPT_DAYS);
+
+    /** What PostgreSQL has of one actor's writes. The last two numbers are 0 unless the entry is a counter's. */
+    record Entry(long hlc, long epochHlc, long total) {
+        /** PostgreSQL has all that the server writes: the connector's writes come from there. */
+        static final Entry EVERYTHING = new Entry(Long.MAX_VALUE, 0, 0);
+
+        static Entry of(FieldWrite write) {
+            FieldWrite.Share share = write.share();
+            long hlc = write.dot().hlc();
+            return share == null ? new Entry(hlc, 0, 0) : new Entry(hlc, share.epochHlc(), share.after());
+        }
+
+        Entry newer(Entry other) {
+            return other.hlc > hlc ? other : this;
+        }
+    }
+
+    private final ConnectorStore store;
+    private final String slot;
+    private final Set<Actor> recordedActors = ConcurrentHashMap.newKeySet();
+    private volatile boolean exists;
+
+    Ledger(ConnectorStore store, String slot) {
+        this.store = store;
+        this.slot = slot;
+    }
+
+    /** Looks for the table, which a database lacks if an earlier setup script has prepared it. */
+    void open(Connection sql) throws SQLException, InterruptedException {
+        exists = isWritable(sql);
+        store.configuration().storeHasLedger(exists);
+        if (!exists) {
+            LOG.warn(
+                    "The connector with the slot {} cannot write ibid.ledger, so increments may count twice after a"
+                            + " restore. Run the SQL of `ibid connectors setup` again, and restart the server",
+                    slot);
+        }
+    }
+
+    private static boolean isWritable(Connection sql) throws SQLException {
+        return Sql.exists(sql, IS_WRITABLE);
+    }
+
+    /** Returns the changes without the writes that earlier transactions have pushed. */
+    List<PendingChange> withoutRepeats(Connection sql, List<PendingChange> changes) throws SQLException {
+        Set<UUID> keys = new HashSet<>();
+        Map<Actor, UUID> authors = new HashMap<>();
+        for (PendingChange pending : changes) {
+            ConnectorEvent event = pending.change().event();
+            for (FieldWrite write : event.writes()) {
+                keys.add(keyOf(event.key(), write));
+                keys.add(authors.computeIfAbsent(write.dot().actor(), Ledger::keyOf));
+            }
+        }
+        Map<UUID, Entry> found = exists && !keys.isEmpty() ? find(sql, keys) : Map.of();
+        if (found.isEmpty()) {
+            return changes;
+        }
+        return changes.stream()
+                .map(pending -> {
+                    ConnectorEvent event = pending.change().event();
+                    ConnectorEvent rest = Repeats.remove(event, write -> entryFor(found, authors, event, write));
+                    return new PendingChange(pending.sequence(), new RowChange(pending.change().table(), rest));
+                })
+                .toList();
+    }
+
+    private static @Nullable Entry entryFor(
+            Map<UUID, Entry> found, Map<Actor, UUID> authors, ConnectorEvent event, FieldWrite write) {
+        Entry ofAuthor = found.get(authors.get(write.dot().actor()));
+        return ofAuthor != null ? ofAuthor : found.get(keyOf(event.key(), write));
+    }
+
+    private Map<UUID, Entry> find(Connection sql, Set<UUID> keys) throws SQLException {
+        Map<UUID, Entry> found = new HashMap<>();
+        Sql.query(
+                        sql,
+                        FIND,
+                        row -> Map.entry(
+                                row.getObject(1, UUID.class), new Entry(row.getLong(2), row.getLong(3), row.getLong(4))),
+                        sql.createArrayOf("uuid", keys.toArray()),
+                        slot)
+                .forEach(entry -> found.put(entry.getKey(), entry.getValue()));
+        return found;
+    }
+
+    /** Records the writes of changes in the transaction of their push, after the last {@link #withoutRepeats}. */
+    void record(Connection sql, List<PendingChange> changes) throws SQLException {
+        Map<UUID, Entry> entries = new HashMap<>();
+        for (PendingChange pending : changes) {
+            ConnectorEvent event = pending.change().event();
+            event.writes().forEach(write -> entries.merge(keyOf(event.key(), write), Entry.of(write), Entry::newer));
+        }
+        upsert(sql, entries, true);
+    }
+
+    /** Records the authors under which the connector has written, unless that is done already. */
+    void recordAuthors(Connection sql) throws SQLException {
+        Set<Actor> actors = new HashSet<>(store.actors());
+        actors.removeAll(recordedActors);
+        Map<UUID, Entry> entries = new HashMap<>();
+        actors.forEach(actor -> entries.put(keyOf(actor), Entry.EVERYTHING));
+        upsert(sql, entries, false);
+        recordedActors.addAll(actors);
+    }
+
+    private void upsert(Connection sql, Map<UUID, Entry> entries, boolean expires) throws SQLException {
+        if (!exists || entries.isEmpty()) {
+            return;
+        }
+        try (PreparedStatement upsert = sql.prepareStatement(UPSERT)) {
+            upsert.setString(1, slot);
+            upsert.setBoolean(2, expires);
+            upsert.setArray(3, sql.createArrayOf("uuid", entries.keySet().toArray()));
+            upsert.setObject(4, column(entries, Entry::hlc));
+            upsert.setObject(5, column(entries, Entry::epochHlc));
+            upsert.setObject(6, column(entries, Entry::total));
+            upsert.executeUpdate();
+        }
+    }
+
+    private static long[] column(Map<UUID, Entry> entries, ToLongFunction<Entry> number) {
+        return entries.values().stream().mapToLong(number).toArray();
+    }
+
+    void removeExpired(Connection sql) throws SQLException {
+        remove(sql, " AND expires < current_date");
+    }
+
+    void removeAll(Connection sql) throws SQLException {
+        remove(sql, "");
+    }
+
+    private void remove(Connection sql, String condition) throws SQLException {
+        if (isWritable(sql)) {
+            try (PreparedStatement delete =
+                    sql.prepareStatement("DELETE FROM ibid.ledger WHERE connector = ?" + condition)) {
+                delete.setString(1, slot);
+                delete.executeUpdate();
+            }
+        }
+    }
+
+    /** A counter has its own entry. All other writes of an actor to a row share one, as in a version vector. */
+    private static UUID keyOf(DocumentKey document, FieldWrite write) {
+        ByteWriter name = new ByteWriter(96).bytes(write.dot().actor().bytes());
+        name.blob(document.collection().getBytes(UTF_8));
+        Cbor.write(name, document.id().value());
+        if (write.share() != null) {
+            write.path().keys().forEach(key -> name.blob(key.getBytes(UTF_8)));
+        }
+        return UUID.nameUUIDFromBytes(name.toByteArray());
+    }
+
+    private static UUID keyOf(Actor actor) {
+        return UUID.nameUUIDFromBytes(Arrays.copyOf(actor.bytes(), AUTHOR_BYTES));
+    }
+}

@@ -1,0 +1,137 @@
+package io.ibid.postgres;
+
+import io.ibid.core.store.image.ConnectorEvent;
+import io.ibid.core.store.image.FieldWrite;
+import io.ibid.core.value.Path;
+import io.ibid.core.value.Value;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** Removes from an event the writes that PostgreSQL has already, according to the {@link Ledger}. Used once. */
+final class Repeats {
+    /** Differs from every value of a column, since PostgreSQL's text has no NUL. */
+    private static final Value UNKNOWN = Value.of("\0");
+
+    interface Entries {
+        Ledger.@Nullable Entry of(FieldWrite write);
+    }
+
+    private final ConnectorEvent event;
+
+    /** The paths with a write that PostgreSQL has, wholly or in part. */
+    private final Set<Path> repeated = new HashSet<>();
+
+    /** The paths with a write that PostgreSQL lacks, other than an increment. */
+    private final SortedSet<Path> assigned = new TreeSet<>();
+
+    /** For each counter, the sum of the increments that PostgreSQL lacks. */
+    private final Map<Path, Long> increments = new HashMap<>();
+
+    private final Set<Path> restarted = new HashSet<>();
+
+    private Repeats(ConnectorEvent event) {
+        this.event = event;
+    }
+
+    static ConnectorEvent remove(ConnectorEvent event, Entries entries) {
+        Repeats repeats = new Repeats(event);
+        event.writes().forEach(write -> repeats.add(write, entries.of(write)));
+        return repeats.repeated.isEmpty() || event.isHusk() ? event : repeats.rest();
+    }
+
+    private void add(FieldWrite write, Ledger.@Nullable Entry pushed) {
+        FieldWrite.Share share = write.share();
+        if (pushed != null && pushed.hlc() >= write.dot().hlc()) {
+            repeated.add(write.path());
+        } else if (share == null) {
+            assigned.add(write.path());
+        } else if (pushed != null && pushed.hlc() > share.knownHlc() && pushed.epochHlc() == share.epochHlc()) {
+            repeated.add(write.path());
+            increments.merge(write.path(), share.after() - pushed.total(), Long::sum);
+        } else {
+            increments.merge(write.path(), share.after() - share.before(), Long::sum);
+            if (share.epochHlc() != 0) {
+                restarted.add(write.path());
+            }
+        }
+    }
+
+    private ConnectorEvent rest() {
+        Value.Struct before = event.before();
+        Value.Struct after = event.after();
+        if (before != null && after != null) {
+            return event.between(before, withoutRepeats(before, after));
+        }
+        if (!repeated.contains(Path.ROOT) || assigned.contains(Path.ROOT)) {
+            return event;
+        }
+        // PostgreSQL has had this insert or deletion, and the row may have gone or come back since.
+        return after == null ? event.between(before, before) : event.between(withoutNewWrites(after), after);
+    }
+
+    /** Returns the document that the new writes alone would have made. */
+    private Value.Struct withoutRepeats(Value.Struct before, Value.Struct after) {
+        Value.Struct rest = after;
+        for (Path path : repeated) {
+            Long increment = increments.get(path);
+            Path outermost = outermostWithoutNewWrite(path);
+            if (increment != null) {
+                rest = with(rest, path, 0, Value.of(number(at(before, path)) + increment));
+            } else if (outermost != null) {
+                rest = with(rest, outermost, 0, at(before, outermost));
+            }
+        }
+        return rest;
+    }
+
+    private @Nullable Path outermostWithoutNewWrite(Path path) {
+        for (int depth = 1; depth <= path.depth(); depth++) {
+            Path prefix = new Path(path.keys().subList(0, depth));
+            SortedSet<Path> from = assigned.tailSet(prefix);
+            if ((from.isEmpty() || !from.first().startsWith(prefix))
+                    && increments.keySet().stream().noneMatch(counter -> counter.startsWith(prefix))) {
+                return prefix;
+            }
+        }
+        return null;
+    }
+
+    /** Returns a document that differs from this one in the new writes alone, which makes an update of an insert. */
+    private Value.Struct withoutNewWrites(Value.Struct after) {
+        Value.Struct earlier = after;
+        for (Path path : assigned) {
+            earlier = with(earlier, path, 0, UNKNOWN);
+        }
+        for (Map.Entry<Path, Long> increment : increments.entrySet()) {
+            Path path = increment.getKey();
+            boolean isAssigned = assigned.contains(path) || (restarted.contains(path) && !repeated.contains(path));
+            Value start = isAssigned ? UNKNOWN : Value.of(number(at(after, path)) - increment.getValue());
+            earlier = with(earlier, path, 0, start);
+        }
+        return earlier;
+    }
+
+    private static long number(Value value) {
+        Long number = Values.difference(Value.of(0), value);
+        return number == null ? 0 : number;
+    }
+
+    private static Value at(Value.Struct document, Path path) {
+        Value value = document;
+        for (String key : path.keys()) {
+            value = value instanceof Value.Struct fields ? fields.get(key) : Value.MISSING;
+        }
+        return value;
+    }
+
+    private static Value.Struct with(Value parent, Path path, int depth, Value value) {
+        Value.Struct fields = parent instanceof Value.Struct present ? present : Value.Struct.EMPTY;
+        String key = path.key(depth);
+        return fields.with(key, depth + 1 == path.depth() ? value : with(fields.get(key), path, depth + 1, value));
+    }
+}
