@@ -103,7 +103,7 @@ final class LargeCommit {
     void apply(Connection sql) throws SQLException {
         PartAction attempt = part -> {
             part.forEach(change -> refusals.remove(change.sequence()));
-            new PushBatch(sql, part).apply().forEach((change, refusal) -> refusals.put(change.sequence(), refusal));
+            new PushBatch(sql, session.ledger().withoutRepeats(sql, part)).apply().forEach((change, refusal) -> refusals.put(change.sequence(), refusal));
         };
         forEachPart(sequence -> true, attempt);
         int before;
@@ -115,6 +115,7 @@ final class LargeCommit {
                     .collect(Collectors.toSet());
             forEachPart(retried::contains, attempt);
         } while (refusals.size() < before);
+        forEachPart(sequence -> true, part -> session.ledger().record(sql, part));
         forEachPart(refusals::containsKey, part -> {
             Map<PendingChange, Refusal> rejected = new HashMap<>();
             part.forEach(change -> rejected.put(change, Objects.requireNonNull(refusals.get(change.sequence()))));

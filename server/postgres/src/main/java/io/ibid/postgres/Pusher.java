@@ -148,6 +148,7 @@ final class Pusher {
         if (changes.stream().anyMatch(pending -> pending.change().changesOtherFields())) {
             changes = changes(from, events, session.reloadTables(sql));
         }
+        changes = session.ledger().withoutRepeats(sql, changes);
         PushBatch batch = new PushBatch(sql, changes); // before the transaction, which must not be idle for long
         sql.setAutoCommit(false);
         if (events.size() == 1 && contendedAttempts > 0) {
@@ -166,6 +167,7 @@ final class Pusher {
             if (!refusals.isEmpty()) {
                 session.positions().reject(sql, from.generation(), refusals);
             }
+            session.ledger().record(sql, changes);
             sql.commit();
             session.activity().onPushed(events.size());
         } else {

@@ -9,8 +9,10 @@ import static io.ibid.postgres.ConnectorThreshold.CONNECTOR_RETAINED_WAL_BYTES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.threshold.ThresholdCoverage;
 import io.ibid.core.threshold.Tuning;
+import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
@@ -38,6 +40,7 @@ import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -434,7 +437,7 @@ class ConnectorTest {
     }
 
     @Test
-    void keeping_ibid_spares_the_row_of_an_evicted_document() throws Exception {
+    void keeping_ibid_deletes_only_the_rows_of_deleted_documents() throws Exception {
         sql(STOCK + "INSERT INTO stock VALUES (1, 5), (2, 6)");
         connect("stock");
         connectors.close();
@@ -447,8 +450,42 @@ class ConnectorTest {
         awaitState(Connector.State.STREAMING);
         awaitConfirmation();
 
-        assertThat(sql("SELECT id FROM stock")).containsExactly("1");
-        awaitDocuments("SELECT _id, shelf FROM stock", "{'_id':1,'shelf':5}");
+        assertThat(sql("SELECT id FROM stock ORDER BY id")).containsExactly("1", "3");
+        awaitDocuments("SELECT _id, shelf FROM stock ORDER BY _id", "{'_id':1,'shelf':5}", "{'_id':3,'shelf':7}");
+    }
+
+    @Test
+    @Tag("long")
+    void the_second_attempt_of_a_first_copy_writes_only_what_differs() throws Exception {
+        sql(STOCK + "INSERT INTO stock SELECT n, 1 FROM generate_series(1, 2500) n");
+        connectors.close();
+        FeedHosts none = new FeedHosts(List.of());
+        AtomicBoolean stopsAfterOneBatch = new AtomicBoolean(true);
+        connectors = new Connectors(
+                database,
+                () -> stopsAfterOneBatch.get() && StoredDocuments.hasDocuments(database, "stock") ? none : allowed);
+        sql(SetupSql.of("shop", LocalPostgres.USER, List.of("stock"), List.of()));
+        String request = "{'name':'shop','postgres':'%s','password':'%s','tables':['stock'],'counters':['stock.shelf']}";
+        connectors.create(json(request.formatted(postgres.url("postgres"), postgres.password())), Role.ADMIN);
+        awaitState(Connector.State.FAILING);
+        awaitDocuments("SELECT count(*) AS n FROM stock", "{'n':2000}");
+        long copiedAt = commitOfStock(4);
+
+        sql("DELETE FROM stock WHERE id = 1; UPDATE stock SET shelf = 11 WHERE id = 2");
+        dql("UPDATE stock APPLY shelf INCREMENT BY 100 WHERE _id = 3");
+        stopsAfterOneBatch.set(false);
+        awaitState(Connector.State.STREAMING);
+        awaitConfirmation();
+
+        awaitDocuments("SELECT count(*) AS n, sum(shelf) AS total FROM stock", "{'n':2499,'total':2609}");
+        assertThat(sql("SELECT sum(shelf) FROM stock")).containsExactly("2609");
+        assertThat(commitOfStock(4)).isEqualTo(copiedAt);
+    }
+
+    private long commitOfStock(int id) {
+        DocumentKey key = new DocumentKey("stock", DocumentId.of(Value.of(id)));
+        return database.feeds()
+                .readPublished(published -> Objects.requireNonNull(published.image().record(key)).commit());
     }
 
     @Test

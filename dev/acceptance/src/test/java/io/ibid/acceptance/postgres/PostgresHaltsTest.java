@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ibid.acceptance.mesh.Fixture;
 import io.ibid.acceptance.mesh.Fixture.Member;
 import io.ibid.core.value.Json;
+import io.ibid.core.value.Value;
 import io.ibid.testbed.LocalPostgres;
 import java.nio.file.Path;
 import java.util.List;
@@ -16,6 +17,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each test halts the connector, follows the remedy that it names, and looks for what each side had written. */
 @Tag("long")
@@ -202,9 +205,7 @@ class PostgresHaltsTest {
         servers.close();
         shop.sql("UPDATE orders SET state = 'paid' WHERE id = 'a'");
 
-        Shop.ibid(Stream.of("restore", backup, "--data=" + folder.resolve("restored")));
-        shop.useServers(serve("restored"));
-        shop.awaitHalt();
+        restore(backup);
         shop.goOnline(till);
         shop.waiting()
                 .untilValue(() -> shop.administer("dql", "SELECT note FROM orders"), rows -> rows.contains("window"));
@@ -214,6 +215,75 @@ class PostgresHaltsTest {
         assertThat(shop.sql("TABLE orders ORDER BY id; SELECT shelf FROM stock"))
                 .containsExactly("a|paid|", "b|open|window", "7");
         assertBothWaysWork();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_device_brings_to_a_restored_server_only_what_postgres_lacks(boolean returnsBeforeResync) throws Exception {
+        connect();
+        till.execute("UPDATE stock APPLY shelf INCREMENT BY 10");
+        shop.settle();
+        String backup = folder.resolve("monday.backup").toString();
+        shop.administer("backup", backup);
+        till.execute("UPDATE stock APPLY shelf INCREMENT BY -1");
+        till.execute("UPDATE orders SET state = 'held' WHERE _id = 'a'");
+        till.execute("DELETE FROM orders WHERE _id = 'c'");
+        till.execute("INSERT INTO orders DOCUMENTS ({'_id': 'd', 'state': 'new'})");
+        shop.sql("""
+                UPDATE stock SET shelf = shelf - 2 WHERE id = 'tea'; UPDATE orders SET state = 'paid' WHERE id = 'b';
+                INSERT INTO stock VALUES ('chai', 50, NULL); INSERT INTO orders VALUES ('e', 'new', NULL)""");
+        shop.settle();
+        shop.goOffline(till);
+        servers.close();
+        shop.sql("""
+                UPDATE orders SET state = 'open'; INSERT INTO orders VALUES ('c', 'open', NULL);
+                DELETE FROM orders WHERE id > 'c'; UPDATE stock SET shelf = 40 WHERE id = 'chai'""");
+        till.execute("UPDATE stock APPLY shelf INCREMENT BY 1");
+        till.execute("UPDATE orders SET note = 'aisle' WHERE _id = 'a'");
+
+        restore(backup);
+        if (returnsBeforeResync) {
+            shop.goOnline(till);
+            shop.waiting()
+                    .untilValue(() -> shop.administer("dql", "SELECT note FROM orders"), rows -> rows.contains("aisle"));
+        }
+        shop.administer("connectors", "resync", shop.name, "--keep", "postgres");
+        shop.waiting().untilTrue(() -> shop.status().get("state").equals(Value.of("streaming")));
+        shop.settle();
+
+        shop.waiting()
+                .untilValue(
+                        () -> shop.sql("TABLE orders ORDER BY id; SELECT id, shelf FROM stock ORDER BY id"),
+                        List.of("a|open|aisle", "b|open|", "c|open|", "chai|41", "tea|18")::equals);
+        shop.settle();
+    }
+
+    @Test
+    void an_evicted_document_keeps_its_row_when_ibid_wins() {
+        connect();
+        till.execute("INSERT INTO orders DOCUMENTS ({'_id': 'd', 'state': 'new'})");
+        shop.settle();
+        shop.goOffline(till);
+        shop.administer("dql", "EVICT FROM orders WHERE _id = 'd'");
+        shop.sql("TRUNCATE products");
+        resync("TRUNCATE", "ibid");
+
+        assertThat(shop.sql("SELECT state FROM orders WHERE id = 'd'")).containsExactly("new");
+    }
+
+    @Test
+    void a_connector_without_a_ledger_keeps_working() {
+        connect();
+        shop.sql("DROP TABLE ibid.ledger; TRUNCATE products");
+        resync("TRUNCATE", "postgres");
+
+        assertBothWaysWork();
+    }
+
+    private void restore(String backup) {
+        Shop.ibid(Stream.of("restore", backup, "--data=" + folder.resolve("restored")));
+        shop.useServers(serve("restored"));
+        shop.awaitHalt();
     }
 
     @Test

@@ -12,9 +12,18 @@ import io.ibid.server.routing.Exchange;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The routes that create, list and drop the databases of a server. */
 public final class DatabasesHandler {
+    private static final Logger LOG = LoggerFactory.getLogger(DatabasesHandler.class);
+
+    private static final String SLOTS_MAY_REMAIN = "The database was not open on this server. If it had a PostgreSQL"
+            + " connector, its replication slot may remain and fill PostgreSQL's disk. Find it with SELECT slot_name"
+            + " FROM pg_replication_slots WHERE starts_with(slot_name, 'ibid_') AND NOT active, and drop it with"
+            + " SELECT pg_drop_replication_slot('NAME').";
+
     private final Databases databases;
     private final AuditLog audit;
 
@@ -32,20 +41,26 @@ public final class DatabasesHandler {
                     "cannot create a database: the body must be an object with one string, \"id\"");
         }
         databases.hosts().requireUnused(id, exchange.header(HeaderNames.HOST));
-        respond(exchange, 201, "database.create", databases.create(id));
+        exchange.sendJson(201, audited(exchange, "database.create", databases.create(id)));
     }
 
     public void drop(Exchange exchange) {
-        requireNoConnector(exchange.parameter("id"));
+        HostedDatabase hosted = databases.hosted(exchange.parameter("id"));
+        if (hosted != null) {
+            requireNoConnector(hosted);
+        }
         String id = databases.drop(exchange.parameter("id"));
-        respond(exchange, 200, "database.drop", id);
+        Value.Struct dropped = audited(exchange, "database.drop", id);
+        if (hosted == null) {
+            LOG.warn("The database {} is dropped. {}", id, SLOTS_MAY_REMAIN);
+            dropped = dropped.with("warning", Value.of(SLOTS_MAY_REMAIN));
+        }
+        exchange.sendJson(200, dropped);
     }
 
     /** The slot of a dropped database's connector would fill PostgreSQL's disk, and nothing would report it. */
-    private void requireNoConnector(String id) {
-        HostedDatabase database = databases.hosted(id);
-        if (database != null
-                && database.open().feeds().feeds().definitions().values().stream()
+    private static void requireNoConnector(HostedDatabase database) {
+        if (database.open().feeds().feeds().definitions().values().stream()
                         .anyMatch(feed -> feed.source().isOfConnector())) {
             throw Failure.conflict("cannot drop the database " + database.id()
                             + ": delete its connectors first, which drops their replication slots")
@@ -53,10 +68,10 @@ public final class DatabasesHandler {
         }
     }
 
-    private void respond(Exchange exchange, int status, String action, String id) {
+    private Value.Struct audited(Exchange exchange, String action, String id) {
         Value.Struct database = Value.Struct.builder(1).put("id", Value.of(id)).build();
         audit.record(exchange, action, database);
-        exchange.sendJson(status, database);
+        return database;
     }
 
     public void list(Exchange exchange) {

@@ -858,7 +858,7 @@ paths:
         content:
           application/json: {schema: {$ref: '#/components/schemas/DatabaseName'}, example: {id: shop}}
       responses:
-        '201': {description: The database is served., content: &databaseName {application/json: {schema: {$ref: '#/components/schemas/DatabaseName'}}}}
+        '201': {description: The database is served., content: {application/json: {schema: {$ref: '#/components/schemas/DatabaseName'}}}}
         '409': {description: '`http/conflict`: the id or its folder is taken, or the server has too many databases.', content: *failure}
         <<: *bodyErrors
     get:
@@ -879,7 +879,16 @@ paths:
       x-server-only: true
       parameters: [{name: id, in: path, required: true, schema: {type: string}, example: shop}]
       responses:
-        '200': {description: The database is gone., content: *databaseName}
+        '200':
+          description: The database is gone.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [id]
+                properties:
+                  id: {type: string}
+                  warning: {type: string, description: 'Present if this server could not check for connectors, whose slots may remain.'}
         '404': {$ref: '#/components/responses/NotFound'}
         '409': {description: '`http/conflict`: it is the main database, or it has a connector.', content: *failure}
         <<: *errors

@@ -125,7 +125,7 @@ final class DatabasesTest {
         assertThat(drop("shop")).startsWith("409").contains("delete its connectors first");
 
         feeds.delete(feed);
-        assertThat(drop("shop")).startsWith("200");
+        assertThat(drop("shop")).startsWith("200").doesNotContain("warning");
     }
 
     @Test
@@ -260,7 +260,7 @@ final class DatabasesTest {
         assertThat(run("/lost", SELECT)).startsWith("503");
         assertThat(selectAt("lost.example.com", "")).startsWith("HTTP/1.1 503 ");
         assertThat(list()).contains("is missing");
-        assertThat(drop("lost")).startsWith("200");
+        assertThat(drop("lost")).startsWith("200").contains("warning", "SELECT pg_drop_replication_slot(");
         assertThat(list()).doesNotContain("lost");
     }
 
