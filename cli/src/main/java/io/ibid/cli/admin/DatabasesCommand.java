@@ -104,7 +104,9 @@ public final class DatabasesCommand extends ResourceCommand {
 
     private void report(String verb, Value.Struct database) {
         Value warning = database.get("warning");
-        print(database, verb + " the database " + Printable.json(database.get("id"))
-                + (warning instanceof Value.Text ? "; warning: " + Printable.json(warning) : ""));
+        print(
+                database,
+                verb + " the database " + Printable.json(database.get("id"))
+                        + (warning instanceof Value.Text ? "; warning: " + Printable.json(warning) : ""));
     }
 }

@@ -62,7 +62,8 @@ final class ConnectorFeed {
     /** Returns the position from which the feed has all events since it lost some, or else its end. */
     Outbox.Position afterLoss(Image image) {
         Outbox outbox = image.feeds().outbox(feed);
-        FeedEvent first = outbox.pendingEvents() == 0 ? null : event(image, outbox.first().sequence());
+        FeedEvent first =
+                outbox.pendingEvents() == 0 ? null : event(image, outbox.first().sequence());
         return first != null && first.isRequeryRequired() ? outbox.first().after(first) : outbox.next();
     }
 

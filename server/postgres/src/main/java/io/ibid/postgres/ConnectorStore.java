@@ -150,7 +150,9 @@ final class ConnectorStore {
                     && !events.hasLostEvents(image, old.confirmed())) {
                 planned = old.withCopy(plan);
             } else {
-                Outbox.Position start = plan.kind() == CopyPlan.Kind.FIRST ? outbox.first() : keepsEvents ? events.afterLoss(image) : outbox.next();
+                Outbox.Position start = plan.kind() == CopyPlan.Kind.FIRST
+                        ? outbox.first()
+                        : keepsEvents ? events.afterLoss(image) : outbox.next();
                 planned = new Checkpoint(newGeneration, 0, start, old == null ? 0 : old.rejections(), plan);
             }
             return head.localState(List.of(planned.toSidePut(feed)));

@@ -103,7 +103,9 @@ final class LargeCommit {
     void apply(Connection sql) throws SQLException {
         PartAction attempt = part -> {
             part.forEach(change -> refusals.remove(change.sequence()));
-            new PushBatch(sql, session.ledger().withoutRepeats(sql, part)).apply().forEach((change, refusal) -> refusals.put(change.sequence(), refusal));
+            new PushBatch(sql, session.ledger().withoutRepeats(sql, part))
+                    .apply()
+                    .forEach((change, refusal) -> refusals.put(change.sequence(), refusal));
         };
         forEachPart(sequence -> true, attempt);
         int before;

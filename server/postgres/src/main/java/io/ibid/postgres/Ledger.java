@@ -117,7 +117,8 @@ final class Ledger {
                 .map(pending -> {
                     ConnectorEvent event = pending.change().event();
                     ConnectorEvent rest = Repeats.remove(event, write -> entryFor(found, authors, event, write));
-                    return new PendingChange(pending.sequence(), new RowChange(pending.change().table(), rest));
+                    return new PendingChange(
+                            pending.sequence(), new RowChange(pending.change().table(), rest));
                 })
                 .toList();
     }
@@ -134,7 +135,8 @@ final class Ledger {
                         sql,
                         FIND,
                         row -> Map.entry(
-                                row.getObject(1, UUID.class), new Entry(row.getLong(2), row.getLong(3), row.getLong(4))),
+                                row.getObject(1, UUID.class),
+                                new Entry(row.getLong(2), row.getLong(3), row.getLong(4))),
                         sql.createArrayOf("uuid", keys.toArray()),
                         slot)
                 .forEach(entry -> found.put(entry.getKey(), entry.getValue()));

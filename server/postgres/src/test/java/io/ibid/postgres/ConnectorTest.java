@@ -37,10 +37,10 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -465,8 +465,9 @@ class ConnectorTest {
                 database,
                 () -> stopsAfterOneBatch.get() && StoredDocuments.hasDocuments(database, "stock") ? none : allowed);
         sql(SetupSql.of("shop", LocalPostgres.USER, List.of("stock"), List.of()));
-        String request = "{'name':'shop','postgres':'%s','password':'%s','tables':['stock'],'counters':['stock.shelf']}";
-        connectors.create(json(request.formatted(postgres.url("postgres"), postgres.password())), Role.ADMIN);
+        String request = "{'name':'shop','postgres':'%s','password':'%s','tables':['stock'],'counters':['stock.shelf']}"
+                .formatted(postgres.url("postgres"), postgres.password());
+        connectors.create(json(request), Role.ADMIN);
         awaitState(Connector.State.FAILING);
         awaitDocuments("SELECT count(*) AS n FROM stock", "{'n':2000}");
         long copiedAt = commitOfStock(4);
@@ -485,7 +486,8 @@ class ConnectorTest {
     private long commitOfStock(int id) {
         DocumentKey key = new DocumentKey("stock", DocumentId.of(Value.of(id)));
         return database.feeds()
-                .readPublished(published -> Objects.requireNonNull(published.image().record(key)).commit());
+                .readPublished(published ->
+                        Objects.requireNonNull(published.image().record(key)).commit());
     }
 
     @Test

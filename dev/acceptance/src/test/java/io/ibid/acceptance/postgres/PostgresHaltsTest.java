@@ -245,7 +245,8 @@ class PostgresHaltsTest {
         if (returnsBeforeResync) {
             shop.goOnline(till);
             shop.waiting()
-                    .untilValue(() -> shop.administer("dql", "SELECT note FROM orders"), rows -> rows.contains("aisle"));
+                    .untilValue(
+                            () -> shop.administer("dql", "SELECT note FROM orders"), rows -> rows.contains("aisle"));
         }
         shop.administer("connectors", "resync", shop.name, "--keep", "postgres");
         shop.waiting().untilTrue(() -> shop.status().get("state").equals(Value.of("streaming")));

@@ -61,7 +61,7 @@ public final class DatabasesHandler {
     /** The slot of a dropped database's connector would fill PostgreSQL's disk, and nothing would report it. */
     private static void requireNoConnector(HostedDatabase database) {
         if (database.open().feeds().feeds().definitions().values().stream()
-                        .anyMatch(feed -> feed.source().isOfConnector())) {
+                .anyMatch(feed -> feed.source().isOfConnector())) {
             throw Failure.conflict("cannot drop the database " + database.id()
                             + ": delete its connectors first, which drops their replication slots")
                     .rejection();

@@ -1,8 +1,8 @@
 package io.ibid.core.store.decision;
 
 import io.ibid.core.auth.Permissions;
-import io.ibid.core.crdt.Arrivals;
 import io.ibid.core.crdt.Actor;
+import io.ibid.core.crdt.Arrivals;
 import io.ibid.core.crdt.Author;
 import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.Document;

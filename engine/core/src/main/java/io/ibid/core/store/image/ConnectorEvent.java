@@ -22,9 +22,15 @@ import org.jspecify.annotations.Nullable;
  * @param writes what a merge has brought; empty for a write of this store
  */
 public record ConnectorEvent(
-        long commit, DocumentKey key, Value.@Nullable Struct before, Value.@Nullable Struct after, boolean isHusk, List<FieldWrite> writes) {
+        long commit,
+        DocumentKey key,
+        Value.@Nullable Struct before,
+        Value.@Nullable Struct after,
+        boolean isHusk,
+        List<FieldWrite> writes) {
 
-    public ConnectorEvent(long commit, DocumentKey key, Value.@Nullable Struct before, Value.@Nullable Struct after, boolean isHusk) {
+    public ConnectorEvent(
+            long commit, DocumentKey key, Value.@Nullable Struct before, Value.@Nullable Struct after, boolean isHusk) {
         this(commit, key, before, after, isHusk, List.of());
     }
 
@@ -35,7 +41,8 @@ public record ConnectorEvent(
         if (before == null && after == null) {
             return null;
         }
-        List<FieldWrite> writes = isLocal ? List.of() : FieldWrite.between(old == null ? new Document() : old.document(), now.document());
+        List<FieldWrite> writes =
+                isLocal ? List.of() : FieldWrite.between(old == null ? new Document() : old.document(), now.document());
         if (after != null && after.equals(before) && !hasShare(writes)) {
             return null;
         }

@@ -104,7 +104,10 @@ public record FieldWrite(Path path, Dot dot, @Nullable Share share) {
         }
         out.fixed64(dot.hlc()).bytes(dot.actor().bytes()).varint(share == null ? 0 : 1);
         if (share != null) {
-            out.fixed64(share.epochHlc).fixed64(share.knownHlc).fixed64(share.before).fixed64(share.after);
+            out.fixed64(share.epochHlc)
+                    .fixed64(share.knownHlc)
+                    .fixed64(share.before)
+                    .fixed64(share.after);
         }
     }
 
