@@ -51,6 +51,12 @@ public final class DittoBlockingSync {
         return sync.registerSubscription(query, arguments);
     }
 
+    /** {@link DittoSync#registerSubscription(String, Map, DittoSyncSubscriptionOptions)}. */
+    public DittoSyncSubscription registerSubscription(
+            String query, @Nullable Map<String, ?> arguments, DittoSyncSubscriptionOptions options) {
+        return sync.registerSubscription(query, arguments, options);
+    }
+
     /** See {@link DittoSync#addTransport}. */
     public DittoAsyncCancellable addTransport(String name, DittoLinkProfile profile, DittoStreamTransport transport) {
         return sync.addTransport(name, profile, transport);

@@ -2,6 +2,7 @@ package io.ibid;
 
 import io.ibid.core.env.LinkProfile;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.sync.subscription.Priority;
 import io.ibid.core.value.Value;
 import io.ibid.peer.app.HostedSync;
 import io.ibid.peer.app.Transports;
@@ -201,7 +202,19 @@ public final class DittoSync {
      */
     public DittoSyncSubscription registerSubscription(String query, @Nullable Map<String, ?> arguments)
             throws DittoException {
+        return registerSubscription(query, arguments, new DittoSyncSubscriptionOptions());
+    }
+
+    /**
+     * As {@link #registerSubscription(String, Map)}, with a {@linkplain DittoSyncSubscriptionPriority priority}. A query
+     * that is registered several times has the most urgent of its priorities.
+     */
+    public DittoSyncSubscription registerSubscription(
+            String query, @Nullable Map<String, ?> arguments, DittoSyncSubscriptionOptions options)
+            throws DittoException {
         Objects.requireNonNull(query, "query");
+        Priority priority = Priority.valueOf(
+                Objects.requireNonNull(options, "options").getPriority().name());
         if (database.isClosed()) {
             throw Closed.error(database.databaseId());
         }
@@ -209,7 +222,10 @@ public final class DittoSync {
         try {
             Value.Struct values = PlainValues.arguments(arguments);
             DittoSyncSubscription subscription = new DittoSyncSubscription(
-                    query, arguments == null ? null : values, database.subscribe(query, values), subscriptions::remove);
+                    query,
+                    arguments == null ? null : values,
+                    database.subscribe(query, values, priority),
+                    subscriptions::remove);
             subscriptions.add(subscription);
             return subscription;
         } catch (IbidException e) {

@@ -7,6 +7,7 @@ import io.ibid.core.env.Logs;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.query.plan.StatementOptions;
+import io.ibid.core.sync.subscription.Priority;
 import io.ibid.core.value.Value;
 import io.ibid.runtime.attachment.AttachmentDriver;
 import io.ibid.runtime.device.CollectionSizes;
@@ -170,10 +171,14 @@ public final class Engine {
      *
      * @throws IbidException {@code query/unsupported} for anything but {@code SELECT * FROM c [WHERE condition]}
      */
-    public Subscription subscribe(String text, Value.Struct arguments, StatementOptions options) {
+    public Subscription subscribe(String text, Value.Struct arguments, StatementOptions options, Priority priority) {
         try {
             Subscription subscription = Subscription.open(
-                    database.sync().subscriptions(), loop, SubscriptionQuery.prepare(text, options, arguments), text);
+                    database.sync().subscriptions(),
+                    loop,
+                    SubscriptionQuery.prepare(text, options, arguments),
+                    priority,
+                    text);
             refusedSubscriptions.accepted(text);
             return subscription;
         } catch (IbidException refusal) {

@@ -79,7 +79,7 @@ public interface Fields {
         return Value.Struct.EMPTY;
     }
 
-    private static IbidException invalid(String name, String expected) {
+    static IbidException invalid(String name, String expected) {
         return new IbidException(ErrorCode.VALIDATION, "`" + name + "` must be " + expected);
     }
 }

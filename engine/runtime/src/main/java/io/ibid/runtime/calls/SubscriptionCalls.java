@@ -4,6 +4,7 @@ import io.ibid.core.env.Timers;
 import io.ibid.core.query.plan.StatementOptions;
 import io.ibid.core.sync.status.AddressStatus;
 import io.ibid.core.sync.status.SyncStatus;
+import io.ibid.core.sync.subscription.Priority;
 import io.ibid.core.value.Value;
 import io.ibid.runtime.Engine;
 import io.ibid.runtime.sync.Acknowledgements;
@@ -34,7 +35,11 @@ final class SubscriptionCalls {
 
     private void subscribe(Call watch) {
         StatementOptions options = engine.database().settings().options();
-        watch.onCancel(engine.subscribe(watch.text("query"), watch.queryArguments(), options)::close);
+        Priority priority = watch.has("priority") ? Priority.named(watch.text("priority")) : Priority.NORMAL;
+        if (priority == null) {
+            throw Fields.invalid("priority", Priority.CHOICES);
+        }
+        watch.onCancel(engine.subscribe(watch.text("query"), watch.queryArguments(), options, priority)::close);
     }
 
     private void watchArrival(Call watch) {

@@ -2,6 +2,7 @@ package io.ibid.runtime.sync;
 
 import io.ibid.core.env.Logs;
 import io.ibid.core.query.SubscriptionQuery;
+import io.ibid.core.sync.subscription.Priority;
 import io.ibid.core.sync.subscription.Subscriptions;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -22,12 +23,13 @@ public final class Subscription implements AutoCloseable {
     }
 
     /** @throws io.ibid.core.error.IbidException {@code query/unsupported} beyond the limits of subscriptions */
-    public static Subscription open(Subscriptions subscriptions, Executor loop, SubscriptionQuery query, String text) {
+    public static Subscription open(
+            Subscriptions subscriptions, Executor loop, SubscriptionQuery query, Priority priority, String text) {
         query.warnings().forEach(warning -> LOG.warn("{}: {}", warning, text));
         subscriptions.quota().acquire(query);
-        loop.execute(() -> subscriptions.add(query));
+        loop.execute(() -> subscriptions.add(query, priority));
         return new Subscription(() -> {
-            loop.execute(() -> subscriptions.remove(query));
+            loop.execute(() -> subscriptions.remove(query, priority));
             subscriptions.quota().release(query);
         });
     }

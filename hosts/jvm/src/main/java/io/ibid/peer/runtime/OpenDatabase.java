@@ -16,6 +16,7 @@ import io.ibid.core.salvage.SalvagingStorage;
 import io.ibid.core.settings.ParameterValues;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.sync.subscription.Priority;
 import io.ibid.core.value.Value;
 import io.ibid.peer.discovery.mdns.MdnsDiscovery;
 import io.ibid.peer.disk.FreeSpace;
@@ -366,7 +367,13 @@ public final class OpenDatabase implements AutoCloseable {
      * @throws IbidException {@code query/unsupported} for anything but {@code SELECT * FROM c [WHERE condition]}
      */
     public Subscription subscribe(String text, Value.Struct arguments) {
-        return subscribe(text, arguments, database.settings().options());
+        return subscribe(text, arguments, Priority.NORMAL);
+    }
+
+    /** As {@link #subscribe(String, Value.Struct)}, but with this priority. */
+    public Subscription subscribe(String text, Value.Struct arguments, Priority priority) {
+        checkOpen();
+        return engine.subscribe(text, arguments, database.settings().options(), priority);
     }
 
     /**
@@ -375,7 +382,7 @@ public final class OpenDatabase implements AutoCloseable {
      */
     public Subscription subscribe(String text, Value.Struct arguments, StatementOptions how) {
         checkOpen();
-        return engine.subscribe(text, arguments, how);
+        return engine.subscribe(text, arguments, how, Priority.NORMAL);
     }
 
     /** Returns the control that starts and stops sync, and manages ports, addresses and logins. */

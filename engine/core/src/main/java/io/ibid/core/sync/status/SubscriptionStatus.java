@@ -2,12 +2,14 @@ package io.ibid.core.sync.status;
 
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.query.SubscriptionQuery;
-import io.ibid.core.sync.progress.ProgressiveSync;
+import io.ibid.core.sync.context.SyncHost;
 import io.ibid.core.sync.session.Session;
+import io.ibid.core.sync.subscription.Priority;
 import io.ibid.core.sync.subscription.QueryKey;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 
 /**
@@ -15,7 +17,7 @@ import java.util.SortedMap;
  *
  * @param isPartial whether a progressive initial sync of the query is still running
  */
-record SubscriptionStatus(SubscriptionQuery query, List<Source> sources, boolean isPartial) {
+record SubscriptionStatus(SubscriptionQuery query, Priority priority, List<Source> sources, boolean isPartial) {
 
     /**
      * A connected remote peer.
@@ -28,12 +30,16 @@ record SubscriptionStatus(SubscriptionQuery query, List<Source> sources, boolean
         }
     }
 
-    static SubscriptionStatus of(
-            SubscriptionQuery query, SortedMap<PeerKey, Session> open, ProgressiveSync progressive) {
+    static SubscriptionStatus of(SubscriptionQuery query, SortedMap<PeerKey, Session> open, SyncHost host) {
+        QueryKey queryKey = QueryKey.of(query);
         List<Source> sources = new ArrayList<>();
         open.forEach(
                 (key, session) -> sources.add(new Source(key, session.receiver().completeUpTo(query))));
-        return new SubscriptionStatus(query, List.copyOf(sources), progressive.includes(QueryKey.of(query)));
+        return new SubscriptionStatus(
+                query,
+                Objects.requireNonNull(host.subscriptions().priorityOf(queryKey)),
+                List.copyOf(sources),
+                host.progressiveSync().includes(queryKey));
     }
 
     Value.Struct row() {
@@ -51,6 +57,7 @@ record SubscriptionStatus(SubscriptionQuery query, List<Source> sources, boolean
                 .put("_id", Value.of(query.name()))
                 .put("query", Value.of(query.canonicalText()))
                 .put("args", query.arguments())
+                .put("priority", Value.of(priority.text()))
                 .put("state", Value.of(sources.isEmpty() ? "waiting" : isComplete ? "complete" : "syncing"))
                 .put("links", links.build())
                 .build();

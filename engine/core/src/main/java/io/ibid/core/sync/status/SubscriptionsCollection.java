@@ -7,6 +7,7 @@ import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.query.data.Target;
 import io.ibid.core.query.plan.StatementOptions;
 import io.ibid.core.store.read.SystemCollection;
+import io.ibid.core.sync.subscription.Priority;
 import io.ibid.core.sync.subscription.Subscriptions;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Json;
@@ -30,8 +31,8 @@ final class SubscriptionsCollection implements SystemCollection {
     private final Timers timers;
     private final Supplier<StatementOptions> options;
 
-    /** The operators' subscriptions, by row id. */
-    private final ConcurrentSkipListMap<String, SubscriptionQuery> inserted = new ConcurrentSkipListMap<>();
+    /** The operators' subscriptions by row id, each as it is listed until the loop has added it. */
+    private final ConcurrentSkipListMap<String, SubscriptionStatus> inserted = new ConcurrentSkipListMap<>();
 
     /** The ids of deleted rows that the status snapshot may still contain. */
     private final ConcurrentSkipListSet<String> deleted = new ConcurrentSkipListSet<>();
@@ -61,9 +62,9 @@ final class SubscriptionsCollection implements SystemCollection {
                 rows.add(subscription.row());
             }
         }
-        inserted.forEach((id, query) -> {
+        inserted.forEach((id, subscription) -> {
             if (!listed.contains(id)) {
-                rows.add(new SubscriptionStatus(query, List.of(), false).row());
+                rows.add(subscription.row());
             }
         });
         return rows;
@@ -72,12 +73,13 @@ final class SubscriptionsCollection implements SystemCollection {
     @Override
     public @Nullable DocumentId insert(Value.Struct row, Target.Conflict policy) {
         SubscriptionQuery query = parse(row);
+        Priority priority = parsePriority(row.get("priority"));
         String id = query.name();
         if (!row.get("_id").equals(Value.MISSING) && !row.get("_id").equals(Value.of(id))) {
             throw invalid("its _id is derived from query and args; leave it out");
         }
         subscriptions.quota().acquire(query);
-        if (inserted.putIfAbsent(id, query) != null) {
+        if (inserted.putIfAbsent(id, new SubscriptionStatus(query, priority, List.of(), false)) != null) {
             subscriptions.quota().release(query);
             if (policy == Target.Conflict.FAIL) {
                 throw new IbidException(
@@ -87,15 +89,15 @@ final class SubscriptionsCollection implements SystemCollection {
             return null;
         }
         deleted.remove(id);
-        applyOnLoop(() -> subscriptions.add(query));
+        applyOnLoop(() -> subscriptions.add(query, priority));
         return DocumentId.of(Value.of(id));
     }
 
     private SubscriptionQuery parse(Value.Struct row) {
         for (int i = 0; i < row.size(); i++) {
             String field = row.name(i);
-            if (!List.of("_id", "query", "args").contains(field)) {
-                throw invalid("unknown field " + field + "; the fields are query and args");
+            if (!List.of("_id", "query", "args", "priority").contains(field)) {
+                throw invalid("unknown field " + field + "; the fields are query, args and priority");
             }
         }
         if (!(row.get("query") instanceof Value.Text(String text))) {
@@ -113,6 +115,17 @@ final class SubscriptionsCollection implements SystemCollection {
         return query;
     }
 
+    private static Priority parsePriority(Value given) {
+        if (given instanceof Value.Missing || given.equals(Value.NULL)) {
+            return Priority.NORMAL;
+        }
+        Priority priority = given instanceof Value.Text(String text) ? Priority.named(text) : null;
+        if (priority == null) {
+            throw invalid("priority must be " + Priority.CHOICES);
+        }
+        return priority;
+    }
+
     private static IbidException invalid(String cause) {
         return new IbidException(ErrorCode.QUERY_EVALUATION, "Cannot insert the subscription: " + cause);
     }
@@ -122,13 +135,13 @@ final class SubscriptionsCollection implements SystemCollection {
         if (!(id.value() instanceof Value.Text(String name))) {
             return false;
         }
-        SubscriptionQuery query = inserted.remove(name);
-        if (query == null) {
+        SubscriptionStatus removed = inserted.remove(name);
+        if (removed == null) {
             return false;
         }
         deleted.add(name);
-        applyOnLoop(() -> subscriptions.remove(query));
-        subscriptions.quota().release(query);
+        applyOnLoop(() -> subscriptions.remove(removed.query(), removed.priority()));
+        subscriptions.quota().release(removed.query());
         timers.after(0, () -> deleted.remove(name));
         return true;
     }

@@ -134,7 +134,7 @@ public final class SyncStatus {
                 List.copyOf(entries.values()),
                 connections.addresses(),
                 host.subscriptions().queries().stream()
-                        .map(query -> SubscriptionStatus.of(query, open, host.progressiveSync()))
+                        .map(query -> SubscriptionStatus.of(query, open, host))
                         .toList(),
                 ownAccess(host),
                 host.access().scopes(),

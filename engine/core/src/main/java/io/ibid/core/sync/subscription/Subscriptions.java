@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * form are one. Nothing is stored: applications subscribe again after every start. Loop only.
  */
 public final class Subscriptions {
-    private record Counted(SubscriptionQuery query, int references) {}
+    /** @param references how often the query was added with each priority; no count is 0 */
+    private record Counted(SubscriptionQuery query, TreeMap<Priority, Integer> references) {}
 
     private final TreeMap<QueryKey, Counted> queries = new TreeMap<>();
     private final SubscriptionQuota quota = new SubscriptionQuota();
@@ -34,32 +35,50 @@ public final class Subscriptions {
         return quota;
     }
 
-    /** Subscribes until the query is {@link #remove removed} as often as it was added. */
+    /** Subscribes with the normal priority. */
     public void add(SubscriptionQuery query) {
+        add(query, Priority.NORMAL);
+    }
+
+    /** Subscribes until the query is {@link #remove removed} as often as it was added. */
+    public void add(SubscriptionQuery query, Priority priority) {
         QueryKey key = QueryKey.of(query);
         Counted counted = queries.get(key);
-        if (counted != null) {
-            queries.put(key, new Counted(counted.query(), counted.references() + 1));
-        } else {
-            queries.put(key, new Counted(query, 1));
+        if (counted == null) {
+            counted = new Counted(query, new TreeMap<>());
+            queries.put(key, counted);
             routing.add(query);
+        }
+        if (counted.references().merge(priority, 1, Integer::sum) == 1) {
             notification.schedule(0);
         }
     }
 
-    /** Drops one reference. After the last, the received documents stay but are no longer updated. */
+    /** Drops one reference of the normal priority. */
     public void remove(SubscriptionQuery query) {
+        remove(query, Priority.NORMAL);
+    }
+
+    /** Drops one reference. After the last, the received documents stay but are no longer updated. */
+    public void remove(SubscriptionQuery query, Priority priority) {
         QueryKey key = QueryKey.of(query);
         Counted counted = queries.get(key);
-        if (counted == null) {
+        if (counted == null || !counted.references().containsKey(priority)) {
             throw new AssertionError("a subscription was removed more often than added: " + key);
         }
-        if (counted.references() > 1) {
-            queries.put(key, new Counted(counted.query(), counted.references() - 1));
-        } else {
-            queries.remove(key);
+        if (counted.references().merge(priority, -1, Integer::sum) == 0) {
+            counted.references().remove(priority);
+            if (counted.references().isEmpty()) {
+                queries.remove(key);
+            }
             notification.schedule(0);
         }
+    }
+
+    /** Returns the most urgent priority of the query's references; null for a cancelled or an internal query. */
+    public @Nullable Priority priorityOf(QueryKey query) {
+        Counted counted = queries.get(query);
+        return counted == null ? null : counted.references().firstKey();
     }
 
     /** Sets or clears the one internal query that is sent to servers only. It is not listed in {@link #queries}. */
