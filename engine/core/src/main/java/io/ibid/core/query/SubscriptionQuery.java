@@ -14,6 +14,7 @@ import io.ibid.core.query.data.Typing;
 import io.ibid.core.query.execution.Result;
 import io.ibid.core.query.expression.Compiler;
 import io.ibid.core.query.expression.Limits;
+import io.ibid.core.query.function.Functions;
 import io.ibid.core.query.plan.StatementOptions;
 import io.ibid.core.query.plan.Term;
 import io.ibid.core.query.preparation.Preparation;
@@ -202,8 +203,8 @@ public final class SubscriptionQuery implements RowFilter {
         }
 
         /**
-         * Rejects functions that depend on the time or the replica, because the sender and every relay must reach the
-         * same result.
+         * Rejects functions that depend on the time, the replica or the release, because the sender and every relay
+         * must reach the same result.
          */
         private void requireDeterministic(Expression where) {
             Trees.any(where, node -> {
@@ -213,6 +214,12 @@ public final class SubscriptionQuery implements RowFilter {
                                 || call.name().equalsIgnoreCase("conflicts")
                                 || call.name().equalsIgnoreCase("field_types"))) {
                     throw unsupported(call.name() + "()", call.at());
+                }
+                if (node instanceof Expression.Call call && Functions.isAddition(call.name())) {
+                    throw unsupported(
+                            call.name() + "() in a subscription or a permission, because older peers cannot evaluate"
+                                    + " it; use it in a query or an observer",
+                            call.at());
                 }
                 return false;
             });

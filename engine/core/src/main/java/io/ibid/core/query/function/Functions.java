@@ -38,12 +38,19 @@ public final class Functions {
         HINTS.put("ucase", "upper");
     }
 
+    private static final List<Function> ADDITIONS = additions();
     private static final SortedMap<String, Function> BY_NAME = all();
 
     private Functions() {}
 
-    private static SortedMap<String, Function> all() {
+    /** Returns the functions that Ditto's DQL and the releases up to 0.3.0 lack. */
+    private static List<Function> additions() {
         List<Function> functions = new ArrayList<>();
+        return functions;
+    }
+
+    private static SortedMap<String, Function> all() {
+        List<Function> functions = new ArrayList<>(ADDITIONS);
         functions.addAll(TextFunctions.all());
         functions.addAll(PaddingFunctions.all());
         functions.addAll(NumberFunctions.all());
@@ -65,6 +72,16 @@ public final class Functions {
 
     public static @Nullable Function find(String name) {
         return BY_NAME.get(name);
+    }
+
+    /** Returns whether the function is an addition to Ditto's DQL, which a peer of an older release cannot evaluate. */
+    public static boolean isAddition(String name) {
+        for (Function function : ADDITIONS) {
+            if (function.name().equalsIgnoreCase(name)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     public static Collection<Function> functions() {
