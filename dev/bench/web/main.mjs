@@ -1,22 +1,12 @@
 // Measures in one Chromium. WebBenchmark writes plan.json, and reads lines of the form `figure,system,documents,value`.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { existsSync, readFileSync } from 'node:fs';
-import { delimiter, join } from 'node:path';
+import { readFileSync } from 'node:fs';
 import { brotliCompressSync } from 'node:zlib';
-import puppeteer from 'puppeteer-core';
+import { launchChromium } from './chromium.mjs';
 import { BATCH_SIZE, startSite } from './site.mjs';
 
 const FIRST_RESULT_ROWS = 20;
-const LIMIT_MS = 900_000;
-
-function findChromium() {
-  const path = ['chromium', 'chromium-browser', 'google-chrome']
-    .flatMap((name) => process.env.PATH.split(delimiter).map((folder) => join(folder, name)))
-    .find(existsSync);
-  assert(path, 'this benchmark needs chromium or google-chrome on the PATH');
-  return path;
-}
 
 /** Runs in the page. The longest pause between two ticks of a timer is an upper bound of the longest task. */
 async function firstSync(system, source) {
@@ -67,17 +57,7 @@ async function measure(browser, port, system, source) {
 
 const { rounds, small, large, orders } = JSON.parse(readFileSync('plan.json', 'utf8'));
 const { port, installed, downloads } = await startSite(orders);
-const browser = await puppeteer.launch({
-  executablePath: findChromium(),
-  userDataDir: 'profile',
-  protocolTimeout: LIMIT_MS,
-  args: [
-    '--disable-gpu',
-    '--disable-quic',
-    '--disable-component-update',
-    ...(process.getuid?.() === 0 ? ['--no-sandbox'] : []),
-  ],
-});
+const browser = await launchChromium();
 try {
   for (let round = 1; round <= rounds; round++) {
     console.error(`  round ${round} of ${rounds} in ${await browser.version()}`);

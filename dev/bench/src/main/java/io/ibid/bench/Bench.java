@@ -9,6 +9,7 @@ import io.ibid.bench.postgres.PostgresBenchmarks;
 import io.ibid.bench.query.QueryBenchmarks;
 import io.ibid.bench.radio.RadioBenchmarks;
 import io.ibid.bench.sdk.SdkBenchmarks;
+import io.ibid.bench.search.SearchBenchmarks;
 import io.ibid.bench.server.ServerBenchmarks;
 import io.ibid.bench.store.StoreBenchmarks;
 import io.ibid.bench.sync.SyncBenchmarks;
@@ -83,6 +84,7 @@ public final class Bench {
         rows.addAll(RadioBenchmarks.all(1));
         rows.addAll(ObserversBenchmarks.all());
         rows.addAll(QueryBenchmarks.all());
+        rows.addAll(SearchBenchmarks.all(1));
         rows.addAll(SdkBenchmarks.all());
         rows.addAll(ColdBenchmarks.all());
         rows.addAll(ServerBenchmarks.all());
@@ -123,6 +125,13 @@ public final class Bench {
                     .map(row -> Step.unwarmed(row, Settings.ROUNDS_MIN))
                     .toList();
         }
+        if (page.contains("| `search/")) {
+            List<Benchmark> search = SearchBenchmarks.all(divisor);
+            return List.of(
+                    Step.warmed(find(search, "search/queries"), SHORT_WARM_UP),
+                    new Step(find(search, "search/build"), FEW_ROUNDS, SHORT_WARM_UP),
+                    Step.unwarmed(find(search, "search/typing"), FEW_ROUNDS));
+        }
         return Page.comparesStores(page) ? stepsOfStoresPage(divisor) : stepsOfMainPage(divisor);
     }
 
@@ -134,6 +143,7 @@ public final class Bench {
         return Stream.of(
                         Step.unwarmed(find(cold, "cold/open"), FEW_ROUNDS),
                         Step.unwarmed(find(cold, "cold/first-10k"), FEW_ROUNDS),
+                        Step.unwarmed(find(cold, "cold/update"), 1),
                         Step.unwarmed(find(cold, "cold/small-heap"), 1),
                         Step.warmed(find("store/insert-100"), SHORT_WARM_UP),
                         Step.warmed(find("store/insert-1"), SHORT_WARM_UP),
