@@ -1,0 +1,187 @@
+package io.ibid.core.search;
+
+import java.nio.charset.StandardCharsets;
+
+/**
+ * Splits a string into words, without case and accents, and yields each as UTF-8 in one reused buffer. It allocates
+ * nothing, and is confined to one thread.
+ *
+ * <pre>{@code
+ * for (tokenizer.reset(text); tokenizer.next(); ) {
+ *     use(tokenizer.bytes(), tokenizer.length());
+ * }
+ * }</pre>
+ */
+public final class Tokenizer {
+    /** Identifies the table and the rules. Stored indexes depend on both, so any change of a word needs a new one. */
+    public static final int VERSION = 1;
+
+    /** A longer word is cut after the last whole character that fits. */
+    public static final int WORD_BYTES_MAX = 64;
+
+    private static final int FIRST_LEADING_JAMO = 0x1100;
+    private static final int LEADING_JAMOS = 19;
+    private static final int FIRST_VOWEL_JAMO = 0x1161;
+    private static final int VOWEL_JAMOS = 21;
+    /** The code point before the first trailing jamo, which stands for a syllable without one. */
+    private static final int NO_TRAILING_JAMO = 0x11a7;
+
+    private static final int TRAILING_JAMOS = 28;
+    private static final int FIRST_SYLLABLE = 0xac00;
+
+    private final byte[] bytes = new byte[WORD_BYTES_MAX];
+    private String text = "";
+    private int position;
+    /** How many code points of the replacement for the character at {@link #position} have been consumed. */
+    private int part;
+
+    private int start;
+    private int length;
+    /** The bytes that the word may have. It drops to the word's length once a character has not fitted. */
+    private int capacity;
+    /** Whether the word is a letter of a script without spaces, which only marks continue. */
+    private boolean unspaced;
+    /** The word's last code point beyond ASCII, and the word's length after it. */
+    private int last;
+
+    private int lastEnd;
+
+    /** Starts before the first word of a string. A lone surrogate in it separates words. */
+    public void reset(String text) {
+        this.text = text;
+        position = 0;
+        part = 0;
+    }
+
+    /** Advances to the next word, and returns whether there is one. */
+    public boolean next() {
+        length = 0;
+        capacity = WORD_BYTES_MAX;
+        unspaced = false;
+        lastEnd = -1;
+        do {
+            readAscii();
+        } while (position < text.length() && text.charAt(position) >= 0x80 && readBeyondAscii());
+        return length > 0;
+    }
+
+    /** Returns the buffer that begins with the word. The word is never empty, and has no byte below {@code '0'}. */
+    public byte[] bytes() {
+        return bytes;
+    }
+
+    /** Returns the word's length in bytes. */
+    public int length() {
+        return length;
+    }
+
+    /** Returns the word as a new string. */
+    public String word() {
+        return new String(bytes, 0, length, StandardCharsets.UTF_8);
+    }
+
+    /** Returns the offset in the string at which the word begins. */
+    int start() {
+        return start;
+    }
+
+    /** Returns the offset in the string after the word. */
+    int end() {
+        return position;
+    }
+
+    /** Consumes characters until the word ends or a character is beyond ASCII. */
+    private void readAscii() {
+        if (unspaced) {
+            return;
+        }
+        String text = this.text;
+        int at = position;
+        int size = length;
+        for (int end = text.length(); at < end; at++) {
+            char c = text.charAt(at);
+            int lower = c | 0x20;
+            if ((char) (lower - 'a') < 26 || (char) (c - '0') < 10) {
+                if (size == 0) {
+                    start = at;
+                }
+                if (size < capacity) {
+                    bytes[size++] = (byte) lower;
+                }
+            } else if (size > 0 || c >= 0x80) {
+                break;
+            }
+        }
+        position = at;
+        length = size;
+    }
+
+    /** Consumes one code point of the folded text, or returns false if the word ends before it. */
+    private boolean readBeyondAscii() {
+        int original = text.codePointAt(position);
+        int range = WordTable.rangeOf(original);
+        int kind = WordTable.kind(range);
+        int codePoint = original;
+        int lastPart = 0;
+        if (kind >= WordTable.FOLDED) {
+            lastPart = kind - WordTable.FOLDED;
+            codePoint = WordTable.replacement(range, original, part);
+            kind = codePoint < 0x80 ? WordTable.LETTER : WordTable.kind(WordTable.rangeOf(codePoint));
+        }
+        if (length == 0) {
+            start = position;
+            unspaced = kind == WordTable.UNSPACED;
+        } else if (kind == WordTable.SEPARATOR
+                || kind == WordTable.UNSPACED
+                || (unspaced && kind == WordTable.LETTER)) {
+            return false;
+        }
+        if (kind != WordTable.SEPARATOR && kind != WordTable.IGNORED) {
+            append(codePoint);
+        }
+        if (part++ == lastPart) {
+            part = 0;
+            position += Character.charCount(original);
+        }
+        return true;
+    }
+
+    private void append(int next) {
+        int codePoint = next;
+        int syllable = lastEnd == length ? composeHangul(last, next) : 0;
+        if (syllable != 0) {
+            codePoint = syllable;
+            length -= 3;
+        }
+        int size = codePoint < 0x80 ? 1 : codePoint < 0x800 ? 2 : codePoint < 0x10000 ? 3 : 4;
+        if (length + size > capacity) {
+            capacity = length;
+            lastEnd = -1;
+            return;
+        }
+        int rest = codePoint;
+        for (int i = size - 1; i > 0; i--) {
+            bytes[length + i] = (byte) (0x80 | (rest & 0x3f));
+            rest >>= 6;
+        }
+        bytes[length] = (byte) (size == 1 ? rest : (0xf00 >> size) | rest);
+        length += size;
+        last = codePoint;
+        lastEnd = length;
+    }
+
+    /** Returns the syllable that two code points form (Unicode, section 3.12), or 0. */
+    private static int composeHangul(int first, int second) {
+        int leading = first - FIRST_LEADING_JAMO;
+        int vowel = second - FIRST_VOWEL_JAMO;
+        if (leading >= 0 && leading < LEADING_JAMOS && vowel >= 0 && vowel < VOWEL_JAMOS) {
+            return FIRST_SYLLABLE + (leading * VOWEL_JAMOS + vowel) * TRAILING_JAMOS;
+        }
+        int syllable = first - FIRST_SYLLABLE;
+        int trailing = second - NO_TRAILING_JAMO;
+        boolean open = syllable >= 0
+                && syllable < LEADING_JAMOS * VOWEL_JAMOS * TRAILING_JAMOS
+                && syllable % TRAILING_JAMOS == 0;
+        return open && trailing > 0 && trailing < TRAILING_JAMOS ? first + trailing : 0;
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.ibid.core.search;
+
+import org.jspecify.annotations.NullMarked;
