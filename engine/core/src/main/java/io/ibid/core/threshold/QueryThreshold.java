@@ -136,7 +136,7 @@ public enum QueryThreshold implements Threshold {
     /** A function that would return a longer string fails. */
     FUNCTION_RESULT_BYTES(Range.limit(1 << 20)),
 
-    /** A date_range with more dates fails. */
+    /** A date_range or an array_range with more elements fails. */
     DATE_RANGE_ELEMENTS(Range.limit(10_000)),
 
     /** A longer LIKE pattern is invalid: over long strings it would take seconds. */

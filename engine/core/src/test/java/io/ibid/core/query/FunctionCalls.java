@@ -57,6 +57,43 @@ final class FunctionCalls {
             nullif X X X
             missingif X X X
             decode X X X X X*
+            round N N I?
+            round_even N N I?
+            trunc N N I?
+            sign N N
+            sqrt N N
+            power N N I
+            pi N
+            replace T T T T I?
+            reverse T T
+            title T T
+            object_put O O K X
+            object_remove O O K K?
+            greatest X X X X?
+            least X X X X?
+            array_append A A X X?
+            array_prepend A X A
+            array_insert A A I X
+            array_put A A X X?
+            array_remove A A X X?
+            array_replace A A X X I?
+            array_position N A X
+            array_flatten A A I
+            array_distinct A A
+            array_reverse A A
+            array_sort A A
+            array_count N A
+            array_sum N A
+            array_avg N A
+            array_min X A
+            array_max X A
+            array_concat A A A A?
+            array_union A A A A?
+            array_intersect A A A A?
+            array_except A A A
+            array_contains_any B A A
+            array_contains_all B A A
+            array_range A I I I?
             array_contains B A X
             array_contains_null B A
             array_length N A

@@ -62,6 +62,9 @@ final class NaiveFunctions {
 
     static Value call(String written, List<Value> arguments, long nowMs) {
         String name = written.toLowerCase(Locale.ROOT);
+        if (NaiveAdditions.has(name)) {
+            return NaiveAdditions.call(name, arguments);
+        }
         if (!CHOOSING.contains(name)) {
             Value absent = absent(arguments.toArray(new Value[0]));
             if (absent != null) {

@@ -26,7 +26,8 @@ class WasmParityTest {
     private static final int LINES = Integer.getInteger("ibid.lines", IS_LONG ? 100_000 : 5_000);
 
     private static final List<String> DQL = classes("io.ibid.core.query.%sTest", """
-            AccessPath Advise Explain Expression Function IndexStatement Join JoinOracle JoinPlan LiveSelect Mutation MutationOracle Oracle
+            AccessPath AddedFunction
+            Advise Explain Expression Function IndexStatement Join JoinOracle JoinPlan LiveSelect Mutation MutationOracle Oracle
             Profile QueryError Select Settings SubscriptionQuery TruthTable function.Pattern function.TextSearch syntax.Parser""");
     private static final List<String> ENCODINGS = classes("io.ibid.core.%sTest", """
             value.BinaryForm value.Bytes value.Cbor value.DocumentId value.FloatText value.Json value.OrderedKey value.OrderedTuple

@@ -17,9 +17,15 @@ public final class Functions {
     private static final SortedMap<String, String> HINTS = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
 
     static {
+        // These aggregates get no hint, because the array functions that they resemble do something else.
+        HINTS.put("array_agg", "");
+        HINTS.put("count", "");
+
+        HINTS.put("array_push", "array_append");
         HINTS.put("cardinality", "array_length");
         HINTS.put("current_timestamp", "clock");
         HINTS.put("indexof", "pos");
+        HINTS.put("initcap", "title");
         HINTS.put("instr", "pos");
         HINTS.put("json_parse", "deserialize_json");
         HINTS.put("lcase", "lower");
@@ -27,13 +33,16 @@ public final class Functions {
         HINTS.put("length", "char_length");
         HINTS.put("now", "clock");
         HINTS.put("now_millis", "clock");
+        HINTS.put("pow", "power");
         HINTS.put("regexp_contains", "regexp_like");
         HINTS.put("regexp_matches", "regexp_like");
+        HINTS.put("round_nearest", "round");
         HINTS.put("size", "array_length");
         HINTS.put("string_length", "char_length");
         HINTS.put("strpos", "pos");
         HINTS.put("to_json", "serialize_json");
         HINTS.put("to_string", "cast");
+        HINTS.put("truncate", "trunc");
         HINTS.put("typeof", "type");
         HINTS.put("ucase", "upper");
     }
@@ -46,6 +55,10 @@ public final class Functions {
     /** Returns the functions that Ditto's DQL and the releases up to 0.3.0 lack. */
     private static List<Function> additions() {
         List<Function> functions = new ArrayList<>();
+        functions.addAll(NumberFunctions.additions());
+        functions.addAll(TextFunctions.additions());
+        functions.addAll(ObjectFunctions.additions());
+        functions.addAll(AddedArrayFunctions.all());
         return functions;
     }
 

@@ -22,6 +22,37 @@ final class ObjectFunctions {
                 Function.strict("object_size", 1, 1, (a, in) -> Value.of(Cbor.encode(a[0]).length)));
     }
 
+    static List<Function> additions() {
+        return List.of(
+                Function.lenient("object_put", 3, 3, ObjectFunctions::put),
+                Function.strict("object_remove", 2, Function.ANY_NUMBER, ObjectFunctions::remove));
+    }
+
+    /** Sets a key to any value. NULL is stored, and MISSING removes the key. */
+    private static Value put(Value[] arguments, Invocation in) {
+        if (arguments[0] instanceof Value.Struct object && arguments[1] instanceof Value.Text(String key)) {
+            return copy(object).put(key, arguments[2]).build();
+        }
+        if (Truth.isMissing(arguments[0]) || Truth.isMissing(arguments[1])) {
+            return Value.MISSING;
+        }
+        return Truth.isNull(arguments[0]) || Truth.isNull(arguments[1]) ? Value.NULL : in.wrongType("object_put");
+    }
+
+    private static Value remove(Value[] arguments, Invocation in) {
+        if (!(arguments[0] instanceof Value.Struct object)) {
+            return in.wrongType("object_remove");
+        }
+        Value.Struct.Builder result = copy(object);
+        for (int i = 1; i < arguments.length; i++) {
+            if (!(arguments[i] instanceof Value.Text(String key))) {
+                return in.wrongType("object_remove");
+            }
+            result.put(key, Value.MISSING);
+        }
+        return result.build();
+    }
+
     private static Value length(Value[] arguments, Invocation in) {
         return arguments[0] instanceof Value.Struct object ? Value.of(object.size()) : in.wrongType("object_length");
     }

@@ -53,6 +53,13 @@ final class TextFunctions {
                 Function.strict("regexp_like", 2, 3, TextFunctions::regexpLike));
     }
 
+    static List<Function> additions() {
+        return List.of(
+                Function.strict("replace", 3, 4, TextFunctions::replace),
+                Function.strict("reverse", 1, 1, (a, in) -> single("reverse", a, in, TextFunctions::reverse)),
+                Function.strict("title", 1, 1, (a, in) -> single("title", a, in, TextFunctions::title)));
+    }
+
     /** The body of a function of one string. */
     interface OfText {
         Value apply(String text);
@@ -100,6 +107,59 @@ final class TextFunctions {
         }
         parts.add(Value.of(text.substring(from)));
         return new Value.Array(parts);
+    }
+
+    private static Value replace(Value[] arguments, Invocation in) {
+        Value limit = arguments.length == 4 ? Arithmetic.wholeAsInteger(arguments[3]) : Value.of(-1);
+        if (!(arguments[0] instanceof Value.Text(String text))
+                || !(arguments[1] instanceof Value.Text(String part))
+                || !(arguments[2] instanceof Value.Text(String replacement))
+                || !(limit instanceof Value.Int(long max))) {
+            return in.wrongType("replace");
+        }
+        TextSearch search = new TextSearch(part);
+        StringBuilder result = new StringBuilder();
+        int from = 0;
+        // The loop bounds only the characters, because counting the bytes each time would take quadratic time.
+        for (int replaced = 0;
+                replaced != max && result.length() <= QueryThreshold.FUNCTION_RESULT_BYTES.value();
+                replaced++) {
+            int to = part.isEmpty() ? -1 : search.in(text, from);
+            if (to < 0) {
+                break;
+            }
+            result.append(text, from, to).append(replacement);
+            from = to + part.length();
+        }
+        requireShort("replace", result.append(text, from, text.length()));
+        return Value.of(result.toString());
+    }
+
+    private static Value reverse(String text) {
+        StringBuilder result = new StringBuilder();
+        int end = text.length();
+        while (end > 0) {
+            int start = end - (end > 1 && Character.isLowSurrogate(text.charAt(end - 1)) ? 2 : 1);
+            result.append(text, start, end);
+            end = start;
+        }
+        return Value.of(result.toString());
+    }
+
+    /** Capitalizes words. Only ASCII characters separate words, so that no platform's Unicode tables decide it. */
+    private static Value title(String text) {
+        String lower = text.toLowerCase(Locale.ROOT);
+        StringBuilder result = new StringBuilder();
+        boolean inWord = false;
+        int at = 0;
+        while (at < lower.length()) {
+            int c = lower.codePointAt(at);
+            String character = Character.toString(c);
+            result.append(inWord ? character : character.toUpperCase(Locale.ROOT));
+            inWord = c >= 0x80 || c == '\'' || (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9');
+            at += character.length();
+        }
+        return Value.of(result.toString());
     }
 
     private static Value substring(Value[] arguments, Invocation in) {
