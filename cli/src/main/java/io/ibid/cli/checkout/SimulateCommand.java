@@ -107,6 +107,9 @@ public final class SimulateCommand implements Callable<Integer> {
                     "Run storms among devices that move, and choose their links over a simulated Bluetooth radio.")
     private boolean hasRadios;
 
+    @Option(names = "--search", description = "Write sentences and arrays, and give them full-text and array indexes.")
+    private boolean hasSearch;
+
     @Option(
             names = "--cluster",
             description = "Simulate three servers that replicate through a log, and check the invariants of failover.")
@@ -150,6 +153,9 @@ public final class SimulateCommand implements Callable<Integer> {
         }
         if (hasRadios && (inShops || isCluster || isLong || broken != null)) {
             throw CommandFailure.usage("--radio cannot be combined with --shops, --cluster, --long or --break");
+        }
+        if (hasSearch && (isCluster || isLong || broken != null)) {
+            throw CommandFailure.usage("--search cannot be combined with --cluster, --long or --break");
         }
         isStormy |= hasRadios;
         if (isStormy && broken != null) {
@@ -240,6 +246,7 @@ public final class SimulateCommand implements Callable<Integer> {
                 broken == null ? RunOptions.Thresholds.MIXED : RunOptions.Thresholds.PRODUCTION;
         RunOptions options =
                 new RunOptions(peersOfEach, ablation, isStormy, thresholds == null ? standard : thresholds);
+        options = hasSearch ? options.withSearch() : options;
         return hasRadios ? options.withRadios() : inShops ? options.inShops() : options;
     }
 
@@ -333,6 +340,7 @@ public final class SimulateCommand implements Callable<Integer> {
                         : " --thresholds " + thresholds.name().toLowerCase(Locale.ROOT)) + (isStormy ? " --storm" : "")
                 + (inShops ? " --shops" : "")
                 + (hasRadios ? " --radio" : "")
+                + (hasSearch ? " --search" : "")
                 + option);
     }
 

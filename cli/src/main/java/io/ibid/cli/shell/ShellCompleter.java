@@ -29,6 +29,7 @@ final class ShellCompleter implements Completer {
             "PROFILE",
             "ADVISE",
             "CREATE INDEX",
+            "CREATE FULLTEXT INDEX",
             "DROP INDEX",
             "SHOW",
             "ALTER SYSTEM");

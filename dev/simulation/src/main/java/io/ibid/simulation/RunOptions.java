@@ -15,9 +15,16 @@ import java.util.SplittableRandom;
  * @param thresholds which runs get tiny thresholds
  * @param shopPercent the percentage of storms that have logins and attachments
  * @param hasRadios whether every storm runs among moving devices with radios
+ * @param hasSearch whether every run has full-text and array indexes
  */
 public record RunOptions(
-        int peers, Ablation ablation, boolean isStormy, Thresholds thresholds, int shopPercent, boolean hasRadios) {
+        int peers,
+        Ablation ablation,
+        boolean isStormy,
+        Thresholds thresholds,
+        int shopPercent,
+        boolean hasRadios,
+        boolean hasSearch) {
 
     private static final int SHOP_PERCENT = 25;
     /** The values that thresholds have. Runs with tiny ones also restore folders from backups. */
@@ -32,7 +39,7 @@ public record RunOptions(
 
     /** Creates options with the default share of shops. */
     public RunOptions(int peers, Ablation ablation, boolean isStormy, Thresholds thresholds) {
-        this(peers, ablation, isStormy, thresholds, SHOP_PERCENT, false);
+        this(peers, ablation, isStormy, thresholds, SHOP_PERCENT, false, false);
     }
 
     /** Creates options with the thresholds of production. */
@@ -48,21 +55,27 @@ public record RunOptions(
 
     /** Returns a copy in which every run has tiny thresholds. */
     public RunOptions tiny() {
-        return new RunOptions(peers, ablation, isStormy, Thresholds.TINY, shopPercent, hasRadios);
+        return new RunOptions(peers, ablation, isStormy, Thresholds.TINY, shopPercent, hasRadios, hasSearch);
     }
 
     /** Returns a copy in which every run is a storm in a shop. */
     public RunOptions inShops() {
-        return new RunOptions(peers, ablation, true, thresholds, 100, false);
+        return new RunOptions(peers, ablation, true, thresholds, 100, false, hasSearch);
     }
 
     /** Returns a copy in which every run is a storm among radios. */
     public RunOptions withRadios() {
-        return new RunOptions(peers, ablation, true, thresholds, 0, true);
+        return new RunOptions(peers, ablation, true, thresholds, 0, true, hasSearch);
+    }
+
+    /** Returns a copy in which every run has full-text and array indexes. */
+    public RunOptions withSearch() {
+        return new RunOptions(peers, ablation, isStormy, thresholds, shopPercent, hasRadios, true);
     }
 
     RunPlan plan(long seed) {
-        RunPlan plan = untuned(seed);
+        RunPlan drawn = untuned(seed);
+        RunPlan plan = hasSearch ? drawn.with(drawn.traffic().withSearch()) : drawn;
         boolean isTiny = thresholds == Thresholds.TINY || (thresholds == Thresholds.MIXED && seed % 2 != 0);
         return isTiny
                 ? plan.with(plan.machine().withSmallBatches(new SplittableRandom(seed)))

@@ -181,7 +181,7 @@ public final class SimulationRun implements Simulation {
         this.oracle = new Oracle(guarantees, plan.isCrowd() ? CROWD_WATCHED_ONE_IN : 1);
         this.leakOracle = new LeakOracle(guarantees, plan.peers());
         this.workload = new Workload(plan.population(), plan.traffic(), oracle, leakOracle, random.split());
-        this.indexes = new IndexChanges(plan.seed(), plan.traffic().collections());
+        this.indexes = new IndexChanges(plan.seed(), plan.traffic());
         for (int i = 0; i < plan.peers(); i++) {
             boolean isServer = plan.population().servers().get(i);
             SimulatedPeer peer =
@@ -547,6 +547,7 @@ public final class SimulationRun implements Simulation {
             if (plan.scenario() == null) {
                 meshOracle.tokensHold(peer, state);
             }
+            IndexOracle.checkSearches(peer, state, plan.traffic().collections());
         }
         IndexOracle.check(peer);
     }

@@ -406,6 +406,27 @@ class StoreThresholdTest {
     }
 
     @Test
+    void an_array_index_finds_a_document_with_any_number_of_elements_and_any_id() {
+        Tuning tuning = Tuning.production()
+                .with(StoreThreshold.INDEX_DOCUMENT_ENTRIES, 2)
+                .with(StoreThreshold.INDEX_DOCUMENT_ID_BYTES, 20)
+                .with(StoreThreshold.INDEX_STEP_ENTRIES, 2);
+        try (Tuning.Scope scope = install(tuning)) {
+            withStore(store -> {
+                commit(store, "INSERT INTO c DOCUMENTS ({'_id': 1, 'a': [7, 8]}), ({'_id': 2, 'a': [9, 8, 7]})");
+                commit(store, "INSERT INTO c DOCUMENTS ({'_id': 'a long id', 'a': [8, 7]}), ({'_id': 3, 'a': [8]})");
+                IndexShape shape = IndexShape.inverted("c", "i", IndexShape.Kind.ARRAY, List.of(Path.of("a")));
+                store.write(IndexWork.create(store.head(), shape, false));
+                while (IndexWork.next(store.head(), Integer.MAX_VALUE) instanceof Change.Indexing step) {
+                    store.write(step);
+                }
+                assertThat(execute(begin(store), "SELECT _id FROM c USE INDEX 'i' WHERE array_contains(a, 7)"))
+                        .hasSize(3);
+            });
+        }
+    }
+
+    @Test
     void refused_changes_are_counted_for_a_bounded_number_of_collections() {
         try (Tuning.Scope scope = install(StoreThreshold.REFUSAL_COLLECTIONS, 1)) {
             Refusals refusals = new Refusals();

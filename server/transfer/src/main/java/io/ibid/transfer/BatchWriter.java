@@ -161,7 +161,8 @@ final class BatchWriter implements AutoCloseable {
     }
 
     private void createIndex(Entry.Index index) {
-        StringBuilder statement = new StringBuilder("CREATE INDEX IF NOT EXISTS ");
+        StringBuilder statement =
+                new StringBuilder(index.isFulltext() ? "CREATE FULLTEXT" : "CREATE").append(" INDEX IF NOT EXISTS ");
         Notation.name(statement, index.name());
         client.execute(
                         statement + " ON " + Names.quoted(index.collection()) + " (" + index.keys() + ")",

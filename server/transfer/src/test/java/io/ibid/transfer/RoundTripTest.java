@@ -57,6 +57,8 @@ class RoundTripTest {
                     .toList();
             from.run("CREATE INDEX `by a.b` ON one (f1.`x y` DESC, f2)");
             from.run("CREATE INDEX only ON three (f1)");
+            from.run("CREATE FULLTEXT INDEX words ON one (f1, f2.f1)");
+            from.run("CREATE INDEX elements ON one (DISTINCT f1)");
             from.insert(
                     "one",
                     Value.Struct.builder()
@@ -81,7 +83,7 @@ class RoundTripTest {
                     "SELECT c, field_types(c) AS types FROM one AS c ORDER BY _id",
                     "SELECT c, field_types(c) AS types FROM `two, too` AS c ORDER BY _id",
                     "SELECT siblings(f1)[0].type AS a, siblings(f2.f1)[0].type AS b FROM one ORDER BY _id",
-                    "SELECT _id, fields FROM system:indexes ORDER BY _id")) {
+                    "SELECT * FROM system:indexes ORDER BY _id")) {
                 assertThat(to.run(statement)).isNotEmpty().isEqualTo(from.run(statement));
             }
             for (Value token : tokens) {

@@ -88,6 +88,11 @@ public record RunPlan(
         return new RunPlan(seed, ablation, population, other, traffic, stepsMax, absent, scenario, kind, tuning);
     }
 
+    /** Returns a copy with other traffic. */
+    public RunPlan with(Traffic other) {
+        return new RunPlan(seed, ablation, population, machine, other, stepsMax, absent, scenario, kind, tuning);
+    }
+
     /** Returns a copy with other thresholds. */
     public RunPlan with(Tuning other) {
         return new RunPlan(

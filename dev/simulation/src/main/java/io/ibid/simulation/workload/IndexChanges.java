@@ -15,10 +15,12 @@ public final class IndexChanges {
     private static final int NAMES = 4;
 
     private final List<String> collections;
+    private final boolean hasSearch;
     private final SplittableRandom random;
 
-    public IndexChanges(long seed, List<String> collections) {
-        this.collections = collections;
+    public IndexChanges(long seed, Traffic traffic) {
+        this.collections = traffic.collections();
+        this.hasSearch = traffic.hasSearch();
         this.random = new SplittableRandom(seed * 53 + 7);
     }
 
@@ -47,6 +49,13 @@ public final class IndexChanges {
             if (paths.add(path)) {
                 keys.add(new IndexShape.Key(path, random.nextBoolean()));
             }
+        }
+        if (hasSearch) {
+            boolean isArray = random.nextInt(3) == 0;
+            List<Path> fields = isArray ? List.of(keys.getFirst().path()) : List.copyOf(paths);
+            IndexShape.Kind kind = isArray ? IndexShape.Kind.ARRAY : IndexShape.Kind.FULLTEXT;
+            indexing.create(IndexShape.inverted(collection, name, kind, fields), random.nextBoolean(), failure -> {});
+            return "create " + collection + "." + name + " " + kind + " " + fields;
         }
         indexing.create(
                 new IndexShape(collection, name, keys, random.nextInt(4) != 0), random.nextBoolean(), failure -> {});

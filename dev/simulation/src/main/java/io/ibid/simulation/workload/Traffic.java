@@ -14,6 +14,7 @@ import java.util.SplittableRandom;
  * @param subscriptionChangesPerSecond the rate at which subscriptions are added and cancelled
  * @param scopesPerSecond the rate at which sync scopes change
  * @param watchPercent the percentage of processes that have an observer
+ * @param hasSearch whether fields hold sentences and arrays, and whether their indexes are full-text and array indexes
  */
 public record Traffic(
         List<String> collections,
@@ -29,11 +30,68 @@ public record Traffic(
         int evictPercent,
         int deletePercent,
         int watchPercent,
-        int textCharactersMax) {
+        int textCharactersMax,
+        boolean hasSearch) {
     public static final int TEXT_CHARACTERS_MAX = 1_600;
 
     /** A rate that is practically zero. Rates must be positive. */
     public static final double NEVER = 1e-9;
+
+    private static final double SEARCH_INDEXINGS_PER_SECOND = 4;
+
+    /** Creates traffic without search. */
+    public Traffic(
+            List<String> collections,
+            int tenants,
+            int documentsPerTenant,
+            long busyMs,
+            double writesPerSecond,
+            double faultsPerSecond,
+            double indexingsPerSecond,
+            double subscriptionChangesPerSecond,
+            double scopesPerSecond,
+            int powerCutPercent,
+            int evictPercent,
+            int deletePercent,
+            int watchPercent,
+            int textCharactersMax) {
+        this(
+                collections,
+                tenants,
+                documentsPerTenant,
+                busyMs,
+                writesPerSecond,
+                faultsPerSecond,
+                indexingsPerSecond,
+                subscriptionChangesPerSecond,
+                scopesPerSecond,
+                powerCutPercent,
+                evictPercent,
+                deletePercent,
+                watchPercent,
+                textCharactersMax,
+                false);
+    }
+
+    /** Returns a copy with search, in which indexes change often. */
+    public Traffic withSearch() {
+        return new Traffic(
+                collections,
+                tenants,
+                documentsPerTenant,
+                busyMs,
+                writesPerSecond,
+                faultsPerSecond,
+                SEARCH_INDEXINGS_PER_SECOND,
+                subscriptionChangesPerSecond,
+                scopesPerSecond,
+                powerCutPercent,
+                evictPercent,
+                deletePercent,
+                watchPercent,
+                textCharactersMax,
+                true);
+    }
 
     public static Traffic draw(SplittableRandom random, int peers) {
         return new Traffic(

@@ -29,6 +29,7 @@ public final class Workload {
     private static final Path PN_COUNTER = Path.of("p");
     private static final Path PHOTO = Path.of("photo");
     private static final Path MAP = Path.of("m");
+    private static final List<String> WORDS = List.of("tea", "Team", "green", "Crème", "coffee");
 
     private final Population population;
     private final Traffic traffic;
@@ -166,7 +167,24 @@ public final class Workload {
                 .build();
     }
 
+    /** Returns a sentence, or an array of sentences and numbers. */
+    private Value searchable() {
+        List<Value> elements = new ArrayList<>();
+        for (int i = random.nextInt(1, 4); i > 0; i--) {
+            String sentence = word() + (random.nextBoolean() ? "" : " " + word() + ", " + word());
+            elements.add(random.nextInt(5) == 0 ? Value.of(1) : Value.of(sentence));
+        }
+        return random.nextBoolean() ? elements.getFirst() : new Value.Array(elements);
+    }
+
+    private String word() {
+        return WORDS.get(random.nextInt(WORDS.size()));
+    }
+
     private Value value() {
+        if (traffic.hasSearch() && random.nextInt(4) > 0) {
+            return searchable();
+        }
         return switch (random.nextInt(6)) {
             case 0 -> Value.of("text".repeat(random.nextInt(traffic.textCharactersMax() / 4)));
             case 1, 2 -> leakOracle.plant();

@@ -5,6 +5,7 @@ import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.OrderedTuple;
 import io.ibid.core.value.Value;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 
 /** One entry of an index. Immutable; its arrays must not be changed. */
@@ -21,6 +22,9 @@ public final class Entry {
 
     /** Flag: a value is too long for a key, and the key holds only its first bytes. */
     public static final int TRUNCATED = 8;
+
+    /** Orders entries as the storage does. */
+    public static final Comparator<Entry> BY_KEY = (a, b) -> Arrays.compareUnsigned(a.key, b.key);
 
     private static final int ALL = 15;
 
@@ -49,7 +53,7 @@ public final class Entry {
         return value;
     }
 
-    /** Returns the combination of {@link #HUSK}, {@link #OTHER}, {@link #TYPED} and {@link #TRUNCATED}. */
+    /** Returns the combination of the flags above. The value of a word's entry holds {@link WordCounts} instead. */
     public int flags() {
         return value.length == 0 ? 0 : value[0];
     }

@@ -16,7 +16,7 @@ import java.util.List;
  *
  * <p>A key consists of the table, the index number, the bodies of the values and the document id. An entry's value is
  * usually empty. Otherwise it holds the flags of {@link Entry}, and the suffix that distinguishes {@code 1} from
- * {@code 1.0}.
+ * {@code 1.0}. In a full-text or array index, the only value of a key is a word or an element.
  */
 public final class EntryFormat {
 
@@ -36,7 +36,7 @@ public final class EntryFormat {
     EntryFormat(int number, IndexShape shape) {
         this.shape = shape;
         this.prefix = prefix(number);
-        this.descending = new boolean[shape.keys().size()];
+        this.descending = new boolean[shape.isInverted() ? 1 : shape.keys().size()];
         for (int i = 0; i < descending.length; i++) {
             descending[i] = shape.keys().get(i).descending();
         }
@@ -56,7 +56,7 @@ public final class EntryFormat {
         return shape;
     }
 
-    /** Returns the number of index keys. */
+    /** Returns the number of values in an entry's key. */
     public int size() {
         return descending.length;
     }
@@ -91,7 +91,7 @@ public final class EntryFormat {
         return out.bytes(id.orderedKey()).toByteArray();
     }
 
-    // ---- loose documents, which a statement that declares types must read in every scan
+    // ---- loose documents, which lack some entries, so that scans must read them
 
     static byte[] loose(byte[] prefix) {
         byte[] key = Arrays.copyOf(prefix, prefix.length + 1);
@@ -106,17 +106,43 @@ public final class EntryFormat {
 
     /** Returns the entry of a loose document. */
     public Entry loose(DocumentId id) {
+        return loose(id, 0);
+    }
+
+    /** Returns the entry of a loose document, with flags. */
+    public Entry loose(DocumentId id, int flags) {
         byte[] key = new ByteWriter(prefix.length + 1 + id.orderedKey().length)
                 .bytes(prefix)
                 .u8(LOOSE)
                 .bytes(id.orderedKey())
                 .toByteArray();
-        return new Entry(this, key, new byte[0], prefix.length + 1, 0, UNKNOWN);
+        return new Entry(this, key, flags(flags), prefix.length + 1, 0, UNKNOWN);
+    }
+
+    static byte[] flags(int flags) {
+        return flags == 0 ? new byte[0] : new byte[] {(byte) flags};
+    }
+
+    /** Returns an entry of a full-text index. */
+    public Entry word(String word, DocumentId id, byte[] counts) {
+        ByteWriter out = new ByteWriter(64).bytes(prefix);
+        OrderedTupleWriter.whole(out).append(Value.of(word), false);
+        int idAt = out.size();
+        return new Entry(this, out.bytes(id.orderedKey()).toByteArray(), counts, idAt, 0, UNKNOWN);
+    }
+
+    /** Returns the offset of the document id in a key of a full-text or array index. */
+    public int idAt(byte[] key) {
+        return isLoose(key) ? prefix.length + 1 : Math.abs(OrderedTuple.end(key, prefix.length, false));
+    }
+
+    private boolean isLoose(byte[] key) {
+        return key.length > prefix.length && (key[prefix.length] & 0xff) == LOOSE;
     }
 
     /** Reads an entry of this index. */
     public Entry read(byte[] key, byte[] value) {
-        if (key.length > prefix.length && (key[prefix.length] & 0xff) == LOOSE) {
+        if (isLoose(key)) {
             return new Entry(this, key, value, prefix.length + 1, 0, UNKNOWN);
         }
         int at = prefix.length;

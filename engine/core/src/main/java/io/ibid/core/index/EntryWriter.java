@@ -30,6 +30,12 @@ public final class EntryWriter {
         tuple.append(value, format.isDescending(keys++));
     }
 
+    /** Returns an entry of an array index. No statement decodes its element, so it needs no suffix. */
+    public Entry finishElement(DocumentId id, int flags) {
+        int all = flags | (tuple.isTruncated() ? Entry.TRUNCATED : 0);
+        return format.read(out.bytes(id.orderedKey()).toByteArray(), EntryFormat.flags(all));
+    }
+
     /** Returns the entry of the document with the appended values. */
     public Entry finish(DocumentId id, int flags) {
         int idAt = out.size();

@@ -1,6 +1,7 @@
 package io.ibid.core.index;
 
 import io.ibid.core.query.data.IndexShape;
+import io.ibid.core.search.Tokenizer;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.DocumentId;
@@ -51,8 +52,16 @@ public final class Index {
         static final Building START = new Building(new byte[0], 0);
     }
 
-    /** The index may no longer be used, and its remaining entries are being removed. */
-    public record Dropped() implements State {}
+    /**
+     * The index may no longer be used, and its remaining entries are being removed.
+     *
+     * @param cleared the last removed key, or empty. It is not stored, and only spares the next step a scan of the
+     *     storage's tombstones
+     */
+    @SuppressWarnings("ArrayRecordComponent")
+    public record Dropped(byte[] cleared) implements State {
+        public static final Dropped START = new Dropped(new byte[0]);
+    }
 
     Index with(State next) {
         return new Index(number, shape, next, format);
@@ -109,7 +118,15 @@ public final class Index {
                 out.varint(BUILDING).blob(behind).varint(passed);
             case Dropped dropped -> out.varint(DROPPED);
         }
+        // A dropped index omits its kind, so that older releases can read the definition and remove the entries.
+        if (shape.isInverted() && !isDropped()) {
+            out.varint(shape.kind().ordinal()).varint(version(shape.kind()));
+        }
         return out.toByteArray();
+    }
+
+    private static int version(IndexShape.Kind kind) {
+        return kind == IndexShape.Kind.FULLTEXT ? Tokenizer.VERSION : 0;
     }
 
     /** @throws MalformedException if the bytes are not a result of {@link #encode} */
@@ -136,9 +153,17 @@ public final class Index {
         State state = switch (in.varint(DROPPED)) {
             case READY -> new Ready();
             case BUILDING -> new Building(in.blob(), in.varint());
-            default -> new Dropped();
+            default -> Dropped.START;
         };
+        IndexShape.Kind kind = IndexShape.Kind.ORDERED;
+        if (in.position() < bytes.length) {
+            kind = IndexShape.Kind.values()[in.varint(IndexShape.Kind.ARRAY.ordinal())];
+            long version = in.varint();
+            if (version != version(kind)) {
+                throw new MalformedException("The index " + name + " has the unknown version " + version);
+            }
+        }
         in.expectEnd();
-        return new Index(number, new IndexShape(collection, name, keys, includeMissing), state);
+        return new Index(number, new IndexShape(collection, name, keys, includeMissing, kind), state);
     }
 }

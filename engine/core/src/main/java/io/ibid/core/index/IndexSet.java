@@ -57,6 +57,11 @@ public final class IndexSet {
         return byNumber.isEmpty();
     }
 
+    /** Returns whether there is a full-text or array index that is not dropped. */
+    public boolean hasInverted() {
+        return byNumber.values().stream().anyMatch(index -> index.shape().isInverted() && !index.isDropped());
+    }
+
     /** Returns the greatest index number ever assigned. */
     public int lastNumber() {
         return lastNumber;
@@ -125,20 +130,26 @@ public final class IndexSet {
     /** The finished indexes. Successive sets share one instance for as long as their finished indexes are the same. */
     private static final class Finished implements IndexCatalogue {
         private final List<IndexShape> all;
-        private final SortedMap<String, List<IndexShape>> byCollection = new TreeMap<>();
+        private final SortedMap<String, List<IndexShape>> ordered = new TreeMap<>();
+        private final SortedMap<String, List<IndexShape>> inverted = new TreeMap<>();
 
         Finished(List<IndexShape> shapes) {
             all = shapes;
             List<IndexShape> byName = new ArrayList<>(shapes);
             byName.sort(Comparator.comparing(IndexShape::name));
-            byName.forEach(shape -> byCollection
+            byName.forEach(shape -> (shape.isInverted() ? inverted : ordered)
                     .computeIfAbsent(shape.collection(), name -> new ArrayList<>())
                     .add(shape));
         }
 
         @Override
         public List<IndexShape> of(String collection) {
-            return byCollection.getOrDefault(collection, List.of());
+            return ordered.getOrDefault(collection, List.of());
+        }
+
+        @Override
+        public List<IndexShape> inverted(String collection) {
+            return inverted.getOrDefault(collection, List.of());
         }
     }
 }

@@ -108,7 +108,7 @@ record Opening(Names names, Image image, long lease, boolean hasNewMarker) {
     }
 
     private static void create(Batch batch, StoreIdentity identity, Randomness randomness) {
-        Metadata.putFormat(batch);
+        Metadata.putFormat(batch, false);
         batch.put(Keys.meta(Keys.HEAD), Metadata.Head.NONE.encode());
         putIdentity(batch, identity, randomness);
     }

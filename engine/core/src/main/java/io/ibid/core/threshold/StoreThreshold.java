@@ -99,9 +99,15 @@ public enum StoreThreshold implements Threshold {
      * A document whose type variants combine in more ways gets one loose index entry; stored entries depend on this.
      */
     INDEX_VARIANT_COMBINATIONS(Range.limit(16)),
-    /** How many documents one step of an index build reads, and how many entries one step of a drop removes. */
+    /** A document with more words or elements gets one loose index entry; stored entries depend on this. */
+    INDEX_DOCUMENT_ENTRIES(Range.limit(10_000)),
+    /** So does a document whose entries would repeat its id in more bytes. */
+    INDEX_DOCUMENT_ID_BYTES(Range.limit(1 << 20)),
+    /** At how many entries or documents a step of building or dropping a full-text or array index ends. */
+    INDEX_STEP_ENTRIES(Range.tunable(20_000, 1, 8)),
+    /** How many documents one step of building an ordered index reads, and how many entries one step of a drop removes. */
     INDEX_STEP_DOCUMENTS(Range.tunable(500, 1, 8)),
-    /** How much one step of an index build reads. */
+    /** How much one step of an index build reads. The keys of a full-text or array index count too. */
     INDEX_STEP_BYTES(Range.tunable(1 << 20, 100, 4_000)),
 
     // ---- background work

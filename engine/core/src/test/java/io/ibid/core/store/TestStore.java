@@ -166,6 +166,21 @@ public final class TestStore implements AutoCloseable {
         return shape;
     }
 
+    /** Creates a full-text or array index on cars, unbuilt. */
+    IndexShape createIndex(String name, IndexShape.Kind kind, String... fields) {
+        IndexShape shape = IndexShape.inverted(
+                CARS, name, kind, Arrays.stream(fields).map(TestStore::path).toList());
+        write(IndexWork.create(store.head(), shape, false));
+        return shape;
+    }
+
+    /** Creates and builds a full-text or array index on cars. */
+    public IndexShape index(String name, IndexShape.Kind kind, String... fields) {
+        IndexShape shape = createIndex(name, kind, fields);
+        work(Integer.MAX_VALUE, Integer.MAX_VALUE);
+        return shape;
+    }
+
     void dropIndex(String name) {
         write(IndexWork.drop(store.head(), CARS, name, false));
     }

@@ -26,7 +26,7 @@ public sealed interface Entry {
      *
      * @param keys the keys as CREATE INDEX lists them
      */
-    record Index(long line, String collection, String name, String keys) implements Entry {}
+    record Index(long line, String collection, String name, boolean isFulltext, String keys) implements Entry {}
 
     /**
      * An attachment's blob.

@@ -160,7 +160,7 @@ public final class ArchiveSource implements EntrySource {
             consumer.accept(new Entry.Document(
                     line, collection, typed(fields, entry.get("types"), line), tokens.recordBytes()));
         } else if (entry.get("index") instanceof Value.Text(String name)) {
-            consumer.accept(new Entry.Index(line, collection, name, indexKeys(entry.get("fields"), line)));
+            consumer.accept(index(entry, collection, name, line));
         } else if (entry.get("attachment") instanceof Value.Text(String id)
                 && entry.get("len") instanceof Value.Int(long length)
                 && length >= 0) {
@@ -180,6 +180,17 @@ public final class ArchiveSource implements EntrySource {
         } catch (IllegalArgumentException mismatch) {
             throw damaged(line, mismatch.getMessage());
         }
+    }
+
+    private Entry.Index index(Value.Struct entry, String collection, String name, long line) {
+        String keys = indexKeys(entry.get("fields"), line);
+        Value kind = entry.get("kind");
+        return switch (kind instanceof Value.Missing ? "ordered" : text(kind, line)) {
+            case "ordered" -> new Entry.Index(line, collection, name, false, keys);
+            case "fulltext" -> new Entry.Index(line, collection, name, true, keys);
+            case "array" -> new Entry.Index(line, collection, name, false, "DISTINCT " + keys);
+            default -> throw damaged(line, "the index " + name + " has the unknown kind " + text(kind, line));
+        };
     }
 
     private String indexKeys(Value fields, long line) {

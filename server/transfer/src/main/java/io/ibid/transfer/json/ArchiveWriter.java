@@ -40,7 +40,8 @@ public final class ArchiveWriter implements DocumentWriter {
      * @param row the index's row of {@code system:indexes}
      */
     public void addIndex(String name, Value.Struct row) throws IOException {
-        line("index", Value.of(name), "fields", row.get("fields"));
+        String kind = row.get("kind") instanceof Value.Text text ? "," + member("kind", text) : "";
+        out.write("{" + member("index", Value.of(name)) + "," + member("fields", row.get("fields")) + kind + "}\n");
     }
 
     /** Writes a blob. It must precede the first document that refers to it. */

@@ -11,6 +11,11 @@ public interface IndexCatalogue {
     /** No indexes at all. */
     IndexCatalogue EMPTY = collection -> List.of();
 
-    /** Returns the indexes of a user collection, sorted by name. The list is empty if the collection does not exist. */
+    /** Returns the ordered indexes of a user collection, sorted by name. An unknown collection has none. */
     List<IndexShape> of(String collection);
+
+    /** Returns the full-text and array indexes of a user collection, sorted by name. */
+    default List<IndexShape> inverted(String collection) {
+        return List.of();
+    }
 }

@@ -2,6 +2,7 @@ package io.ibid.core.query.data;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
 import java.util.List;
@@ -70,6 +71,15 @@ public record RestrictedSource(Source source, DocumentAccess access, WorkLimits 
         return access.mayReadAll(index.collection())
                 ? entries
                 : new ReadableEntries(entries, id -> isReadable(index.collection(), id));
+    }
+
+    @Override
+    public InvertedReader openInverted(IndexShape index, Typing typing, WorkLimits limits) {
+        InvertedReader reader = source.openInverted(index, typing, limits);
+        return access.mayReadAll(index.collection())
+                ? reader
+                : new ReadableIndex(
+                        reader, id -> isReadable(index.collection(), DocumentId.readOrderedKey(new ByteReader(id))));
     }
 
     @Override
@@ -162,6 +172,75 @@ public record RestrictedSource(Source source, DocumentAccess access, WorkLimits 
         @Override
         public void close() {
             rows.close();
+        }
+    }
+
+    private record ReadableIndex(InvertedReader reader, Predicate<byte[]> readable) implements InvertedReader {
+        @Override
+        public Postings postings(Span span) {
+            return new ReadablePostings(reader.postings(span), readable);
+        }
+
+        @Override
+        public Postings loose() {
+            return new ReadablePostings(reader.loose(), readable);
+        }
+
+        @Override
+        public boolean isExact() {
+            return reader.isExact();
+        }
+
+        @Override
+        public @Nullable Row row(byte[] id) {
+            return readable.test(id) ? reader.row(id) : null;
+        }
+
+        @Override
+        public void close() {
+            reader.close();
+        }
+    }
+
+    private record ReadablePostings(Postings postings, Predicate<byte[]> readable) implements Postings {
+        @Override
+        public boolean next() {
+            while (postings.next()) {
+                if (readable.test(postings.id())) {
+                    return true;
+                }
+            }
+            return false;
+        }
+
+        @Override
+        public boolean seek(byte[] id) {
+            return postings.seek(id) && (readable.test(postings.id()) || next());
+        }
+
+        @Override
+        public byte[] id() {
+            return postings.id();
+        }
+
+        @Override
+        public int occurrences(int key) {
+            return postings.occurrences(key);
+        }
+
+        @Override
+        public int words(int key) {
+            return postings.words(key);
+        }
+
+        @Override
+        public boolean isArray(int key) {
+            return postings.isArray(key);
+        }
+
+        @Override
+        public void close() {
+            postings.close();
         }
     }
 

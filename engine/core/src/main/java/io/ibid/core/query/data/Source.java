@@ -27,7 +27,7 @@ public interface Source {
     /** Returns the number of rows that {@link #scan} would return, without reading them if the store can avoid that. */
     long count(String collection);
 
-    /** Returns the indexes that {@link #scanIndex} can read. */
+    /** Returns the indexes that {@link #scanIndex} and {@link #openInverted} can read. */
     IndexCatalogue indexes();
 
     /**
@@ -38,6 +38,11 @@ public interface Source {
      * @param limits the statement's limits, because finding the next entry may take a scan and a sort
      */
     IndexRows scanIndex(IndexShape index, Span span, boolean reverse, Typing typing, WorkLimits limits);
+
+    /** Opens an index that {@link IndexCatalogue#inverted} lists. */
+    default InvertedReader openInverted(IndexShape index, Typing typing, WorkLimits limits) {
+        throw new AssertionError("not an index of this source: " + index);
+    }
 
     /**
      * Estimates the number of documents in the collection, for the planner, at a cost that does not grow with that

@@ -23,6 +23,18 @@ public record Span(
         equal = List.copyOf(equal);
     }
 
+    /** Returns the span of one word or element. */
+    public static Span of(Value value) {
+        return new Span(List.of(value), null, null);
+    }
+
+    /** Returns the span of the words that begin with a prefix. */
+    public static Span prefix(String prefix) {
+        // No word contains U+10FFFF, the greatest code point.
+        return new Span(
+                List.of(), new Bound(Value.of(prefix), true), new Bound(Value.of(prefix + "\uDBFF\uDFFF"), false));
+    }
+
     /** One end of a range, which is inclusive if {@code included} is true. */
     public record Bound(Value value, boolean included) {}
 }

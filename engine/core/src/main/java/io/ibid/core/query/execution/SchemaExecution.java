@@ -26,11 +26,19 @@ public final class SchemaExecution {
                     String collection,
                     String name,
                     List<IndexShape.Key> keys,
+                    IndexShape.Kind kind,
                     boolean lenient) ->
                 placed(
                         StatementKind.CREATE_INDEX,
                         at,
-                        () -> schema.create(new IndexShape(collection, name, keys, schema.includesMissing()), lenient));
+                        () -> schema.create(
+                                new IndexShape(
+                                        collection,
+                                        name,
+                                        keys,
+                                        kind == IndexShape.Kind.ORDERED && schema.includesMissing(),
+                                        kind),
+                                lenient));
             case Program.DropIndex(int at, String collection, String name, boolean lenient) ->
                 placed(StatementKind.DROP_INDEX, at, () -> schema.drop(collection, name, lenient));
             default -> throw new AssertionError(program);

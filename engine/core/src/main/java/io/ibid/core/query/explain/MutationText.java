@@ -71,6 +71,9 @@ final class MutationText {
         Value.Struct.Builder attributes = collection(create.collection());
         attributes.put("index", Value.of(create.name()));
         attributes.put("keys", new Value.Array(keys));
+        if (create.kind() != IndexShape.Kind.ORDERED) {
+            attributes.put("kind", Value.of(create.kind().text()));
+        }
         return operator("createIndex", attributes, 0, null);
     }
 

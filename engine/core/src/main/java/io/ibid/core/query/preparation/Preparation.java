@@ -140,7 +140,20 @@ public final class Preparation {
     private Program createIndex(Command.CreateIndex create) {
         List<IndexShape.Key> keys = new ArrayList<>();
         Set<Path> paths = new TreeSet<>();
+        IndexShape.Kind kind = create.fulltext() ? IndexShape.Kind.FULLTEXT : IndexShape.Kind.ORDERED;
         for (Command.IndexKey key : create.keys()) {
+            if (key.distinct()) {
+                if (create.fulltext() || create.keys().size() > 1) {
+                    throw error(
+                            QUERY_UNSUPPORTED,
+                            "DISTINCT must be the only key of an index that is not FULLTEXT",
+                            key.at());
+                }
+                kind = IndexShape.Kind.ARRAY;
+            }
+            if (key.descending() && kind != IndexShape.Kind.ORDERED) {
+                throw error(QUERY_UNSUPPORTED, "a full-text or array index has no order: remove DESC", key.at());
+            }
             Path path = new Path(key.names());
             if (!paths.add(path)) {
                 throw error(QUERY_EVALUATION, "the key " + path + " appears twice in the index", key.at());
@@ -148,7 +161,7 @@ public final class Preparation {
             keys.add(new IndexShape.Key(path, key.descending()));
         }
         return new Program.CreateIndex(
-                create.at(), indexed(create.collection()), create.name(), keys, create.ifNotExists());
+                create.at(), indexed(create.collection()), create.name(), keys, kind, create.ifNotExists());
     }
 
     private String indexed(Command.CollectionReference collection) {

@@ -105,7 +105,8 @@ public sealed interface Program {
     record Advise(Program advised, String innerText, boolean provision) implements Program {}
 
     /** CREATE INDEX. {@code lenient} means IF NOT EXISTS. */
-    record CreateIndex(int at, String collection, String name, List<IndexShape.Key> keys, boolean lenient)
+    record CreateIndex(
+            int at, String collection, String name, List<IndexShape.Key> keys, IndexShape.Kind kind, boolean lenient)
             implements Program {}
 
     /** DROP INDEX. {@code lenient} means IF EXISTS. */

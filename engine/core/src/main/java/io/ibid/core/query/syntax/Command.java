@@ -192,10 +192,16 @@ public sealed interface Command {
         }
     }
 
-    record CreateIndex(int at, boolean ifNotExists, String name, CollectionReference collection, List<IndexKey> keys)
+    record CreateIndex(
+            int at,
+            boolean fulltext,
+            boolean ifNotExists,
+            String name,
+            CollectionReference collection,
+            List<IndexKey> keys)
             implements Command {}
 
-    record IndexKey(int at, List<String> names, boolean descending) {}
+    record IndexKey(int at, boolean distinct, List<String> names, boolean descending) {}
 
     record DropIndex(int at, boolean ifExists, String name, CollectionReference collection) implements Command {}
 

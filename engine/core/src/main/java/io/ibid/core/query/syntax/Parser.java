@@ -197,6 +197,10 @@ public final class Parser {
     private Command createIndex() {
         int at = in.at();
         in.expect(TokenKind.CREATE);
+        boolean fulltext = in.isName() && in.readsWord("FULLTEXT");
+        if (fulltext) {
+            in.skip();
+        }
         in.expect(TokenKind.INDEX);
         boolean ifNotExists = in.is(TokenKind.IF, TokenKind.NOT);
         if (ifNotExists) {
@@ -209,15 +213,16 @@ public final class Parser {
         List<Command.IndexKey> keys = new ArrayList<>();
         do {
             int keyAt = in.at();
+            boolean distinct = in.accept(TokenKind.DISTINCT);
             List<String> names = in.path();
             boolean descending = in.accept(TokenKind.DESC);
             if (!descending) {
                 in.accept(TokenKind.ASC);
             }
-            keys.add(new Command.IndexKey(keyAt, names, descending));
+            keys.add(new Command.IndexKey(keyAt, distinct, names, descending));
         } while (in.accept(TokenKind.COMMA));
         in.expect(TokenKind.CLOSE);
-        return new Command.CreateIndex(at, ifNotExists, index.name(), index.collection(), keys);
+        return new Command.CreateIndex(at, fulltext, ifNotExists, index.name(), index.collection(), keys);
     }
 
     private record IndexReference(String name, Command.CollectionReference collection) {}

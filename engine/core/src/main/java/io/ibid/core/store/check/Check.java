@@ -122,7 +122,7 @@ public final class Check {
         table(Keys.ATTACHMENTS, "attachments", blobs::entry);
         DocumentCheck documents = new DocumentCheck(this, image, blobs);
         table(Keys.DOCUMENTS, "documents", documents::document);
-        table(Keys.INDEX_ENTRIES, "index entries", new EntryCheck(this, image)::entry);
+        documents.entries().run();
         IndexCheck index = new IndexCheck(this, image);
         table(Keys.CHANGES, "changes", index::change);
         table(Keys.EVICTED, "evicted", index::evicted);

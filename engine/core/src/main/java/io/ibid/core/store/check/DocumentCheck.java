@@ -41,6 +41,11 @@ final class DocumentCheck {
         this.writer = new RecordWriter(image.names());
     }
 
+    /** Returns the check of the index entries, which has seen the documents so far. */
+    EntryCheck entries() {
+        return entries;
+    }
+
     /** Returns the numbers of existing documents and of husks, by collection. */
     SortedMap<Integer, long[]> counts() {
         return counts;

@@ -141,7 +141,6 @@ public final class Rebuild {
         });
         tables.clear(Keys.ACKNOWLEDGEMENTS, (byte) Keys.SAVED_SEGMENT);
         tables.clear(Keys.ACKNOWLEDGEMENTS, (byte) Keys.SAVED_BLOCK);
-        Metadata.putFormat(tables.batch());
         tables.batch().put(Keys.meta(Keys.IDENTITY), identity.encode());
         tables.batch().put(Keys.meta(Keys.INHERITED), Metadata.number(headCommit));
         LostNames.fillGaps(tables);
@@ -169,16 +168,21 @@ public final class Rebuild {
         tables.batch().put(Keys.meta(Keys.HEAD), new Metadata.Head(headCommit, link, hlc).encode());
     }
 
+    /** Keeps the readable definitions, and writes the format that they need. */
     private void indexDefinitions() {
         tables.clear(Keys.META, Keys.INDEX_NUMBER);
+        boolean[] hasInverted = {false};
         tables.forEach(Keys.meta(Keys.INDEXES), (key, value) -> {
             int number = Keys.reader(key).skip(1).fixed32();
             Corruption.check(number >= 1, key, "no index has this number");
-            if (Index.decode(number, value).isDropped()) {
+            Index index = Index.decode(number, value);
+            hasInverted[0] |= index.shape().isInverted();
+            if (index.isDropped()) {
                 tables.batch().remove(key);
             }
             tables.batch().put(Keys.meta(Keys.INDEX_NUMBER), Metadata.number(number));
         });
+        Metadata.putFormat(tables.batch(), hasInverted[0]);
     }
 
     /** Keeps the feeds' definitions and drops their outboxes, so each feed begins with {@code requeryRequired}. */

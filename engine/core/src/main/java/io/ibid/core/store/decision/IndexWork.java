@@ -74,8 +74,7 @@ public final class IndexWork {
     /**
      * Returns the next step of an unfinished build or drop, or {@link Change#NOTHING} if there is none.
      *
-     * @param stepMax a bound on the step's documents or entries, in addition to
-     *     {@link StoreThreshold#INDEX_STEP_DOCUMENTS}
+     * @param stepMax a bound on the step's documents or entries, in addition to the thresholds
      */
     public static Change next(Head head, int stepMax) {
         Index index = unfinished(head.indexes());
@@ -84,7 +83,7 @@ public final class IndexWork {
         }
         return switch (index.state()) {
             case Index.Building building -> build(head, index, building, stepMax);
-            case Index.Dropped dropped -> clear(head, index, stepMax);
+            case Index.Dropped dropped -> clear(head, index, dropped, stepMax);
             case Index.Ready ready -> throw new AssertionError("finished, but not: " + index.shape());
         };
     }
@@ -121,21 +120,34 @@ public final class IndexWork {
         Record record = null;
         try (Cursor cursor = image.snapshot().scan(from.toByteArray(), Keys.after(prefix), false)) {
             while (cursor.next()) {
-                if (isFull(examined, stepMax) || StoreThreshold.INDEX_STEP_BYTES.isExceededBy(bytes)) {
-                    return step(head, new IndexStep.Build(index.number(), behind(record, passed), entries));
+                if (examined == stepMax || isFull(index, examined, entries.size(), bytes)) {
+                    return built(head, index, behind(record, passed), entries);
                 }
                 record = image.record(cursor.key(), collection, prefix.length, cursor.value());
-                entries.addAll(DocumentEntries.of(index, record));
+                for (Entry entry : DocumentEntries.of(index, record)) {
+                    entries.add(entry);
+                    bytes += index.shape().isInverted() ? entry.key().length : 0;
+                }
                 passed += record.isVisible(false) ? 1 : 0;
                 bytes += record.sizeBytes();
                 examined++;
             }
         }
-        return step(head, new IndexStep.Build(index.number(), new Index.Ready(), entries));
+        return built(head, index, new Index.Ready(), entries);
     }
 
-    private static boolean isFull(int count, int stepMax) {
-        return StoreThreshold.INDEX_STEP_DOCUMENTS.isReachedBy(count) || count == stepMax;
+    private static Change built(Head head, Index index, Index.State state, List<Entry> entries) {
+        if (index.shape().isInverted()) {
+            entries.sort(Entry.BY_KEY); // a memtable takes neighbouring keys much faster
+        }
+        return step(head, new IndexStep.Build(index.number(), state, entries));
+    }
+
+    private static boolean isFull(Index index, int documents, int entries, long bytes) {
+        boolean hasEnough = index.shape().isInverted()
+                ? StoreThreshold.INDEX_STEP_ENTRIES.isReachedBy(Math.max(documents, entries))
+                : StoreThreshold.INDEX_STEP_DOCUMENTS.isReachedBy(documents);
+        return hasEnough || StoreThreshold.INDEX_STEP_BYTES.isExceededBy(bytes);
     }
 
     private static Index.Building behind(@Nullable Record last, long passed) {
@@ -145,15 +157,18 @@ public final class IndexWork {
         return new Index.Building(last.id().orderedKey(), passed);
     }
 
-    private static Change clear(Head head, Index index, int stepMax) {
+    private static Change clear(Head head, Index index, Index.Dropped dropped, int stepMax) {
         List<byte[]> keys = new ArrayList<>();
         byte[] prefix = EntryFormat.prefix(index.number());
-        try (Cursor cursor = head.image().snapshot().scan(prefix, Keys.after(prefix), false)) {
+        byte[] from = dropped.cleared().length == 0 ? prefix : dropped.cleared();
+        long bytes = 0;
+        try (Cursor cursor = head.image().snapshot().scan(from, Keys.after(prefix), false)) {
             while (cursor.next()) {
-                if (isFull(keys.size(), stepMax)) {
+                if (keys.size() == stepMax || isFull(index, keys.size(), keys.size(), bytes)) {
                     return step(head, new IndexStep.Clear(index.number(), keys, false));
                 }
                 keys.add(cursor.key());
+                bytes += index.shape().isInverted() ? keys.getLast().length : 0;
             }
         }
         return step(head, new IndexStep.Clear(index.number(), keys, true));

@@ -3,6 +3,7 @@ package io.ibid.core.store.decision;
 import io.ibid.core.query.data.IndexCatalogue;
 import io.ibid.core.query.data.IndexRows;
 import io.ibid.core.query.data.IndexShape;
+import io.ibid.core.query.data.InvertedReader;
 import io.ibid.core.query.data.Row;
 import io.ibid.core.query.data.Rows;
 import io.ibid.core.query.data.Source;
@@ -38,6 +39,7 @@ final class TransactionSource implements Source {
     private final PendingTable pendings;
     private final SnapshotSource base;
     private final Map<TypedIndex, PendingEntries> entries = new LinkedHashMap<>();
+    private final Map<IndexShape, PendingPostings> postings = new LinkedHashMap<>();
     private final Map<String, PendingCount> counts = new LinkedHashMap<>();
 
     TransactionSource(Image image, ReadSettings settings, PendingTable pendings, SnapshotSource base) {
@@ -100,9 +102,25 @@ final class TransactionSource implements Source {
         PendingStorage storage = pendings.flush();
         PendingEntries written = entries.computeIfAbsent(
                 new TypedIndex(index, typing),
-                unused -> pendings.attach(
-                        new PendingEntries(image, storage, entries.size(), index, typing, hideHusks())));
+                unused -> pendings.attach(new PendingEntries(image, storage, nextView(), index, typing, hideHusks())));
         return written.mergedWith(base, span, reverse, limits);
+    }
+
+    @Override
+    public InvertedReader openInverted(IndexShape index, Typing typing, WorkLimits limits) {
+        if (!pendings.touches(index.collection())) {
+            return base.openInverted(index, typing, limits);
+        }
+        PendingStorage storage = pendings.flush();
+        PendingPostings written = postings.computeIfAbsent(
+                index,
+                unused -> pendings.attach(new PendingPostings(
+                        image, storage, nextView(), image.indexes().finished(index))));
+        return base.openInverted(index, typing, limits, written.open());
+    }
+
+    private int nextView() {
+        return entries.size() + postings.size();
     }
 
     @Override

@@ -13,7 +13,9 @@ import io.ibid.core.store.record.Record;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.DocumentId;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,29 +69,25 @@ public final class IndexTable {
             }
             List<Entry> old = before == null ? List.of() : DocumentEntries.of(index, before);
             List<Entry> now = after == null ? List.of() : DocumentEntries.of(index, after);
-            for (Entry entry : old) {
-                if (isAbsent(entry, now)) {
-                    batch.removeOnce(entry.key());
-                }
-            }
-            for (Entry entry : now) {
-                if (isAbsent(entry, old)) {
-                    batch.put(entry.key(), entry.value());
-                }
-            }
+            forEachAbsent(old, now, entry -> batch.removeOnce(entry.key()));
+            forEachAbsent(now, old, entry -> batch.put(entry.key(), entry.value()));
         }
     }
 
-    private static boolean isAbsent(Entry entry, List<Entry> entries) {
-        for (Entry other : entries) {
-            if (entry.isIdenticalTo(other)) {
-                return false;
+    /** Visits the entries that have no identical one among the others. */
+    private static void forEachAbsent(List<Entry> entries, List<Entry> others, Consumer<Entry> action) {
+        Entry[] sorted = others.toArray(new Entry[0]);
+        Arrays.sort(sorted, Entry.BY_KEY);
+        for (Entry entry : entries) {
+            int at = Arrays.binarySearch(sorted, entry, Entry.BY_KEY);
+            if (at < 0 || !entry.isIdenticalTo(sorted[at])) {
+                action.accept(entry);
             }
         }
-        return true;
     }
 
     public void step(IndexStep step) {
+        boolean hadInverted = indexes.hasInverted();
         switch (step) {
             case IndexStep.Create create -> {
                 indexes = indexes.created(create.shape());
@@ -97,7 +95,7 @@ public final class IndexTable {
                 define(indexes.lastNumber());
             }
             case IndexStep.Drop drop -> {
-                indexes = indexes.moved(drop.number(), new Index.Dropped());
+                indexes = indexes.moved(drop.number(), Index.Dropped.START);
                 define(drop.number());
             }
             case IndexStep.Build build -> {
@@ -110,8 +108,14 @@ public final class IndexTable {
                 if (clear.isLast()) {
                     indexes = indexes.without(clear.number());
                     batch.remove(Keys.meta(Keys.INDEXES, clear.number()));
+                } else {
+                    indexes = indexes.moved(
+                            clear.number(), new Index.Dropped(clear.keys().getLast()));
                 }
             }
+        }
+        if (indexes.hasInverted() != hadInverted) {
+            Metadata.putFormat(batch, !hadInverted);
         }
     }
 

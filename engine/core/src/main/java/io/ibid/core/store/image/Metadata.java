@@ -4,6 +4,7 @@ import io.ibid.core.crdt.Actor;
 import io.ibid.core.crdt.Author;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.search.Tokenizer;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.Cursor;
 import io.ibid.core.storage.Snapshot;
@@ -24,6 +25,12 @@ public final class Metadata {
     static final int FORMAT = 1;
 
     private static final String MAGIC = "ibid";
+
+    /**
+     * The format's name while the store has a full-text or array index; its number is then the version of the word
+     * table. Releases that could not maintain these indexes refuse the store, and quote this text.
+     */
+    private static final String INVERTED_MAGIC = "ibid with full-text or array indexes, version";
 
     private Metadata() {}
 
@@ -118,11 +125,11 @@ public final class Metadata {
             return false;
         }
         String found = describeFormat(format);
-        if (!found.equals(MAGIC + " " + FORMAT)) {
+        if (!found.equals(MAGIC + " " + FORMAT) && !found.equals(INVERTED_MAGIC + " " + Tokenizer.VERSION)) {
             throw new IbidException(
                     ErrorCode.STORE_FORMAT,
                     "Cannot open the store: its format is \"" + found + "\", and this version reads only \"" + MAGIC
-                            + " " + FORMAT + "\"");
+                            + " " + FORMAT + "\" and \"" + INVERTED_MAGIC + " " + Tokenizer.VERSION + "\"");
         }
         return true;
     }
@@ -140,10 +147,14 @@ public final class Metadata {
         });
     }
 
-    public static void putFormat(Batch batch) {
+    /** @param hasInverted whether the store has a full-text or array index */
+    public static void putFormat(Batch batch, boolean hasInverted) {
         batch.put(
                 Keys.meta(Keys.FORMAT),
-                new ByteWriter(16).text(MAGIC).varint(FORMAT).toByteArray());
+                new ByteWriter(16)
+                        .text(hasInverted ? INVERTED_MAGIC : MAGIC)
+                        .varint(hasInverted ? Tokenizer.VERSION : FORMAT)
+                        .toByteArray());
     }
 
     public static Head head(Snapshot snapshot) {

@@ -101,7 +101,7 @@ final class EntryReader {
     }
 
     /** Returns the document whose id begins at {@code idAt} in a key. */
-    private Record record(byte[] key, int idAt) {
+    Record record(byte[] key, int idAt) {
         byte[] stored = new byte[documents.length + key.length - idAt];
         System.arraycopy(documents, 0, stored, 0, documents.length);
         System.arraycopy(key, idAt, stored, documents.length, stored.length - documents.length);

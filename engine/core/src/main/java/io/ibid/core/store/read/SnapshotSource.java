@@ -5,6 +5,7 @@ import io.ibid.core.index.SpanRange;
 import io.ibid.core.query.data.IndexCatalogue;
 import io.ibid.core.query.data.IndexRows;
 import io.ibid.core.query.data.IndexShape;
+import io.ibid.core.query.data.InvertedReader;
 import io.ibid.core.query.data.Row;
 import io.ibid.core.query.data.Rows;
 import io.ibid.core.query.data.Source;
@@ -89,6 +90,19 @@ public record SnapshotSource(Published snapshot, ReadSettings settings, SystemRo
     }
 
     @Override
+    public InvertedReader openInverted(IndexShape index, Typing typing, WorkLimits limits) {
+        return openInverted(index, typing, limits, null);
+    }
+
+    /** @param writes a transaction's writes, which the reader closes; null for none */
+    public InvertedReader openInverted(
+            IndexShape shape, Typing typing, WorkLimits limits, PostingReader.@Nullable Writes writes) {
+        Image image = snapshot.image();
+        EntryReader reader = new EntryReader(image, image.indexes().finished(shape), settings, typing, limits);
+        return new PostingReader(snapshot, reader, settings.hideHusks(), writes);
+    }
+
+    @Override
     public long estimate(IndexShape shape, Span span) {
         Image image = snapshot.image();
         return EntryEstimate.of(image, image.indexes().finished(shape), span);
@@ -125,10 +139,14 @@ public record SnapshotSource(Published snapshot, ReadSettings settings, SystemRo
             if (!QueryThreshold.COUNTED_INDEX_ENTRIES.isReachedBy(counted)) {
                 return counted;
             }
-            byte[] first = index.format().first();
+            // Only an ordered index has one entry for each document. For the others, the change index is the measure.
+            boolean isInverted = index.shape().isInverted();
+            byte[] first = isInverted
+                    ? Keys.changes(image.collection(index.shape().collection()))
+                    : index.format().first();
             long all = image.snapshot().weight(first, Keys.after(first));
             long part = image.snapshot().weight(range.from(), range.to());
-            double share = all <= 0 ? 1 : Math.min(1, (double) part / all);
+            double share = all <= 0 ? 1 : Math.min(isInverted ? Double.MAX_VALUE : 1, (double) part / all);
             return Math.max(counted, Math.round(share * documents));
         }
 

@@ -159,6 +159,9 @@ public final class SystemRows implements SystemTarget {
                         .build());
             }
             row.put("fields", new Value.Array(fields));
+            if (index.shape().isInverted()) {
+                row.put("kind", Value.of(index.shape().kind().text()));
+            }
             if (index.state() instanceof Index.Building building) {
                 long all = moment.image().count(index.shape().collection()).visible(false);
                 double progress = all == 0 ? 0 : (double) building.passed() / all;

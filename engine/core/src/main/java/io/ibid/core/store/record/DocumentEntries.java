@@ -15,8 +15,9 @@ import org.jspecify.annotations.Nullable;
  * Computes a document's entries in an index. They are a pure function of its record, which writes, index builds and the
  * check all use.
  *
- * <p>A visible document has one entry, with the values that a statement without declarations sees. It has more if its
- * fields have hidden variants; see {@link VariantEntries}. Stateless.
+ * <p>In an ordered index, a visible document has one entry, with the values that a statement without declarations sees.
+ * It has more if its fields have hidden variants; see {@link VariantEntries}. {@link InvertedEntries} has the other
+ * kinds. Stateless.
  */
 public final class DocumentEntries {
 
@@ -28,6 +29,9 @@ public final class DocumentEntries {
             return List.of();
         }
         int husk = RecordFlags.has(flags, RecordFlags.EXISTS) ? 0 : Entry.HUSK;
+        if (index.shape().isInverted()) {
+            return new InvertedEntries(index.format(), record, husk).entries();
+        }
         return RecordFlags.has(flags, RecordFlags.HIDDEN)
                 ? new VariantEntries(index, record, husk).entries()
                 : plain(index, record, husk);

@@ -44,11 +44,13 @@ final class CommandPrinter {
                 clause(" WHERE ", tombstone.where());
             }
             case Command.CreateIndex create -> {
-                out.append("CREATE INDEX ").append(create.ifNotExists() ? "IF NOT EXISTS " : "");
+                out.append(create.fulltext() ? "CREATE FULLTEXT INDEX " : "CREATE INDEX ")
+                        .append(create.ifNotExists() ? "IF NOT EXISTS " : "");
                 name(create.name());
                 out.append(" ON ");
                 collection(create.collection());
                 list(" (", create.keys(), key -> {
+                    out.append(key.distinct() ? "DISTINCT " : "");
                     Notation.path(out, key.names());
                     out.append(key.descending() ? " DESC" : "");
                 });
