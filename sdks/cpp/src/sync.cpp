@@ -6,6 +6,34 @@
 #include <future>
 
 namespace ditto {
+namespace {
+
+std::string priority_name(SyncSubscriptionPriority priority) {
+    switch (priority) {
+    case SyncSubscriptionPriority::Normal:
+        return "normal";
+    case SyncSubscriptionPriority::High:
+        return "high";
+    case SyncSubscriptionPriority::Low:
+        return "low";
+    case SyncSubscriptionPriority::Bulk:
+        return "bulk";
+    }
+    throw DittoError(std::to_string(static_cast<int>(priority)) + " is not a priority of a subscription",
+                     "validation/invalid");
+}
+
+} // namespace
+
+SyncSubscriptionOptions &SyncSubscriptionOptions::set_priority(SyncSubscriptionPriority priority) {
+    priority_ = priority;
+    has_priority_ = true;
+    return *this;
+}
+
+const SyncSubscriptionPriority *SyncSubscriptionOptions::get_priority() const noexcept {
+    return has_priority_ ? &priority_ : nullptr;
+}
 
 Sync::Sync(std::shared_ptr<detail::Database> database) : database_(std::move(database)) {}
 
@@ -17,12 +45,17 @@ bool Sync::is_active() const { return database_->call("sync.isActive").get<bool>
 
 void Sync::reconnect() const { database_->call("sync.reconnect"); }
 
-std::shared_ptr<SyncSubscription> Sync::register_subscription(std::string query, nlohmann::json query_arguments) const {
+std::shared_ptr<SyncSubscription> Sync::register_subscription(std::string query, nlohmann::json query_arguments,
+                                                              SyncSubscriptionOptions options) const {
+    detail::Json request = detail::statement_request(std::move(query), std::move(query_arguments));
+    if (const SyncSubscriptionPriority *priority = options.get_priority()) {
+        request["priority"] = priority_name(*priority);
+    }
     const auto watch = std::make_shared<detail::Watch>(*database_);
     const auto subscription = std::make_shared<SyncSubscription>(watch);
     // The watch has no events. Its listener only owns the subscription until the watch ends.
-    watch->start("sync.subscribe", detail::statement_request(std::move(query), std::move(query_arguments)),
-                 {"subscription", 1, [subscription](detail::Json &) {}}, subscription);
+    watch->start("sync.subscribe", std::move(request), {"subscription", 1, [subscription](detail::Json &) {}},
+                 subscription);
     return subscription;
 }
 

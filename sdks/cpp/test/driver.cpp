@@ -2,6 +2,7 @@
 
 #include "Ibid.h"
 
+#include <algorithm>
 #include <cstdio>
 #include <cstring>
 #include <iostream>
@@ -21,6 +22,17 @@ struct AppError {};
 std::string text(const Json &command, const char *field) { return command.at(field).get<std::string>(); }
 
 bool flag(const Json &command, const char *field) { return command.at(field).get<bool>(); }
+
+/// An unknown name becomes a value that the enum lacks.
+SyncSubscriptionOptions subscription_options(const Json &command) {
+    SyncSubscriptionOptions options;
+    if (command.contains("priority")) {
+        const std::vector<std::string> names = {"Normal", "High", "Low", "Bulk"};
+        const auto position = std::find(names.begin(), names.end(), text(command, "priority")) - names.begin();
+        options.set_priority(static_cast<SyncSubscriptionPriority>(position));
+    }
+    return options;
+}
 
 std::string to_hex(std::uint64_t number, int digits) {
     char hex[17];
@@ -240,7 +252,8 @@ private:
             ditto.close();
         } else if (op == "subscribe") {
             keep(command.at("id"), &Object::observer,
-                 sync.register_subscription(text(command, "query"), from_notation(command.at("args"))));
+                 sync.register_subscription(text(command, "query"), from_notation(command.at("args")),
+                                            subscription_options(command)));
         } else if (op == "transports") {
             configure_transports(command, ditto);
         } else if (op == "sync") {

@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Numerics;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using IbidSDK.Sync;
 using IbidSDK.Transport;
 
 namespace IbidSDK.Tests;
@@ -96,6 +97,11 @@ internal sealed class Command(JsonElement fields)
 
     private string? Optional(string name) => fields.TryGetProperty(name, out var text) ? text.GetString() : null;
 
+    /// <summary>An unknown name becomes a value that the enum lacks.</summary>
+    private DittoSyncSubscriptionOptions? SubscriptionOptions() => Optional("priority") is { } name
+        ? new() { Priority = Enum.TryParse(name, out DittoSyncSubscriptionPriority priority) ? priority : (DittoSyncSubscriptionPriority)9 }
+        : null;
+
     private long Number(string name) => fields.GetProperty(name).GetInt64();
 
     private bool Flag(string name) => fields.GetProperty(name).GetBoolean();
@@ -148,7 +154,7 @@ internal sealed class Command(JsonElement fields)
             case "observeOnce": return await ObserveOnceAsync();
             case "signal": Signals[Number("target")](); break;
             case "cancel": ((DittoObserver)Created[Number("target")]).Cancel(); break;
-            case "subscribe": Created[Id] = Database.Sync.RegisterSubscription(this["query"], Arguments); break;
+            case "subscribe": Created[Id] = Database.Sync.RegisterSubscription(this["query"], Arguments, SubscriptionOptions()); break;
             case "transports": Database.UpdateTransportConfig(EditTransports); break;
             case "sync" when Flag("active"): Database.Sync.Start(); break;
             case "sync": Database.Sync.Stop(); break;

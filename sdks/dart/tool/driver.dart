@@ -26,6 +26,11 @@ Future<void> main() async {
 extension on _Command {
   T get<T>(String name) => this[name] as T;
 
+  SyncSubscriptionOptions? get subscriptionOptions => switch (this['priority']) {
+    final String name => SyncSubscriptionOptions(priority: SyncSubscriptionPriority.values.byName(name.toLowerCase())),
+    _ => null,
+  };
+
   Ditto get ditto => _created[this['db']]! as Ditto;
 
   String get query => get('query');
@@ -79,7 +84,13 @@ Future<Object?> _run(_Command command, Transaction? transaction) async {
     case 'cancel':
       (_created[command['target']]! as DittoObserver).cancel();
     case 'subscribe':
-      command.keep(command.ditto.sync.registerSubscription(command.query, arguments: command.arguments));
+      command.keep(
+        command.ditto.sync.registerSubscription(
+          command.query,
+          arguments: command.arguments,
+          options: command.subscriptionOptions,
+        ),
+      );
     case 'transports':
       _configureTransports(command);
     case 'sync':

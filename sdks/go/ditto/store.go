@@ -28,6 +28,7 @@ type statement struct {
 	IsNested    bool   `cbor:"isNested,omitempty"`
 	IsAwaited   bool   `cbor:"isAwaited,omitempty"`
 	WithDiff    bool   `cbor:"withDiff,omitempty"`
+	Priority    string `cbor:"priority,omitempty"`
 }
 
 func newStatement(query string, args QueryArguments) (request statement, err error) {

@@ -17,6 +17,24 @@ type SyncSubscription struct {
 	queryWatch
 }
 
+// A SyncSubscriptionPriority is how urgently a device wants the first transfer of a subscription. Later changes arrive
+// in one order for all priorities.
+type SyncSubscriptionPriority string
+
+// The priorities, most urgent first.
+const (
+	SyncSubscriptionPriorityHigh   SyncSubscriptionPriority = "High"
+	SyncSubscriptionPriorityNormal SyncSubscriptionPriority = "Normal"
+	SyncSubscriptionPriorityLow    SyncSubscriptionPriority = "Low"
+	SyncSubscriptionPriorityBulk   SyncSubscriptionPriority = "Bulk"
+)
+
+// SyncSubscriptionOptions describe a subscription. Nil means the defaults.
+type SyncSubscriptionOptions struct {
+	// Priority is Normal if it is empty.
+	Priority SyncSubscriptionPriority
+}
+
 // Start begins to connect, and reconnects by itself. With a server, the expiration handler must be set before.
 func (s *Sync) Start() error {
 	return s.client.do("sync.start", nil)
@@ -39,10 +57,21 @@ func (s *Sync) Reconnect() error {
 
 // RegisterSubscription asks for the documents that "SELECT * FROM collection [WHERE condition]" selects.
 func (s *Sync) RegisterSubscription(query string, args ...QueryArguments) (*SyncSubscription, error) {
+	return s.RegisterSubscriptionWithOptions(query, nil, args...)
+}
+
+// RegisterSubscriptionWithOptions is like [Sync.RegisterSubscription], with a priority: remote peers complete the more
+// urgent subscriptions first.
+func (s *Sync) RegisterSubscriptionWithOptions(
+	query string, options *SyncSubscriptionOptions, args ...QueryArguments,
+) (*SyncSubscription, error) {
 	merged := maps.Clone(merge(args))
 	request, err := newStatement(query, merged)
 	if err != nil {
 		return nil, err
+	}
+	if options != nil {
+		request.Priority = string(options.Priority)
 	}
 	subscription := &SyncSubscription{queryWatch{s.client.newWatch("sync.subscribe", keepLatest), query, merged}}
 	if err := subscription.start(subscription, &request); err != nil {

@@ -51,7 +51,7 @@ export {
 } from './store/transaction.ts';
 export { type QueryExecuting, Store } from './store.ts';
 export { Sync } from './sync.ts';
-export { SyncSubscription } from './sync-subscription.ts';
+export { SyncSubscription, type SyncSubscriptionOptions, type SyncSubscriptionPriority } from './sync-subscription.ts';
 export {
   TransportConfig,
   type TransportConfigConnect,

@@ -1,6 +1,6 @@
 // Only types come from the SDK, so this bundle holds no second copy of it.
 import { createContext, createElement, type ReactNode, useContext } from 'react';
-import type { Ditto, DittoError, DQLQueryArguments, PresenceGraph } from './index.ts';
+import type { Ditto, DittoError, DQLQueryArguments, PresenceGraph, SyncSubscriptionOptions } from './index.ts';
 import { keyOf, register, useSource } from './react/source.ts';
 
 const DittoContext = createContext<Ditto | undefined>(undefined);
@@ -78,11 +78,22 @@ export function useQuery<T = any>(query: string, args?: DQLQueryArguments): Quer
   return state ?? LOADING;
 }
 
+/** Subscribes with a priority. Options are compared by value too. */
+export function useSubscription(
+  query: string,
+  args?: DQLQueryArguments,
+  options?: SyncSubscriptionOptions,
+): { readonly error?: DittoError };
 /** Asks the server for the documents of a query while the component is mounted. */
-export function useSubscription(query: string, args?: DQLQueryArguments): { readonly error?: DittoError } {
+export function useSubscription(query: string, args?: DQLQueryArguments): { readonly error?: DittoError };
+export function useSubscription(
+  query: string,
+  args?: DQLQueryArguments,
+  options?: SyncSubscriptionOptions,
+): { readonly error?: DittoError } {
   const ditto = useDitto();
-  const error = useSource<DittoError>(ditto, keyOf(query, args), (fail) =>
-    register(fail, () => ditto.sync.registerSubscription(query, args, fail)),
+  const error = useSource<DittoError>(ditto, keyOf(query, [args, options]), (fail) =>
+    register(fail, () => ditto.sync.registerSubscription(query, args, options, fail)),
   );
   return { error };
 }

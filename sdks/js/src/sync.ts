@@ -1,9 +1,9 @@
-import { check, isFilledString } from './checks.ts';
+import { check, isFilledString, isObject } from './checks.ts';
 import type { Connection, Watch } from './connection.ts';
 import type { Ditto } from './ditto.ts';
 import { DittoError, messageOf } from './errors.ts';
 import { Logger } from './logger.ts';
-import { SyncSubscription } from './sync-subscription.ts';
+import { SyncSubscription, type SyncSubscriptionOptions } from './sync-subscription.ts';
 import type { DQLQueryArguments } from './values.ts';
 import type { Waits } from './waits.ts';
 
@@ -86,6 +86,16 @@ export class Sync {
   };
 
   /**
+   * Subscribes with a priority: remote peers complete the more urgent subscriptions first.
+   * @throws DittoError `validation/invalid` for an unknown priority
+   */
+  registerSubscription(
+    query: string,
+    queryArguments?: DQLQueryArguments,
+    options?: SyncSubscriptionOptions,
+    onError?: (error: DittoError) => void,
+  ): SyncSubscription;
+  /**
    * Asks for the documents that `SELECT * FROM collection [WHERE condition]` selects. The engine checks the query after this
    * call has returned. An invalid one cancels the subscription, and its error goes to `onError`, or else to the log.
    */
@@ -93,8 +103,25 @@ export class Sync {
     query: string,
     queryArguments?: DQLQueryArguments,
     onError?: (error: DittoError) => void,
+  ): SyncSubscription;
+  registerSubscription(
+    query: string,
+    args?: DQLQueryArguments,
+    options?: SyncSubscriptionOptions | ((error: DittoError) => void),
+    onError?: (error: DittoError) => void,
   ): SyncSubscription {
-    return new SyncSubscription(this.ditto, this.#connection, this.#subscriptions, query, queryArguments, onError);
+    if (typeof options === 'function') {
+      return this.registerSubscription(query, args, undefined, options);
+    }
+    const subject = 'The third argument of registerSubscription';
+    check(
+      options == null || isObject(options),
+      subject,
+      options,
+      'options or an error handler',
+      'validation/type-mismatch',
+    );
+    return new SyncSubscription(this.ditto, this.#connection, this.#subscriptions, query, args, options, onError);
   }
 
   /**

@@ -46,6 +46,9 @@ test('a wrong argument is rejected at its call, by name', { timeout: 180_000 }, 
     [() => Object.assign(smallPeerInfo, { metadata: { name: '\ud800' } }), /"name" has a lone surrogate/],
     [() => store.registerObserver(QUERY, () => {}, {}, 1), /error handler/],
     [() => sync.registerSubscription(QUERY, {}, 1), /error handler/],
+    [() => sync.registerSubscription(QUERY, {}, 'High'), /must be options or/],
+    [() => sync.registerSubscription(QUERY, {}, {}, 1), /error handler/],
+    [() => sync.registerSubscription(QUERY, {}, { priority: 'Urgent' }), /priority .* Bulk, but is "Urgent"/],
     [() => store.transaction(() => {}, true), /options of a transaction/],
     [() => store.transaction(() => {}, { hint: 1 }), /hint/],
     [() => store.newAttachment(bytes, map), /metadata .* Map/],
@@ -58,6 +61,15 @@ test('a wrong argument is rejected at its call, by name', { timeout: 180_000 }, 
     [() => Logger.setLogFile(1), /log file/],
   ]) {
     await assert.rejects(async () => call(), { name: 'DittoError', message }, String(call));
+  }
+});
+
+test('the error handler of a subscription follows its arguments or its options', async () => {
+  for (const options of [[], [undefined], [{ priority: 'Low' }]]) {
+    const codes = [];
+    sync.registerSubscription('SELEKT', {}, ...options, (error) => codes.push(error.code));
+    await until(() => codes.length > 0);
+    assert.deepEqual(codes, ['query/invalid']);
   }
 });
 

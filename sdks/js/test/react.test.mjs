@@ -33,9 +33,9 @@ async function prepare({ Ditto }) {
   const element = document.createElement('div');
   const root = createRoot(element);
   // biome-ignore lint/correctness/noComponentHookFactories: this function travels to the page, and runs once
-  function Cars({ query = 'SELECT * FROM cars WHERE n = :n', n }) {
+  function Cars({ query = 'SELECT * FROM cars WHERE n = :n', n, priority }) {
     const { data, isLoading, error } = useQuery(query, { n });
-    const subscription = useSubscription(query, { n });
+    const subscription = useSubscription(query, { n }, { priority });
     renders.push(
       error
         ? `${error.code} ${subscription.error?.code}`
@@ -91,6 +91,14 @@ for (const name of browsers) {
       });
       assert.deepEqual(outcome, [false, 1, 1]);
     });
+
+    await t.test('the subscription follows its priority', () =>
+      tab.run(async () => {
+        render({ n: 1, priority: 'Bulk' });
+        const query = "SELECT * FROM system:sync_subscriptions WHERE priority = 'bulk'";
+        await until(async () => (await ditto.store.execute(query)).items.length === 1);
+      }),
+    );
 
     await t.test('other arguments never show the former rows', async () => {
       const texts = await tab.run(async () => {

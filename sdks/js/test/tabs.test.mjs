@@ -25,6 +25,21 @@ for (const name of browsers) {
       countWhileLeadersClose(runtime, 1),
     );
 
+    await t.test("a new leader gets the priority of a follower's subscription", async () => {
+      const leader = await openCounter(await runtime.tab(), 'priorities');
+      const follower = await openCounter(await runtime.tab(), 'priorities');
+      const awaitPriority = () => {
+        const query = "SELECT * FROM system:sync_subscriptions WHERE priority = 'high'";
+        return until(async () => (await ditto.store.execute(query)).items.length === 1);
+      };
+      await follower.run(() => void ditto.sync.registerSubscription('SELECT * FROM orders', {}, { priority: 'High' }));
+      await leader.run(awaitPriority);
+      await leader.close();
+      await leaderOf([follower]);
+      await follower.run(awaitPriority);
+      await follower.close();
+    });
+
     await t.test('a frozen tab blocks nobody, and works on when it thaws', { skip: name !== 'chromium' }, async () => {
       const first = await openCounter(await runtime.tab(), 'freezing');
       const second = await openCounter(await runtime.tab(), 'freezing');

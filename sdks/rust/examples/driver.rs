@@ -135,7 +135,14 @@ impl Command {
                 cancel();
             }
             "subscribe" => {
-                let subscription = self.ditto().sync().register_subscription(self.query())?;
+                let ditto = self.ditto();
+                let subscription = match self.get("priority") {
+                    Some(priority) => {
+                        let options = SyncSubscriptionOptions { priority };
+                        ditto.sync().register_subscription_with_options(self.query(), options)?
+                    }
+                    None => ditto.sync().register_subscription(self.query())?,
+                };
                 self.on_cancel(move || subscription.cancel());
             }
             "transports" => self.ditto().try_update_transport_config(|config| {

@@ -79,6 +79,7 @@ pub mod prelude {
         CreateTransactionOptions, Transaction, TransactionCompletionAction, TransactionInfo,
     };
     pub use crate::store::{DocumentId, Store, StringPrimitiveFormat};
+    pub use crate::sync::{SyncSubscriptionOptions, SyncSubscriptionPriority};
     pub use crate::transport::{HttpListenConfig, TcpListenConfig, TransportConfig};
     pub use crate::{Ditto, DittoConfig, DittoConfigConnect, Value as CborValue, auth, identity};
 }

@@ -4,6 +4,8 @@ use std::collections::BTreeMap;
 use std::fmt;
 use std::sync::{Arc, Mutex, Weak};
 
+use serde::{Deserialize, Serialize};
+
 use crate::client::{Client, LATEST, NONE, Watch};
 use crate::codec::Fields;
 use crate::dql::{IntoQuery, Query, statement};
@@ -13,6 +15,36 @@ use crate::observer::Observer;
 use crate::value::Value;
 
 type Subscriptions = Mutex<BTreeMap<u64, Arc<SyncSubscription>>>;
+
+/// How urgently a device wants the first transfer of a subscription.
+///
+/// Later changes arrive in one order for all priorities.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub enum SyncSubscriptionPriority {
+    /// For the few documents without which the user cannot begin.
+    High,
+    /// The default.
+    #[default]
+    Normal,
+    /// For documents that can wait for those of the default priority.
+    Low,
+    /// For large collections that can wait for all others.
+    Bulk,
+}
+
+/// The options of [`Sync::register_subscription_with_options`].
+#[derive(Clone, Copy, Debug, Default)]
+pub struct SyncSubscriptionOptions {
+    /// Remote peers complete the more urgent subscriptions first.
+    pub priority: SyncSubscriptionPriority,
+}
+
+impl SyncSubscriptionOptions {
+    /// The options of a subscription with the default priority.
+    pub fn new() -> Self {
+        Self::default()
+    }
+}
 
 /// Controls sync. The collections `system:data_sync_info` and `system:undelivered` show how far it is.
 #[derive(Clone)]
@@ -50,7 +82,17 @@ impl Sync {
     ///
     /// The subscription stays until it is cancelled or the database closes, even if the result is dropped.
     pub fn register_subscription(&self, query: impl IntoQuery) -> Result<Arc<SyncSubscription>> {
-        let watch = self.client.watch(c"sync.subscribe", statement(&query), LATEST, |_, event| event.map(drop))?;
+        self.register_subscription_with_options(query, SyncSubscriptionOptions::new())
+    }
+
+    /// Like [`Self::register_subscription`], with a priority.
+    pub fn register_subscription_with_options(
+        &self,
+        query: impl IntoQuery,
+        options: SyncSubscriptionOptions,
+    ) -> Result<Arc<SyncSubscription>> {
+        let request = statement(&query).with("priority", options.priority);
+        let watch = self.client.watch(c"sync.subscribe", request, LATEST, |_, event| event.map(drop))?;
         let (query, all) = (Query::of(&query), Arc::downgrade(&self.subscriptions));
         let subscription = Arc::new(SyncSubscription { watch, query, all });
         lock(&self.subscriptions).insert(subscription.watch.id, subscription.clone());

@@ -13,6 +13,34 @@
 
 namespace ditto {
 
+/// How urgently a device wants the first transfer of a subscription.
+///
+/// Later changes arrive in one order for all priorities.
+enum class SyncSubscriptionPriority {
+    /// The default.
+    Normal,
+    /// For the few documents without which the user cannot begin.
+    High,
+    /// For documents that can wait for those of the default priority.
+    Low,
+    /// For large collections that can wait for all others.
+    Bulk,
+};
+
+/// The options of Sync::register_subscription.
+class SyncSubscriptionOptions {
+public:
+    /// Sets the priority, and returns these options.
+    SyncSubscriptionOptions &set_priority(SyncSubscriptionPriority priority);
+
+    /// Returns the priority, or null while none is set. The subscription then has the priority Normal.
+    const SyncSubscriptionPriority *get_priority() const noexcept;
+
+private:
+    SyncSubscriptionPriority priority_ = SyncSubscriptionPriority::Normal;
+    bool has_priority_ = false;
+};
+
 /// A query whose documents this device wants from other peers.
 ///
 /// The database keeps a subscription until the app cancels it, also if the app drops its reference.
@@ -43,9 +71,9 @@ public:
     /// Reports that the network has changed, which ends every backoff and restarts discovery.
     void reconnect() const;
 
-    /// Subscribes to the documents of a SELECT.
-    std::shared_ptr<SyncSubscription> register_subscription(std::string query,
-                                                            nlohmann::json query_arguments = nullptr) const;
+    /// Subscribes to the documents of a SELECT. Remote peers complete the more urgent subscriptions first.
+    std::shared_ptr<SyncSubscription> register_subscription(std::string query, nlohmann::json query_arguments = nullptr,
+                                                            SyncSubscriptionOptions options = {}) const;
 
     /// Returns the active subscriptions.
     SyncSubscriptionSet get_subscriptions() const;

@@ -36,8 +36,12 @@ public sealed class DittoSync
     public void Reconnect() => client.Call("sync.reconnect");
 
     /// <summary>Asks peers for the documents that a query selects, until the subscription is cancelled.</summary>
-    public DittoSyncSubscription RegisterSubscription(string query, Fields? arguments = null) =>
-        new(new Watch(client, "sync.subscribe").Start(null, ("query", query), ("args", CborWriter.EncodeArguments(arguments))), query, arguments);
+    public DittoSyncSubscription RegisterSubscription(string query, Fields? arguments = null, DittoSyncSubscriptionOptions? options = null)
+    {
+        var watch = new Watch(client, "sync.subscribe")
+            .Start(null, ("query", query), ("args", CborWriter.EncodeArguments(arguments)), ("priority", options?.Priority.ToString()));
+        return new(watch, query, arguments);
+    }
 
     /// <summary>Completes once a server has stored a commit of this device.</summary>
     public Task WhenSyncedToServerAsync(ulong commitId, CancellationToken cancellationToken = default) =>
@@ -79,6 +83,29 @@ public sealed class DittoSync
         {
         }
     }
+}
+
+/// <summary>How urgently a device wants the first transfer of a subscription. Later changes arrive in one order for all priorities.</summary>
+public enum DittoSyncSubscriptionPriority
+{
+    /// <summary>The default.</summary>
+    Normal,
+
+    /// <summary>For the few documents without which the user cannot begin.</summary>
+    High,
+
+    /// <summary>For documents that can wait for those of the default priority.</summary>
+    Low,
+
+    /// <summary>For large collections that can wait for all others.</summary>
+    Bulk,
+}
+
+/// <summary>The options of <see cref="DittoSync.RegisterSubscription"/>.</summary>
+public sealed class DittoSyncSubscriptionOptions
+{
+    /// <summary>Remote peers complete the more urgent subscriptions first.</summary>
+    public DittoSyncSubscriptionPriority Priority { get; set; }
 }
 
 /// <summary>Brings the documents that a query selects to this device.</summary>

@@ -27,8 +27,11 @@ final class Sync {
   void reconnect() => _settings.set('sync.reconnect', const {});
 
   /// Asks other peers for the documents that a query selects. Throws if the query is invalid.
-  SyncSubscription registerSubscription(String query, {Map<String, dynamic>? arguments}) =>
-      SyncSubscription._(this, query, arguments);
+  SyncSubscription registerSubscription(
+    String query, {
+    Map<String, dynamic>? arguments,
+    SyncSubscriptionOptions? options,
+  }) => SyncSubscription._(this, query, arguments, options?.priority);
 
   /// Completes once a server, or else the peer with [peerKey], has stored a [QueryResult.commitID].
   Future<void> whenSynced(int commitID, {String? peerKey}) async =>
@@ -47,11 +50,37 @@ final class Sync {
 /// Whether a configured address is connected, and otherwise why the last attempt has failed, if it has.
 typedef ConnectionStatus = ({bool isConnected, String? failure});
 
+/// How urgently a device wants the first transfer of a subscription.
+///
+/// Later changes arrive in one order for all priorities.
+enum SyncSubscriptionPriority {
+  /// For the few documents without which the user cannot begin.
+  high,
+
+  /// The default.
+  normal,
+
+  /// For documents that can wait for those of the default priority.
+  low,
+
+  /// For large collections that can wait for all others.
+  bulk,
+}
+
+/// The options of [Sync.registerSubscription].
+final class SyncSubscriptionOptions {
+  /// Creates options with a priority.
+  const SyncSubscriptionOptions({this.priority = SyncSubscriptionPriority.normal});
+
+  /// Remote peers complete the more urgent subscriptions first.
+  final SyncSubscriptionPriority priority;
+}
+
 /// A request for documents, which lasts until it is cancelled. The documents that have arrived then stay.
 final class SyncSubscription extends DittoObserver {
-  SyncSubscription._(this._sync, this.queryString, Map<String, dynamic>? arguments)
+  SyncSubscription._(this._sync, this.queryString, Map<String, dynamic>? arguments, SyncSubscriptionPriority? priority)
     : queryArguments = Map.unmodifiable(arguments ?? const {}),
-      super._(_sync._queue, 'sync.subscribe', {'query': queryString, 'args': arguments}) {
+      super._(_sync._queue, 'sync.subscribe', {'query': queryString, 'args': arguments, 'priority': priority?.name}) {
     _sync._subscriptions.add(this);
   }
 

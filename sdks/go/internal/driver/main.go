@@ -26,6 +26,7 @@ type command struct {
 	Args                            object
 	InTransaction, ReadOnly, Manual bool
 	Steps                           []command
+	Priority                        ditto.SyncSubscriptionPriority
 
 	LAN, Active bool
 	Listen      *int

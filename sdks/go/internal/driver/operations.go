@@ -69,7 +69,11 @@ func (c command) runOn(db *ditto.Ditto, transaction *ditto.Transaction) (any, er
 		}
 		return nil, errors.New("the observer has ended without a result")
 	case "subscribe":
-		return c.keep(db.Sync().RegisterSubscription(c.Query, args))
+		if c.Priority == "" {
+			return c.keep(db.Sync().RegisterSubscription(c.Query, args))
+		}
+		options := &ditto.SyncSubscriptionOptions{Priority: c.Priority}
+		return c.keep(db.Sync().RegisterSubscriptionWithOptions(c.Query, options, args))
 	case "transports":
 		return nil, db.UpdateTransportConfig(c.editTransports)
 	case "sync":

@@ -1,5 +1,12 @@
 import { useCallback, useEffect, useRef, useState } from 'react';
-import type { Ditto, DQLQueryArguments, QueryResultItem, StoreObserver, SyncSubscription } from '../index.ts';
+import type {
+  Ditto,
+  DQLQueryArguments,
+  QueryResultItem,
+  StoreObserver,
+  SyncSubscription,
+  SyncSubscriptionPriority,
+} from '../index.ts';
 import type { Untyped } from '../values.ts';
 import { missing } from './instances.ts';
 import { useDitto } from './providers.ts';
@@ -12,6 +19,8 @@ export interface UseQueryParams<U extends DQLQueryArguments = DQLQueryArguments>
   persistenceDirectory?: string;
   /** Observes the query without subscribing to it. */
   localOnly?: boolean;
+  /** The priority of the subscription. */
+  priority?: SyncSubscriptionPriority;
   /** Without it, errors go to the console too. */
   onError?: (error: unknown) => void;
 }
@@ -38,10 +47,10 @@ export function useQuery<T = Untyped, U extends DQLQueryArguments = DQLQueryArgu
   query: string,
   params: UseQueryParams<U> = {},
 ): UseQueryReturn<T> {
-  const { queryArguments, persistenceDirectory, localOnly } = params;
+  const { queryArguments, persistenceDirectory, localOnly, priority } = params;
   const { ditto, loading, error: setupError } = useDitto(persistenceDirectory);
   const onError = useLatest(params.onError ?? ((error) => console.error(`[ibid] useQuery failed: ${query}`, error)));
-  const key = keyOf(query, [queryArguments, persistenceDirectory, Boolean(localOnly), loading]);
+  const key = keyOf(query, [queryArguments, persistenceDirectory, Boolean(localOnly), priority, loading]);
   const { resets, reset, onSettled } = useReset(key);
   const state = useSource<QueryState<T>>(ditto, `${resets.count} ${key}`, (publish) => {
     let current: QueryState<T> = LOADING;
@@ -68,7 +77,7 @@ export function useQuery<T = Untyped, U extends DQLQueryArguments = DQLQueryArgu
 function watch<T>(
   ditto: Ditto,
   query: string,
-  { queryArguments, localOnly }: UseQueryParams,
+  { queryArguments, localOnly, priority }: UseQueryParams,
   update: (change: Partial<QueryState<T>>) => void,
   fail: (error: unknown, isFinal: boolean) => void,
 ): Registration {
@@ -87,7 +96,7 @@ function watch<T>(
       },
     );
     if (!localOnly) {
-      syncSubscription = ditto.sync.registerSubscription(query, queryArguments, (error) => {
+      syncSubscription = ditto.sync.registerSubscription(query, queryArguments, { priority }, (error) => {
         subscriptionError = error;
         if (!queryError) {
           fail(error, false);

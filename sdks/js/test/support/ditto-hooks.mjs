@@ -66,9 +66,11 @@ export async function testDittoHooks(t, tab) {
   await t.test('useQuery is live, subscribes unless it is local, and can be reset', async () => {
     const outcome = await tab.run(async () => {
       const [{ store, sync }] = both;
-      mount(() => hooks.useQuery('SELECT * FROM cars WHERE n = :n', { queryArguments: { n: 1 } }));
+      mount(() => hooks.useQuery('SELECT * FROM cars WHERE n = :n', { queryArguments: { n: 1 }, priority: 'High' }));
       await store.execute("INSERT INTO cars DOCUMENTS ({'_id': 'x', 'n': 1}), ({'_id': 'y', 'n': 2})");
       await until(() => ids() === 'x');
+      const urgent = "SELECT * FROM system:sync_subscriptions WHERE priority = 'high'";
+      await until(async () => (await store.execute(urgent)).items.length === 1);
       const { syncSubscription, reset } = result;
       await reset();
       await until(() => ids() === 'x' && result.syncSubscription === sync.subscriptions[0]);

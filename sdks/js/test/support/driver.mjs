@@ -126,9 +126,9 @@ const commands = {
   },
   signal: ({ target }) => signals.get(target)(),
   cancel: ({ target }) => cancellers.get(target)(),
-  async subscribe({ id, query, args }, ditto) {
+  async subscribe({ id, query, args, priority }, ditto) {
     const { promise, resolve, reject } = Promise.withResolvers();
-    const subscription = ditto.sync.registerSubscription(query, untag(args), reject);
+    const subscription = ditto.sync.registerSubscription(query, untag(args), { priority }, reject);
     cancellers.set(id, () => subscription.cancel());
     // The error of an invalid query comes before the result of a later statement.
     ditto.store.execute('SELECT * FROM system:dual').then(resolve, reject);

@@ -34,8 +34,11 @@ extension Driver {
         case "observe": cancellations[id] = try observe(command, store).cancel
         case "observeOnce": return try await rows(of: observeOnce(store, query, arguments(of: command)))
         case "subscribe":
-            cancellations[id] = try ditto.sync.registerSubscription(query: query, arguments: arguments(of: command))
-                .cancel
+            let name = command["priority"].optionalText?.lowercased()
+            let priority = name.flatMap(DittoSyncSubscriptionPriority.init(rawValue:)) ?? .normal
+            let subscription = try ditto.sync.registerSubscription(
+                query: query, arguments: arguments(of: command), options: .init(priority: priority))
+            cancellations[id] = subscription.cancel
         case "transports":
             var config = ditto.transportConfig
             config.peerToPeer.lan.isEnabled = command["lan"].isTrue

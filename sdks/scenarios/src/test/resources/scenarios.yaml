@@ -235,6 +235,19 @@
     - {subscribe: SELEKT * FROM cars, error: query/invalid}
     - {subscribe: SELECT * FROM cars WHERE seen < clock(), error: query/unsupported}
 
+- name: the priority of a subscription reaches the engine
+  steps:
+    - open: till
+    - {subscribe: "SELECT * FROM alerts WHERE level > :level", args: {level: 2}, priority: High}
+    - {subscribe: SELECT * FROM bills, priority: Normal}
+    - {subscribe: SELECT * FROM cars, priority: Low}
+    - {subscribe: SELECT * FROM dishes, priority: Bulk}
+    - subscribe: SELECT * FROM events
+    # The types of the other languages cannot hold an unknown priority.
+    - {subscribe: SELECT * FROM flights, priority: Urgent, error: validation/invalid, message: priority, only: [cpp, csharp, go, js]}
+    - execute: SELECT priority FROM system:sync_subscriptions ORDER BY query
+      until: {rows: [{priority: high}, {priority: normal}, {priority: low}, {priority: bulk}, {priority: normal}]}
+
 - name: an invalid database id is rejected
   steps:
     - {open: till, databaseID: no/slash, error: validation/invalid}

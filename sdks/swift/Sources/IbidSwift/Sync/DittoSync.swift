@@ -17,8 +17,10 @@ public final class DittoSync: Sendable {
 
     /// Asks other peers for the documents that a SELECT matches.
     @discardableResult
-    public func registerSubscription(query: String, arguments: [String: Any?]? = nil) throws -> DittoSyncSubscription {
-        try DittoSyncSubscription(client, Query(query, arguments))
+    public func registerSubscription(
+        query: String, arguments: [String: Any?]? = nil, options: DittoSyncSubscriptionOptions = .init()
+    ) throws -> DittoSyncSubscription {
+        try DittoSyncSubscription(client, Query(query, arguments), options.priority)
     }
 
     /// Waits until a server has stored a commit of this device, or until the task is cancelled.
@@ -41,14 +43,38 @@ public final class DittoSync: Sendable {
     }
 }
 
+/// How urgently a device wants the first transfer of a subscription.
+///
+/// Later changes arrive in one order for all priorities.
+public enum DittoSyncSubscriptionPriority: String, Sendable {
+    /// For the few documents without which the user cannot begin.
+    case high
+    /// The default.
+    case normal
+    /// For documents that can wait for those of the default priority.
+    case low
+    /// For large collections that can wait for all others.
+    case bulk
+}
+
+/// The options of a subscription.
+public struct DittoSyncSubscriptionOptions: Hashable, Sendable {
+    /// Remote peers complete the more urgent subscriptions first.
+    public var priority: DittoSyncSubscriptionPriority
+
+    public init(priority: DittoSyncSubscriptionPriority = .normal) { self.priority = priority }
+}
+
 /// Lasts until it is cancelled or the database closes, also if the app does not retain it.
 public final class DittoSyncSubscription: Hashable, Sendable {
     private let watch: Watch
     private let query: Query
 
-    fileprivate init(_ client: Client, _ query: Query) throws {
+    fileprivate init(_ client: Client, _ query: Query, _ priority: DittoSyncSubscriptionPriority) throws {
         (watch, self.query) = (Watch(client), query)
-        try watch.start("sync.subscribe", query.fields, owner: self) { (event: Result<EncodedValue, DittoError>) in
+        var request = query.fields
+        request["priority"] = priority.rawValue
+        try watch.start("sync.subscribe", request, owner: self) { (event: Result<EncodedValue, DittoError>) in
             logFailure(of: "The subscription \"\(query.text)\"") { try event.get() }
         }
     }

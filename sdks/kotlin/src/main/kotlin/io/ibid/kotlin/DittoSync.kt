@@ -63,15 +63,27 @@ class DittoSync internal constructor(private val bridge: Bridge, private val sto
      * @throws DittoException.StoreException for any other query
      */
     @JvmOverloads
-    fun registerSubscription(query: String, arguments: DittoArguments? = null): DittoSyncSubscription {
+    fun registerSubscription(query: String, arguments: DittoArguments? = null): DittoSyncSubscription =
+        registerSubscription(query, arguments, DittoSyncSubscriptionOptions())
+
+    /** Subscribes with a priority: remote peers complete the more urgent subscriptions first. */
+    fun registerSubscription(query: String, arguments: DittoArguments?, options: DittoSyncSubscriptionOptions): DittoSyncSubscription {
         bridge.checkOpen()
         val values = arguments?.let(::plainMapOf)
-        val subscription = offMainThread { delegate.registerSubscription(query, values) }
+        val subscription = offMainThread { delegate.registerSubscription(query, values, options.toJava()) }
         return DittoSyncSubscription(bridge, subscription, registered::remove).also(registered::add)
     }
 
     inline fun <reified A> registerSubscription(query: String, arguments: A): DittoSyncSubscription =
         registerSubscription(query, argumentsOf(arguments))
+
+    inline fun <reified A> registerSubscription(query: String, arguments: A, options: DittoSyncSubscriptionOptions): DittoSyncSubscription =
+        registerSubscription(query, argumentsOf(arguments), options)
+
+    /** Subscribes with a priority and without arguments. Java does not see this overload, which would make a null argument ambiguous. */
+    @JvmSynthetic
+    fun registerSubscription(query: String, options: DittoSyncSubscriptionOptions): DittoSyncSubscription =
+        registerSubscription(query, null, options)
 
     /** Suspends until a server has everything up to a [DittoQueryResult.commitId], with its attachments. Offline, it keeps waiting. */
     suspend fun awaitSyncedToServer(commitId: ULong) {
@@ -88,6 +100,15 @@ class DittoSync internal constructor(private val bridge: Bridge, private val sto
         .map { result -> result.items.map { DittoUndelivered(it.value) } }
         .distinctUntilChanged()
 }
+
+/** How urgently a device wants the first transfer of a subscription. Later changes arrive in one order for all priorities. */
+enum class DittoSyncSubscriptionPriority { High, Normal, Low, Bulk }
+
+/** The options of [DittoSync.registerSubscription]. */
+data class DittoSyncSubscriptionOptions(val priority: DittoSyncSubscriptionPriority = DittoSyncSubscriptionPriority.Normal)
+
+private fun DittoSyncSubscriptionOptions.toJava() =
+    io.ibid.DittoSyncSubscriptionOptions(io.ibid.DittoSyncSubscriptionPriority.valueOf(priority.name.uppercase()))
 
 /** A registered subscription. Closing it keeps the documents that have arrived. */
 class DittoSyncSubscription internal constructor(

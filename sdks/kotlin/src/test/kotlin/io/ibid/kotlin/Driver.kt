@@ -91,7 +91,7 @@ private class Driver : AutoCloseable {
         "transaction" -> transaction(request, ditto)
         "observe" -> keep(request, observe(request, ditto))
         "observeOnce" -> mapOf("rows" to rows(ditto.store.observe(request.query, arguments(request)).first()))
-        "subscribe" -> keep(request, ditto.sync.registerSubscription(request.query, arguments(request)))
+        "subscribe" -> keep(request, subscribe(request, ditto.sync))
         "transports" -> ditto.updateTransportConfig { config ->
             val port = request.textOrNull("listen")?.toInt()
             config.peerToPeer.lan.enabled = request.flag("lan")
@@ -165,6 +165,12 @@ private class Driver : AutoCloseable {
     }
 
     /** In this SDK a handler that suspends holds back the next result. */
+    private fun subscribe(request: Request, sync: DittoSync): DittoSyncSubscription {
+        val priority = request.textOrNull("priority") ?: return sync.registerSubscription(request.query, arguments(request))
+        val options = DittoSyncSubscriptionOptions(DittoSyncSubscriptionPriority.valueOf(priority))
+        return sync.registerSubscription(request.query, arguments(request), options)
+    }
+
     private fun observe(request: Request, ditto: Ditto) = ditto.store.registerObserver(request.query, arguments(request)) { result ->
         val event = mapOf("rows" to rows(result))
         if (request.flag("manual")) pause(request, event) else write(request, "event", event)

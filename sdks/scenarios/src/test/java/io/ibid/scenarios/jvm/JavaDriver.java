@@ -17,6 +17,8 @@ import io.ibid.DittoPeer;
 import io.ibid.DittoQueryResult;
 import io.ibid.DittoQueryResultItem;
 import io.ibid.DittoStoreObserver;
+import io.ibid.DittoSyncSubscriptionOptions;
+import io.ibid.DittoSyncSubscriptionPriority;
 import io.ibid.DittoTransaction;
 import io.ibid.scenarios.Notation;
 import io.ibid.transports.DittoTransportConfig;
@@ -32,6 +34,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -68,6 +71,14 @@ final class JavaDriver {
 
         Map<String, Object> object(String name) {
             return Notation.fields(fields.get(name));
+        }
+
+        DittoSyncSubscriptionOptions subscriptionOptions() {
+            String priority = text("priority");
+            return priority == null
+                    ? new DittoSyncSubscriptionOptions()
+                    : new DittoSyncSubscriptionOptions(
+                            DittoSyncSubscriptionPriority.valueOf(priority.toUpperCase(Locale.ROOT)));
         }
     }
 
@@ -161,7 +172,10 @@ final class JavaDriver {
             case "signal" -> signals.get(command.number("target")).run();
             case "cancel" -> objects.get(command.number("target")).close();
             case "subscribe" ->
-                keep(command, ditto.sync.registerSubscription(command.text("query"), arguments(command)));
+                keep(
+                        command,
+                        ditto.sync.registerSubscription(
+                                command.text("query"), arguments(command), command.subscriptionOptions()));
             case "transports" -> ditto.setTransportConfig(transports(command));
             case "sync" -> {
                 if (command.flag("active")) {
