@@ -26,6 +26,14 @@
   </dependencies>
 
   <build>
+    <resources>
+      <!-- The table of words is made from Unicode's data, whose notice must accompany it. -->
+      <resource>
+        <directory>../../dev/distribution/src/archive/licenses</directory>
+        <includes><include>Unicode.txt</include></includes>
+        <targetPath>META-INF/ibid-core</targetPath>
+      </resource>
+    </resources>
     <plugins>
       <!-- Rewrites the classes for JDK 17, and fails if they use what it or Android's API 26 lacks. -->
       <plugin>

@@ -63,7 +63,7 @@ async function hooks(name) {
 
 function copyLicences(inputs) {
   mkdirSync(join(out, 'licenses'));
-  for (const name of ['BSD-3-Clause.txt', 'MIT.txt']) {
+  for (const name of ['BSD-3-Clause.txt', 'MIT.txt', 'Unicode.txt']) {
     copyFileSync(join('../../dev/distribution/src/archive/licenses', name), join(out, 'licenses', name));
   }
   const libraries = inputs.flatMap((input) => input.match(/node_modules\/((?:@[^/]+\/)?[^/]+)/)?.[1] ?? []);

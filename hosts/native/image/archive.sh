@@ -26,7 +26,7 @@ cp -r "$image_folder/archive" "$folder"
 strip -o "$folder/lib/libibid.so" "$folder.debug.so"
 
 cp -r "$host/include" "$root/LICENSE" "$folder"
-cp "$root"/dev/distribution/src/archive/licenses/{MIT,BSD-3-Clause}.txt "$folder/licenses"
+cp "$root"/dev/distribution/src/archive/licenses/{MIT,BSD-3-Clause,Unicode}.txt "$folder/licenses"
 cp "$root/LICENSE" "$folder/licenses/Apache-2.0.txt"
 cp -r -L --no-preserve=mode "$image_jdk/legal/java.base" "$folder/licenses/openjdk"
 

@@ -213,6 +213,22 @@
     - {execute: SELECT text FROM things, ok: &large {rows: {$count: 10, $each: {text: {$contains: xend}}}}}
     - {observeOnce: SELECT text FROM things, ok: *large}
 
+- name: MATCH and RANK search words, with the same floats everywhere
+  steps:
+    - open: till
+    - execute: INSERT INTO products DOCUMENTS (:a), (:b), (:c)
+      args:
+        a: {_id: a, name: Crème brûlée, description: with green tea}
+        b: {_id: b, name: Green tea, description: Tea from Japan}
+        c: {_id: c, name: 東京の寿司}
+    - {execute: &search "SELECT _id FROM products WHERE MATCH([name, description], :typed || '*')", args: {typed: creme BRU}, ok: {rows: [{_id: a}]}}
+    - {execute: *search, args: {typed: 寿司}, ok: {rows: [{_id: c}]}}
+    - {execute: *search, args: {typed: '"tea green'}, ok: {rows: []}}
+    - execute: SELECT _id, RANK([name, description], :typed, [2, 1]) AS rank FROM products WHERE MATCH([name, description], :typed) ORDER BY rank DESC
+      args: {typed: tea}
+      ok: {rows: [{_id: b, rank: 1.9915638315627207}, {_id: a, rank: 0.5773502691896258}]}
+    - {subscribe: "SELECT * FROM products WHERE MATCH(name, 'tea')", error: query/unsupported}
+
 # --- Errors ---------------------------------------------------------------------------------------------------------
 
 - name: a failed statement has a code and a message, and harms nothing

@@ -4,7 +4,7 @@ package io.ibid.core.search;
  * The ranges that {@link WordTable} decodes. {@code WordTableGenerator} writes this file; do not edit it.
  *
  * <p>It is modified data of the Unicode Character Database 15.0.0, copyright Unicode, Inc. The licence is in
- * {@code META-INF/licenses/Unicode.txt}.
+ * {@code META-INF/ibid-core/Unicode.txt}.
  */
 final class WordTableData {
     static final int RANGES = 5574;

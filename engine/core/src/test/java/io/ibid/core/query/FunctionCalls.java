@@ -29,6 +29,8 @@ final class FunctionCalls {
             substr T T I I?
             joinstr T T A X*
             regexp_like B T R G?
+            match B T S
+            rank N A S A?
             trim T T T?
             ltrim T T T?
             rtrim T T T?
@@ -135,6 +137,7 @@ final class FunctionCalls {
                             "'\\\\d+'",
                             "''",
                             "'X y'")),
+            Map.entry('S', List.of("'x'", "'X*'", "'x y'", "'x-y'", "'x OR a*'", "'x* NOT y'", "''", "s")),
             Map.entry('G', List.of("'i'", "'c'", "'m'", "'s'", "'x'", "'ic'", "'ci'", "''")),
             Map.entry(
                     'J',

@@ -245,7 +245,7 @@ public final class WordTableGenerator {
                  * The ranges that {@link WordTable} decodes. {@code WordTableGenerator} writes this file; do not edit it.
                  *
                  * <p>It is modified data of the Unicode Character Database %s, copyright Unicode, Inc. The licence is in
-                 * {@code META-INF/licenses/Unicode.txt}.
+                 * {@code META-INF/ibid-core/Unicode.txt}.
                  */
                 final class WordTableData {
                     static final int RANGES = %d;

@@ -26,13 +26,14 @@ class WasmParityTest {
     private static final int LINES = Integer.getInteger("ibid.lines", IS_LONG ? 100_000 : 5_000);
 
     private static final List<String> DQL = classes("io.ibid.core.query.%sTest", """
-            AccessPath AddedFunction
+            AccessPath AddedFunction SearchFunction
             Advise Explain Expression Function IndexStatement Join JoinOracle JoinPlan LiveSelect Mutation MutationOracle Oracle
             Profile QueryError Select Settings SubscriptionQuery TruthTable function.Pattern function.TextSearch syntax.Parser""");
     private static final List<String> ENCODINGS = classes("io.ibid.core.%sTest", """
             value.BinaryForm value.Bytes value.Cbor value.DocumentId value.FloatText value.Json value.OrderedKey value.OrderedTuple
             value.ValueOrder crdt.DeltaCodec crdt.HybridClock crdt.VersionVector store.record.Record sync.reconcile.HashFilter
-            sync.wire.EntryBytes sync.wire.Frame sync.wire.FrameJazzer sync.wire.LinkTerms sync.wire.PlainEntry""");
+            sync.wire.EntryBytes sync.wire.Frame sync.wire.FrameJazzer sync.wire.LinkTerms sync.wire.PlainEntry
+            search.SearchQuery search.Tokenizer""");
     private static final List<String> FILES = classes("io.ibid.simulation.disk.%sTest", "SortedDamage SortedPowerCut");
     private static final List<String> LIBRARY =
             classes("io.ibid.web.parity.probe.%sCases", "Collection Miscompilation Number Text");

@@ -4,11 +4,14 @@ import io.ibid.core.query.data.ResultRow;
 import io.ibid.core.query.data.Row;
 import io.ibid.core.query.data.Sizes;
 import io.ibid.core.query.function.Invocation;
+import io.ibid.core.search.SearchMatcher;
+import io.ibid.core.search.SearchQuery;
 import io.ibid.core.threshold.QueryThreshold;
 import io.ibid.core.value.ParseBudget;
 import io.ibid.core.value.Value;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 public final class Scope implements Invocation {
 
     private static final Value[] NONE = new Value[0];
+    private static final int SEARCH_QUERIES_MAX = 64;
 
     /** The current row of each FROM term; null for the unmatched side of an outer join. */
     public final @Nullable Row[] rows;
@@ -41,6 +45,9 @@ public final class Scope implements Invocation {
      * site is charged for its last result.
      */
     private @Nullable Map<Integer, ParseBudget> parsed;
+
+    /** The recent search queries. Their number is bounded, because each document may supply its own. */
+    private @Nullable Map<String, SearchMatcher> searches;
 
     /** The keys of the current group, if the statement groups. */
     public Value[] groupKeys = NONE;
@@ -152,6 +159,26 @@ public final class Scope implements Invocation {
         ParseBudget budget = parsed.computeIfAbsent(callAt, at -> memory().newParseBudget());
         budget.close();
         return budget;
+    }
+
+    @Override
+    public SearchMatcher searchMatcher(String query) {
+        SearchMatcher matcher = searches == null ? null : searches.get(query);
+        if (matcher != null) {
+            return matcher;
+        }
+        if (searches == null || searches.size() == SEARCH_QUERIES_MAX) {
+            searches = new LinkedHashMap<>();
+        }
+        SearchQuery search = SearchQuery.parse(query);
+        if (search.truncated()) {
+            warnings()
+                    .add("MATCH and RANK ignored a search query's terms beyond " + SearchQuery.TERMS_MAX
+                            + ", or a phrase's words beyond " + SearchQuery.PHRASE_WORDS_MAX);
+        }
+        matcher = new SearchMatcher(search, limits::check);
+        searches.put(query, matcher);
+        return matcher;
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.ibid.core.query.function;
 
+import io.ibid.core.search.SearchMatcher;
 import io.ibid.core.value.ParseBudget;
 import io.ibid.core.value.Value;
 
@@ -17,6 +18,9 @@ public interface Invocation {
      * this call runs again.
      */
     ParseBudget parseBudget();
+
+    /** Returns the matcher for a search query. An execution parses each query once, and warns if it is too long. */
+    SearchMatcher searchMatcher(String query);
 
     /** Counts an operand of the wrong type for a warning, and returns MISSING as the function's result. */
     Value wrongType(String function);

@@ -1,0 +1,49 @@
+package io.ibid.core.query.function;
+
+import io.ibid.core.search.SearchMatcher;
+import io.ibid.core.value.Value;
+import java.util.List;
+
+/** MATCH and RANK. They are not strict in their first argument, in which an absent value merely has no words. */
+final class SearchFunctions {
+
+    private SearchFunctions() {}
+
+    static List<Function> all() {
+        return List.of(
+                Function.lenient("match", 2, 2, SearchFunctions::match),
+                Function.lenient("rank", 2, 3, SearchFunctions::rank));
+    }
+
+    private static Value match(Value[] arguments, Invocation in) {
+        if (arguments[1] instanceof Value.Text(String query)) {
+            return Value.of(in.searchMatcher(query).matches(SearchMatcher.elements(arguments[0])));
+        }
+        return Truth.isAbsent(arguments[1]) ? arguments[1] : in.wrongType("match");
+    }
+
+    private static Value rank(Value[] arguments, Invocation in) {
+        Value given = arguments.length == 3 ? arguments[2] : Value.Array.EMPTY;
+        if (Truth.isMissing(arguments[1]) || Truth.isMissing(given)) {
+            return Value.MISSING;
+        }
+        if (Truth.isNull(arguments[1]) || Truth.isNull(given)) {
+            return Value.NULL;
+        }
+        if (!(arguments[1] instanceof Value.Text(String query)) || !(given instanceof Value.Array array)) {
+            return in.wrongType("rank");
+        }
+        double[] weights = new double[array.elements().size()];
+        for (int i = 0; i < weights.length; i++) {
+            Value weight = array.elements().get(i);
+            if (weight instanceof Value.Int(long number)) {
+                weights[i] = (double) number;
+            } else if (weight instanceof Value.Float(double number) && Double.isFinite(number)) {
+                weights[i] = number;
+            } else {
+                return in.wrongType("rank");
+            }
+        }
+        return Value.of(in.searchMatcher(query).rank(SearchMatcher.elements(arguments[0]), weights));
+    }
+}

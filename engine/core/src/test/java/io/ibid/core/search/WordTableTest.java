@@ -1,0 +1,43 @@
+package io.ibid.core.search;
+
+import static io.ibid.core.search.TokenizerTest.words;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.text.Normalizer;
+import java.util.zip.CRC32;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("slow")
+class WordTableTest {
+
+    /** Stored indexes hold these words. If this test fails, undo the change, or give the tokenizer a new version. */
+    @Test
+    void the_words_of_version_1_never_change() {
+        CRC32 checksum = new CRC32();
+        Tokenizer tokenizer = new Tokenizer();
+        for (int point = 0; point <= Character.MAX_CODE_POINT; point++) {
+            String character = Character.toString(point);
+            for (tokenizer.reset("a" + character + "字" + character + "b"); tokenizer.next(); ) {
+                checksum.update(tokenizer.bytes(), 0, tokenizer.length());
+                checksum.update(' ');
+            }
+        }
+        assertThat(Tokenizer.VERSION).isEqualTo(1);
+        assertThat(checksum.getValue()).isEqualTo(3_959_413_769L);
+    }
+
+    @Test
+    void a_character_has_the_words_of_its_decomposition_and_words_are_stable() {
+        for (int point = 0; point < 0x30000; point++) {
+            String text = "a" + Character.toString(point) + "b";
+            String words = words(text);
+            // A newer JDK decomposes characters that the table does not have.
+            boolean known = !words.equals("a b") && !(point > 0xffff && point < 0x1d000);
+            String decomposed = known ? Normalizer.normalize(text, Normalizer.Form.NFD) : text;
+            if (!words.equals(words(decomposed)) || !words.equals(words(words))) {
+                throw new AssertionError("U+" + Integer.toHexString(point) + " gives " + words);
+            }
+        }
+    }
+}
