@@ -227,6 +227,10 @@
     - execute: SELECT _id, RANK([name, description], :typed, [2, 1]) AS rank FROM products WHERE MATCH([name, description], :typed) ORDER BY rank DESC
       args: {typed: tea}
       ok: {rows: [{_id: b, rank: 1.9915638315627207}, {_id: a, rank: 0.5773502691896258}]}
+    - {observe: "SELECT _id FROM products WHERE MATCH(name, :typed) ORDER BY RANK(name, :typed) DESC", args: {typed: tea}, as: teas}
+    - {event: teas, is: {rows: [{_id: b}]}}
+    - execute: "UPDATE products SET name = 'Tea' WHERE MATCH(name, '寿司')"
+    - {event: teas, is: {rows: [{_id: c}, {_id: b}]}}
     - {subscribe: "SELECT * FROM products WHERE MATCH(name, 'tea')", error: query/unsupported}
 
 # --- Errors ---------------------------------------------------------------------------------------------------------
