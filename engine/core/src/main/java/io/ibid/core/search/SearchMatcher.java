@@ -5,6 +5,7 @@ import io.ibid.core.search.SearchQuery.Term;
 import io.ibid.core.value.Value;
 import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tests and ranks documents for one query, in one pass over their words. Confined to one thread.
@@ -42,6 +43,25 @@ public final class SearchMatcher {
      */
     public static List<Value> elements(Value value) {
         return value instanceof Value.Array array ? array.elements() : List.of(value);
+    }
+
+    /** Returns the weights of RANK, or null unless the value is an array of finite numbers. */
+    public static double @Nullable [] weights(Value given) {
+        if (!(given instanceof Value.Array array)) {
+            return null;
+        }
+        double[] weights = new double[array.elements().size()];
+        for (int i = 0; i < weights.length; i++) {
+            Value weight = array.elements().get(i);
+            if (weight instanceof Value.Int(long number)) {
+                weights[i] = (double) number;
+            } else if (weight instanceof Value.Float(double number) && Double.isFinite(number)) {
+                weights[i] = number;
+            } else {
+                return null;
+            }
+        }
+        return weights;
     }
 
     /**

@@ -29,6 +29,7 @@ class WasmParityTest {
             AccessPath AddedFunction SearchFunction
             Advise Explain Expression Function IndexStatement Join JoinOracle JoinPlan LiveSelect Mutation MutationOracle Oracle
             Profile QueryError Select Settings SubscriptionQuery TruthTable function.Pattern function.TextSearch syntax.Parser""");
+    private static final List<String> SEARCHES = classes("io.ibid.core.store.%sTest", "SearchOracle SearchPlan");
     private static final List<String> ENCODINGS = classes("io.ibid.core.%sTest", """
             value.BinaryForm value.Bytes value.Cbor value.DocumentId value.FloatText value.Json value.OrderedKey value.OrderedTuple
             value.ValueOrder crdt.DeltaCodec crdt.HybridClock crdt.VersionVector store.record.Record sync.reconcile.HashFilter
@@ -48,7 +49,7 @@ class WasmParityTest {
     @BeforeAll
     static void compile(@TempDir Path classes) throws Exception {
         probe = new ProbeBuild(
-                Stream.of(DQL, ENCODINGS, FILES, LIBRARY, SIMULATOR)
+                Stream.of(DQL, SEARCHES, ENCODINGS, FILES, LIBRARY, SIMULATOR)
                         .flatMap(List::stream)
                         .toList(),
                 classes);
@@ -64,6 +65,11 @@ class WasmParityTest {
     @Test
     void the_dql_suite_observes_the_same() throws Exception {
         assertThat(probe.differences(DQL, 0, 1, LINES)).isEmpty();
+    }
+
+    @Test
+    void searches_through_indexes_observe_the_same() throws Exception {
+        assertThat(probe.differences(SEARCHES, 0, 1, LINES)).isEmpty();
     }
 
     @Test

@@ -111,7 +111,9 @@ public final class Access {
     Candidates candidates(IndexCatalogue catalogue) {
         Candidates known = candidates;
         if (known == null || known.catalogue() != catalogue) {
-            known = Candidates.of(catalogue, catalogue.of(term.collection()), directives);
+            List<IndexShape> all = new ArrayList<>(catalogue.of(term.collection()));
+            all.addAll(catalogue.inverted(term.collection()));
+            known = Candidates.of(catalogue, all, directives);
             candidates = known;
         }
         return known;
@@ -120,9 +122,19 @@ public final class Access {
     /**
      * The indexes of a catalogue that may be used.
      *
+     * @param indexes the ordered indexes
+     * @param inverted the full-text and array indexes
      * @param unknown the indexes that directives name, but that do not exist
      */
-    record Candidates(IndexCatalogue catalogue, List<IndexShape> indexes, List<String> unknown) {
+    record Candidates(
+            IndexCatalogue catalogue, List<IndexShape> indexes, List<IndexShape> inverted, List<String> unknown) {
+        private Candidates(IndexCatalogue catalogue, List<IndexShape> usable, List<String> unknown) {
+            this(
+                    catalogue,
+                    usable.stream().filter(index -> !index.isInverted()).toList(),
+                    usable.stream().filter(IndexShape::isInverted).toList(),
+                    unknown);
+        }
 
         static Candidates of(IndexCatalogue catalogue, List<IndexShape> all, Directives directives) {
             List<String> wanted = directives.indexes();

@@ -42,6 +42,7 @@ public final class AccessChooser {
     private final Scope scope;
     private final Access.Candidates candidates;
     private final List<Restriction> restrictions;
+    private final SearchPaths searches;
     private final double limit;
     private final boolean exact;
     private double total;
@@ -57,6 +58,7 @@ public final class AccessChooser {
         restrictions =
                 access.conditions().stream().map(Access.Condition::restriction).toList();
         limit = rowsNeeded();
+        searches = new SearchPaths(this, access, candidates.inverted(), source, scope);
     }
 
     /**
@@ -105,7 +107,7 @@ public final class AccessChooser {
     }
 
     private Choice choose(IndexOrder byId) {
-        if (candidates.indexes().isEmpty() && !access.isInner()) {
+        if (candidates.indexes().isEmpty() && candidates.inverted().isEmpty() && !access.isInner()) {
             Option scan = DocumentScanPath.of(this, access, source, byId, false);
             return new Choice(
                     access.filtered(scan.scan(), uncovered(scan.covered())),
@@ -114,6 +116,9 @@ public final class AccessChooser {
                     Double.POSITIVE_INFINITY);
         }
         total = source.estimate(access.term().collection());
+        List<Option> options = searches.options(requirements, byId == IndexOrder.FORWARD);
+        // Splitting a text into words costs more than fetching its document, so a full scan never beats a search.
+        boolean mayScan = access.narrowsIds() || options.stream().noneMatch(SearchPaths::isFullText);
         List<IndexPath> paths = new ArrayList<>();
         for (IndexShape index : candidates.indexes()) {
             IndexPath path = path(index, restrictions, requirements);
@@ -123,15 +128,16 @@ public final class AccessChooser {
         }
         boolean alone = !exact
                 && paths.size() == 1
+                && options.isEmpty()
                 && !access.isInner()
                 && restrictions.stream().noneMatch(restriction -> restriction instanceof Restriction.Any);
         double settled = alone ? DocumentScanPath.leastCost(this, access, byId) : 0;
-        List<Option> options = new ArrayList<>();
         for (IndexPath path : paths) {
             options.add(option(path, restrictions, requirements, settled));
         }
         List<Option> singles = List.copyOf(options);
-        IndexCombinations combinations = new IndexCombinations(this, access, candidates.indexes(), restrictions);
+        IndexCombinations combinations =
+                new IndexCombinations(this, access, candidates.indexes(), searches, restrictions);
         if (access.isInner()) {
             options.addAll(combinations.lookups());
         }
@@ -141,7 +147,7 @@ public final class AccessChooser {
                 && !requirements.takesAnyOrder()
                 && singles.stream().anyMatch(Option::ordered)) {
             options.removeIf(option -> !option.ordered());
-        } else if (!access.isInner() && (access.directives().indexes() == null || options.isEmpty())) {
+        } else if (mayScan && !access.isInner() && (access.directives().indexes() == null || options.isEmpty())) {
             options.add(DocumentScanPath.of(this, access, source, byId, true));
         }
         if (options.isEmpty()) {
@@ -349,7 +355,7 @@ public final class AccessChooser {
     double share(boolean[] covered) {
         double share = 1;
         for (int number : uncovered(covered)) {
-            share *= access.conditions().get(number).share();
+            share *= searches.share(number);
         }
         return share;
     }
@@ -378,6 +384,11 @@ public final class AccessChooser {
 
     SortedSet<Path> changed() {
         return requirements.changed();
+    }
+
+    /** Returns the number of rows that LIMIT and OFFSET need, which may be infinite. */
+    double limit() {
+        return limit;
     }
 
     double total() {

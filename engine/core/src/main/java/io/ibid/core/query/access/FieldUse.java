@@ -69,6 +69,11 @@ public record FieldUse(boolean whole, SortedSet<Path> paths) {
         return paths.stream().anyMatch(FieldUse::isOfId);
     }
 
+    /** Returns whether nothing but the document's id is read. */
+    boolean readsOnlyId() {
+        return !whole && paths.stream().allMatch(FieldUse::isOfId);
+    }
+
     public static boolean isOfId(Path path) {
         return path.key(0).equals("_id");
     }

@@ -24,12 +24,19 @@ final class IndexCombinations {
     private final AccessChooser chooser;
     private final Access access;
     private final List<IndexShape> indexes;
+    private final SearchPaths searches;
     private final List<Restriction> conditions;
 
-    IndexCombinations(AccessChooser chooser, Access access, List<IndexShape> indexes, List<Restriction> conditions) {
+    IndexCombinations(
+            AccessChooser chooser,
+            Access access,
+            List<IndexShape> indexes,
+            SearchPaths searches,
+            List<Restriction> conditions) {
         this.chooser = chooser;
         this.access = access;
         this.indexes = indexes;
+        this.searches = searches;
         this.conditions = conditions;
     }
 
@@ -110,7 +117,7 @@ final class IndexCombinations {
         List<Restriction> narrowed = new ArrayList<>(conditions);
         narrowed.set(number, branch);
         RowRequirements requirements = new RowRequirements(List.of(), FieldUse.WHOLE, null, chooser.changed());
-        AccessChooser.Option best = null;
+        AccessChooser.Option best = searches.ofBranch(number, branch);
         for (IndexShape index : indexes) {
             AccessChooser.Option option = chooser.single(index, narrowed, requirements);
             if (option != null && (best == null || option.cost() < best.cost())) {

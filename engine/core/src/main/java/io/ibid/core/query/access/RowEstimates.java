@@ -45,6 +45,7 @@ public final class RowEstimates {
             case Plan.SystemScan scan -> scan.term().collection().equals(Term.DUAL) ? 1 : SOME;
             case Plan.IdScan scan -> ids(scan.ids());
             case Plan.IndexScan scan -> entries(scan, source);
+            case Plan.SearchScan scan -> scan.rows();
             case Plan.UnionScan union ->
                 union.scans().stream().mapToDouble(this::of).sum();
             case Plan.IntersectScan intersect -> intersect.rows();

@@ -17,9 +17,18 @@ import org.jspecify.annotations.Nullable;
  * @param use the fields that the statement reads of each row, not counting its conditions
  * @param bounds how many rows are needed if they come in the requested order; null for all
  * @param changed the fields that the statement changes while it reads
+ * @param ranking the requested order if it is by rank, and otherwise null
  */
 public record RowRequirements(
-        @Nullable List<OrderKey> order, FieldUse use, Plan.@Nullable Bounds bounds, SortedSet<Path> changed) {
+        @Nullable List<OrderKey> order,
+        FieldUse use,
+        Plan.@Nullable Bounds bounds,
+        SortedSet<Path> changed,
+        Plan.@Nullable Ranking ranking) {
+    public RowRequirements(
+            @Nullable List<OrderKey> order, FieldUse use, Plan.@Nullable Bounds bounds, SortedSet<Path> changed) {
+        this(order, use, bounds, changed, null);
+    }
 
     /** Requires all rows in full, in any order. */
     static final RowRequirements ALL = new RowRequirements(List.of(), FieldUse.WHOLE, null, new TreeSet<>());

@@ -31,6 +31,7 @@ public final class Cursors {
     private final String text;
 
     private final Profiler profiler;
+    private final FirstSortKey firstKey = new FirstSortKey();
     private @Nullable KeptTuples keptTuples;
     /**
      * The rows of system collections, cached so that a statement sees one state of each, however often a join reads it.
@@ -55,6 +56,7 @@ public final class Cursors {
                     case Plan.SystemScan scan -> Profiler.Part.READING;
                     case Plan.CountScan scan -> Profiler.Part.READING;
                     case Plan.IndexScan scan -> Profiler.Part.NOTHING;
+                    case Plan.SearchScan scan -> Profiler.Part.NOTHING;
                     case Plan.IdScan scan -> Profiler.Part.NOTHING;
                     case Plan.UnionScan scan -> Profiler.Part.COUNT;
                     case Plan.IntersectScan scan -> Profiler.Part.COUNT;
@@ -69,14 +71,17 @@ public final class Cursors {
                 new IteratorCursor(systemRows(term).iterator(), term.typing(), scope, index);
             case Plan.IdScan scan -> idScan(scan, null, scan);
             case Plan.IndexScan scan -> indexScan(scan, mayMeetAgain(scan) ? new SeenIds(scope) : null, scan);
+            case Plan.SearchScan scan -> searchScan(scan, null, scan);
             case Plan.UnionScan union -> {
                 SeenIds seen = new SeenIds(scope);
                 List<Cursor> scans = new ArrayList<>();
                 for (Plan scan : union.scans()) {
                     scans.add(
-                            scan instanceof Plan.IndexScan index
-                                    ? indexScan(index, seen, union)
-                                    : idScan((Plan.IdScan) scan, seen, union));
+                            switch (scan) {
+                                case Plan.IndexScan index -> indexScan(index, seen, union);
+                                case Plan.SearchScan search -> searchScan(search, seen, union);
+                                default -> idScan((Plan.IdScan) scan, seen, union);
+                            });
                 }
                 yield new ChainCursor(scans, seen);
             }
@@ -100,7 +105,7 @@ public final class Cursors {
                 long offset = offset(bounds);
                 long kept = limit == 0 ? 0 : limit > Long.MAX_VALUE - offset ? Long.MAX_VALUE : limit + offset;
                 KeptTuples memory = keptTuples();
-                yield new SortCursor(open(input), scope, memory, keys, presorted, kept);
+                yield new SortCursor(open(input), scope, memory, keys, firstKey, presorted, kept);
             }
             case Plan.Slice(Plan input, Plan.Bounds bounds) -> {
                 long limit = limit(bounds);
@@ -166,6 +171,11 @@ public final class Cursors {
         Iterator<DocumentId> ids = Identifiers.of(scan.ids(), scope, text).iterator();
         readsDocuments(scan.index(), scan.term());
         return new IdCursor(scan, ids, source, scope, idFilter, profiler.meter(scan, owner));
+    }
+
+    private Cursor searchScan(Plan.SearchScan scan, @Nullable IdFilter idFilter, Plan owner) {
+        readsDocuments(scan.index(), scan.term());
+        return new SearchCursor(scan, source, scope, idFilter, firstKey, profiler.meter(scan, owner));
     }
 
     private List<Value.Struct> systemRows(Term term) {

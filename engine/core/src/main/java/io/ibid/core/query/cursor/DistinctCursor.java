@@ -55,7 +55,7 @@ final class DistinctCursor implements Cursor {
             Key key = new Key(output.value());
             Tuple first = firsts.get(key);
             if (first == null) {
-                firsts.put(key, memory.keep(Tuple.of(scope, List.of(), number++), "DISTINCT", REMEDY));
+                firsts.put(key, memory.keep(Tuple.of(scope, List.of(), null, number++), "DISTINCT", REMEDY));
                 // The key of a row that is a document is a decoded copy of it.
                 long copies = output.document() == null ? 1 : 2;
                 scope.memory().grow(3 * Sizes.OBJECT + copies * Sizes.of(key.row), "DISTINCT", REMEDY);

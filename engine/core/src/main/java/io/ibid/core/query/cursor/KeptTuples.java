@@ -1,14 +1,10 @@
 package io.ibid.core.query.cursor;
 
 import io.ibid.core.query.data.Row;
-import io.ibid.core.query.data.Sizes;
 import io.ibid.core.query.data.Source;
 import io.ibid.core.query.expression.Scope;
 import io.ibid.core.query.plan.Term;
 import io.ibid.core.threshold.QueryThreshold;
-import io.ibid.core.value.DocumentId;
-import io.ibid.core.value.Path;
-import io.ibid.core.value.Value;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -87,47 +83,6 @@ final class KeptTuples {
                 }
                 scope.rows[i] = row;
             }
-        }
-    }
-
-    /**
-     * Stands for a document in a kept tuple. It holds only the id, and {@link KeptTuples#restore} reads the document
-     * again.
-     */
-    private record RowReference(DocumentId documentId) implements Row {
-
-        @Override
-        public Value id() {
-            return documentId.value();
-        }
-
-        @Override
-        public Value field(Path path) {
-            throw notRead();
-        }
-
-        @Override
-        public Value.Struct document() {
-            throw notRead();
-        }
-
-        @Override
-        public void appendJson(StringBuilder out) {
-            throw notRead();
-        }
-
-        @Override
-        public Value siblings(Path path) {
-            throw notRead();
-        }
-
-        @Override
-        public int memoryBytes() {
-            return (int) (2 * Sizes.of(id()));
-        }
-
-        private AssertionError notRead() {
-            return new AssertionError("document " + documentId + " was not read again after a sort");
         }
     }
 }

@@ -20,6 +20,7 @@ final class SortCursor implements Cursor {
     private final Scope scope;
     private final KeptTuples memory;
     private final List<Plan.SortKey> keys;
+    private final FirstSortKey firstKey;
     private final Comparator<Tuple> order;
     private final int presorted;
     private long needed;
@@ -36,11 +37,19 @@ final class SortCursor implements Cursor {
      * @param presorted the number of leading keys by which the input is sorted
      * @param needed how many of the first rows are needed; {@link Long#MAX_VALUE} for all
      */
-    SortCursor(Cursor input, Scope scope, KeptTuples memory, List<Plan.SortKey> keys, int presorted, long needed) {
+    SortCursor(
+            Cursor input,
+            Scope scope,
+            KeptTuples memory,
+            List<Plan.SortKey> keys,
+            FirstSortKey firstKey,
+            int presorted,
+            long needed) {
         this.input = input;
         this.scope = scope;
         this.memory = memory;
         this.keys = keys;
+        this.firstKey = firstKey;
         this.order = (a, b) -> a.compareTo(b, keys);
         this.presorted = presorted;
         this.needed = needed;
@@ -87,6 +96,9 @@ final class SortCursor implements Cursor {
                 memory.release(best.remove());
                 best.add(keep(tuple));
             }
+            if (best.size() == needed) {
+                firstKey.cutoff = best.element().keys()[0];
+            }
         }
         rows.addAll(best);
         rows.sort(order.reversed());
@@ -95,7 +107,7 @@ final class SortCursor implements Cursor {
 
     private @Nullable Tuple read() {
         ended = ended || !input.next();
-        return ended ? null : Tuple.of(scope, keys, number++);
+        return ended ? null : Tuple.of(scope, keys, firstKey.current, number++);
     }
 
     private Tuple keep(Tuple tuple) {

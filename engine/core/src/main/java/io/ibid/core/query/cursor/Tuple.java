@@ -19,10 +19,11 @@ record Tuple(
         Value[] keys,
         long number) {
 
-    static Tuple of(Scope scope, List<Plan.SortKey> sortKeys, long number) {
+    /** @param first the value of the first key, or null if it must be evaluated */
+    static Tuple of(Scope scope, List<Plan.SortKey> sortKeys, @Nullable Value first, long number) {
         Value[] keys = new Value[sortKeys.size()];
         for (int i = 0; i < keys.length; i++) {
-            keys[i] = sortKeys.get(i).key().evaluate(scope);
+            keys[i] = i == 0 && first != null ? first : sortKeys.get(i).key().evaluate(scope);
         }
         return new Tuple(scope.rows.clone(), scope.groupKeys, scope.aggregates, scope.output, keys, number);
     }

@@ -119,6 +119,7 @@ public final class Adviser {
             Part part, AccessChooser.Choice now, List<IndexProposals.Proposal> proposals) {
         List<IndexShape> indexes = proposals.stream()
                 .map(IndexProposals.Proposal::index)
+                .filter(index -> !isServed(index))
                 .distinct()
                 .toList();
         AccessChooser.Choice then = choice(part, new HypotheticalSource(source, scope, indexes));
@@ -136,10 +137,18 @@ public final class Adviser {
         return worthwhile;
     }
 
+    /** Returns whether an existing full-text or array index has all the entries of a proposed one. */
+    private boolean isServed(IndexShape proposed) {
+        return source.indexes().inverted(proposed.collection()).stream()
+                .anyMatch(
+                        index -> index.kind() == proposed.kind() && index.keys().containsAll(proposed.keys()));
+    }
+
     /** Adds the indexes that a plan reads to the set. */
     private static void collect(Plan plan, Set<IndexShape> indexes) {
         switch (plan) {
             case Plan.IndexScan scan -> indexes.add(scan.shape());
+            case Plan.SearchScan scan -> indexes.add(scan.shape());
             case Plan.UnionScan union -> union.scans().forEach(scan -> collect(scan, indexes));
             case Plan.IntersectScan intersect -> intersect.scans().forEach(scan -> collect(scan, indexes));
             case Plan.Filter filter -> collect(filter.input(), indexes);
@@ -149,8 +158,9 @@ public final class Adviser {
 
     private static void create(Schema schema, IndexShape index, List<Value> created, List<Value> failed) {
         try {
+            boolean includeMissing = !index.isInverted() && schema.includesMissing();
             schema.create(
-                    new IndexShape(index.collection(), index.name(), index.keys(), schema.includesMissing()), true);
+                    new IndexShape(index.collection(), index.name(), index.keys(), includeMissing, index.kind()), true);
             created.add(shown(index).build());
         } catch (IbidException failure) {
             String message = failure.getMessage();
@@ -173,7 +183,8 @@ public final class Adviser {
     }
 
     private static String statement(IndexShape index) {
-        StringBuilder text = new StringBuilder("CREATE INDEX IF NOT EXISTS ");
+        StringBuilder text = new StringBuilder(index.kind() == IndexShape.Kind.FULLTEXT ? "CREATE FULLTEXT" : "CREATE");
+        text.append(" INDEX IF NOT EXISTS ");
         if (Pattern.matches("[A-Za-z_][A-Za-z0-9_]*", index.name())) {
             text.append(index.name());
         } else {
@@ -181,7 +192,7 @@ public final class Adviser {
         }
         text.append(" ON default:");
         Notation.name(text, index.collection());
-        String separator = " (";
+        String separator = index.kind() == IndexShape.Kind.ARRAY ? " (DISTINCT " : " (";
         for (IndexShape.Key key : index.keys()) {
             text.append(separator);
             String dot = "";
@@ -190,7 +201,7 @@ public final class Adviser {
                 Notation.name(text, part);
                 dot = ".";
             }
-            text.append(key.descending() ? " DESC" : " ASC");
+            text.append(index.isInverted() ? "" : key.descending() ? " DESC" : " ASC");
             separator = ", ";
         }
         return text.append(')').toString();

@@ -1,6 +1,7 @@
 package io.ibid.core.query.execution;
 
 import io.ibid.core.query.access.IndexSpans;
+import io.ibid.core.query.access.SearchPaths;
 import io.ibid.core.query.data.IndexCatalogue;
 import io.ibid.core.query.data.IndexRows;
 import io.ibid.core.query.data.IndexShape;
@@ -35,13 +36,25 @@ final class HypotheticalSource implements Source {
         this.source = source;
         this.scope = scope;
         this.added = List.copyOf(added);
-        this.catalogue = collection -> {
-            List<IndexShape> all = new ArrayList<>(source.indexes().of(collection));
-            added.stream()
-                    .filter(index -> index.collection().equals(collection))
-                    .forEach(all::add);
-            return all;
+        this.catalogue = new IndexCatalogue() {
+            @Override
+            public List<IndexShape> of(String collection) {
+                return withAdded(source.indexes().of(collection), collection, false);
+            }
+
+            @Override
+            public List<IndexShape> inverted(String collection) {
+                return withAdded(source.indexes().inverted(collection), collection, true);
+            }
         };
+    }
+
+    private List<IndexShape> withAdded(List<IndexShape> existing, String collection, boolean inverted) {
+        List<IndexShape> all = new ArrayList<>(existing);
+        added.stream()
+                .filter(index -> index.collection().equals(collection) && index.isInverted() == inverted)
+                .forEach(all::add);
+        return all;
     }
 
     @Override
@@ -53,6 +66,9 @@ final class HypotheticalSource implements Source {
     public long estimate(IndexShape index, Span span) {
         if (!added.contains(index)) {
             return source.estimate(index, span);
+        }
+        if (index.isInverted()) {
+            return (long) (estimate(index.collection()) * SearchPaths.NOMINAL_SHARE);
         }
         List<Row> sample = samples.computeIfAbsent(index.collection(), this::sample);
         if (sample.isEmpty()) {

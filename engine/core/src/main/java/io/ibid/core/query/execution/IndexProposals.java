@@ -53,6 +53,7 @@ final class IndexProposals {
     private static boolean hasTest(Restriction restriction) {
         return switch (restriction) {
             case Restriction.Test test -> true;
+            case Restriction.Search search -> true;
             case Restriction.All(List<Restriction> parts) -> parts.stream().anyMatch(IndexProposals::hasTest);
             case Restriction.Any any -> false;
             case Restriction.Opaque opaque -> false;
@@ -64,6 +65,7 @@ final class IndexProposals {
      *     query
      */
     private void add(List<Proposal> proposals, List<Restriction> restrictions, boolean whole) {
+        restrictions.forEach(restriction -> restriction.searches().forEach(search -> proposals.add(of(search))));
         Set<Path> equal = new LinkedHashSet<>();
         Set<Path> ranges = new LinkedHashSet<>();
         restrictions.forEach(restriction -> sort(restriction, equal, ranges));
@@ -100,6 +102,15 @@ final class IndexProposals {
         }
     }
 
+    private Proposal of(Restriction.Search search) {
+        List<IndexShape.Key> keys = new ArrayList<>();
+        new LinkedHashSet<>(search.fields()).forEach(field -> keys.add(new IndexShape.Key(field, false)));
+        String parts = search.kind() == IndexShape.Kind.FULLTEXT ? "words" : "elements";
+        return new Proposal(
+                new IndexShape(collection(), name(keys) + "_" + parts, keys, false, search.kind()),
+                "searches the " + parts + " of " + names(keys));
+    }
+
     private static void sort(Restriction restriction, Set<Path> equal, Set<Path> ranges) {
         switch (restriction) {
             case Restriction.Test(FieldTest test) -> (test.kind().namesValues() ? equal : ranges).add(test.path());
@@ -110,6 +121,7 @@ final class IndexProposals {
                 any.forEachTest(test -> paths.add(test.path()));
                 paths.stream().filter(any::restricts).findFirst().ifPresent(equal::add);
             }
+            case Restriction.Search search -> {}
             case Restriction.Opaque opaque -> {}
         }
     }

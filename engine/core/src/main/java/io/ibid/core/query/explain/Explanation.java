@@ -77,6 +77,7 @@ final class Explanation {
             case Plan.Given given -> throw new AssertionError("RETURNING is shown by its statement");
             case Plan.IdScan scan -> addScan(plan, scan.term(), true);
             case Plan.IndexScan scan -> addScan(plan, scan.term(), scan.covering() == null);
+            case Plan.SearchScan scan -> addScan(plan, scan.term(), true);
             case Plan.UnionScan scan -> addScan(plan, scan.term(), true);
             case Plan.IntersectScan scan -> addScan(plan, scan.term(), true);
             case Plan.Filter(Plan input, Compiled condition, double share) -> {
@@ -197,6 +198,7 @@ final class Explanation {
             case Plan.IdScan ids -> new Operator("idScan", ids(ids), rows, List.of(), stats);
             case Plan.IndexScan index ->
                 new Operator("indexScan", IndexScanText.of(index, text), rows, List.of(), stats);
+            case Plan.SearchScan search -> new Operator("searchScan", search(search), rows, List.of(), stats);
             case Plan.UnionScan union ->
                 new Operator("unionScan", Value.Struct.EMPTY, rows, children(union.scans()), stats);
             case Plan.IntersectScan intersect ->
@@ -211,6 +213,16 @@ final class Explanation {
             children.add(scanned(scan));
         }
         return children;
+    }
+
+    private Value.Struct search(Plan.SearchScan scan) {
+        Value.Struct desc = Value.Struct.builder()
+                .put("index", Value.of(scan.shape().name()))
+                .put("kind", Value.of(scan.shape().kind().text()))
+                .put("condition", text.text(scan.search().test()))
+                .put("ranked", Value.of(scan.ranking() != null))
+                .build();
+        return collection(scan.term()).put("desc", desc).build();
     }
 
     private Value.Struct ids(Plan.IdScan scan) {

@@ -30,19 +30,9 @@ final class SearchFunctions {
         if (Truth.isNull(arguments[1]) || Truth.isNull(given)) {
             return Value.NULL;
         }
-        if (!(arguments[1] instanceof Value.Text(String query)) || !(given instanceof Value.Array array)) {
+        double[] weights = SearchMatcher.weights(given);
+        if (!(arguments[1] instanceof Value.Text(String query)) || weights == null) {
             return in.wrongType("rank");
-        }
-        double[] weights = new double[array.elements().size()];
-        for (int i = 0; i < weights.length; i++) {
-            Value weight = array.elements().get(i);
-            if (weight instanceof Value.Int(long number)) {
-                weights[i] = (double) number;
-            } else if (weight instanceof Value.Float(double number) && Double.isFinite(number)) {
-                weights[i] = number;
-            } else {
-                return in.wrongType("rank");
-            }
         }
         return Value.of(in.searchMatcher(query).rank(SearchMatcher.elements(arguments[0]), weights));
     }

@@ -5,6 +5,7 @@ import io.ibid.core.query.data.Span;
 import io.ibid.core.query.expression.Compiled;
 import io.ibid.core.query.syntax.Expression;
 import io.ibid.core.query.syntax.Expression.AggregateKind;
+import io.ibid.core.value.Path;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -71,6 +72,40 @@ public sealed interface Plan {
         public static final EntryOrder FORWARD = new EntryOrder(false, false, 0);
         public static final EntryOrder REVERSE = new EntryOrder(true, false, 0);
     }
+
+    /**
+     * The documents that meet a search, found through a full-text or an array index, in id order.
+     *
+     * @param lookups what is read of the index; null if that depends on the rows of the earlier FROM terms
+     * @param ranking null unless the scan computes the first sort key from the index
+     * @param fetches false if the next operator needs only the ids of the documents that the index decides
+     * @param scannedFirst how many documents are tested one by one before the index is read
+     * @param rows the estimated number of documents
+     */
+    record SearchScan(
+            Term term,
+            int index,
+            IndexShape shape,
+            Restriction.Search search,
+            @Nullable Lookups lookups,
+            @Nullable Ranking ranking,
+            boolean fetches,
+            long scannedFirst,
+            double rows)
+            implements Plan {}
+
+    /**
+     * An order that begins with {@code RANK(fields, query, weights) DESC}, where only the fields depend on the row.
+     *
+     * @param bracketed whether the fields are written as an array
+     * @param alone whether the order needs nothing else of a document, and breaks ties by ascending id
+     */
+    record Ranking(
+            List<Path> fields,
+            boolean bracketed,
+            Compiled query,
+            @Nullable Compiled weights,
+            boolean alone) {}
 
     /** The documents that at least one of the scans returns, each once. */
     record UnionScan(Term term, int index, List<Plan> scans) implements Plan {}

@@ -1,5 +1,7 @@
 package io.ibid.core.query.plan;
 
+import io.ibid.core.query.data.IndexShape;
+import io.ibid.core.query.expression.Compiled;
 import io.ibid.core.query.expression.Scope;
 import io.ibid.core.value.Path;
 import java.util.ArrayList;
@@ -19,6 +21,18 @@ public sealed interface Restriction {
 
     record Any(List<Restriction> parts) implements Restriction {}
 
+    /**
+     * A MATCH, or a test of whether an array has an element. Only a full-text or an array index can serve it.
+     *
+     * @param wanted the search query, or the element
+     * @param test the condition itself, for the documents that the index cannot decide
+     */
+    record Search(IndexShape.Kind kind, List<Path> fields, Compiled wanted, Compiled test) implements Restriction {
+        public boolean isServedBy(IndexShape index) {
+            return index.kind() == kind && Lookups.keys(index, fields) != null;
+        }
+    }
+
     /** A condition that no index can serve. */
     record Opaque() implements Restriction {
         public static final Restriction INSTANCE = new Opaque();
@@ -32,6 +46,9 @@ public sealed interface Restriction {
         switch (this) {
             case Test(FieldTest test) -> {
                 return test.path().equals(path) ? test.ranges(scope, inListMax) : null;
+            }
+            case Search search -> {
+                return null;
             }
             case Opaque opaque -> {
                 return null;
@@ -68,6 +85,7 @@ public sealed interface Restriction {
     default boolean restricts(Path path) {
         return switch (this) {
             case Test(FieldTest test) -> test.path().equals(path);
+            case Search search -> false;
             case Opaque opaque -> false;
             case All(List<Restriction> parts) -> parts.stream().anyMatch(part -> part.restricts(path));
             case Any(List<Restriction> parts) -> parts.stream().allMatch(part -> part.restricts(path));
@@ -78,6 +96,7 @@ public sealed interface Restriction {
     default double share() {
         return switch (this) {
             case Test(FieldTest test) -> test.kind().share();
+            case Search search -> OPAQUE_SHARE;
             case Opaque opaque -> OPAQUE_SHARE;
             case All(List<Restriction> parts) -> {
                 double share = 1;
@@ -96,10 +115,22 @@ public sealed interface Restriction {
         };
     }
 
+    /** Returns the searches that every document must meet to meet the condition. */
+    default List<Search> searches() {
+        List<Search> searches = new ArrayList<>(0);
+        for (Restriction part : this instanceof All all ? all.parts : List.of(this)) {
+            if (part instanceof Search search) {
+                searches.add(search);
+            }
+        }
+        return searches;
+    }
+
     /** Visits all tests in the condition. */
     default void forEachTest(Consumer<FieldTest> visitor) {
         switch (this) {
             case Test(FieldTest test) -> visitor.accept(test);
+            case Search search -> {}
             case Opaque opaque -> {}
             case All(List<Restriction> parts) -> parts.forEach(part -> part.forEachTest(visitor));
             case Any(List<Restriction> parts) -> parts.forEach(part -> part.forEachTest(visitor));

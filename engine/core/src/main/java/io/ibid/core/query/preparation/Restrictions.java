@@ -1,9 +1,13 @@
 package io.ibid.core.query.preparation;
 
+import io.ibid.core.query.access.RowRequirements;
+import io.ibid.core.query.data.IndexShape;
 import io.ibid.core.query.expression.Compiled;
 import io.ibid.core.query.expression.Compiler;
 import io.ibid.core.query.plan.FieldTest;
+import io.ibid.core.query.plan.Plan;
 import io.ibid.core.query.plan.Restriction;
+import io.ibid.core.query.plan.Term;
 import io.ibid.core.query.syntax.Expression;
 import io.ibid.core.query.syntax.Expression.Operator;
 import io.ibid.core.query.syntax.Trees;
@@ -65,7 +69,21 @@ final class Restrictions {
             case Expression.InList in
             when negated == in.negated() -> test(in.operand(), FieldTest.Kind.LISTED, in.elements());
             case Expression.InArray in
-            when negated == in.negated() -> test(in.operand(), FieldTest.Kind.ELEMENT, List.of(in.array()));
+            when negated == in.negated() ->
+                isKnown(in.array())
+                        ? test(in.operand(), FieldTest.Kind.ELEMENT, List.of(in.array()))
+                        : element(in.array(), in.operand(), negated ? new Expression.Not(in.at(), in) : in);
+            case Expression.Call call
+            when !negated && call.name().equalsIgnoreCase("array_contains") ->
+                element(call.arguments().get(0), call.arguments().get(1), call);
+            case Expression.Call call
+            when !negated && call.name().equalsIgnoreCase("match") ->
+                search(
+                        IndexShape.Kind.FULLTEXT,
+                        listed(call.arguments().get(0)),
+                        call.arguments().get(1),
+                        call);
+            case Expression.Quantified any when !negated -> quantified(any);
             case Expression.Match match
             when negated == match.negated() && match.kind() == Expression.MatchKind.LIKE -> {
                 Expression escape = match.escape();
@@ -157,6 +175,76 @@ final class Restrictions {
         }
         return new Restriction.Test(
                 new FieldTest(path, kind, operands.stream().map(compiler).toList(), constant));
+    }
+
+    /** Recognizes {@code ANY t IN field SATISFIES t = x END}, with the operands of {@code =} in either order. */
+    private Restriction quantified(Expression.Quantified any) {
+        if (any.quantifier() != Expression.Quantifier.ANY
+                || any.loop().within()
+                || !(any.condition() instanceof Expression.Operation equal)
+                || equal.operator() != Operator.EQUAL) {
+            return Restriction.Opaque.INSTANCE;
+        }
+        boolean isLeft = equal.left() instanceof Expression.Variable;
+        return (isLeft ? equal.left() : equal.right()) instanceof Expression.Variable variable
+                        && variable.slot() == Expression.Loop.variableSlot(0)
+                ? element(any.loop().source(), isLeft ? equal.right() : equal.left(), any)
+                : Restriction.Opaque.INSTANCE;
+    }
+
+    private Restriction element(Expression array, Expression element, Expression condition) {
+        return search(IndexShape.Kind.ARRAY, List.of(array), element, condition);
+    }
+
+    private Restriction search(IndexShape.Kind kind, List<Expression> fields, Expression wanted, Expression condition) {
+        List<Path> paths = paths(fields);
+        return paths == null || !isKnown(wanted)
+                ? Restriction.Opaque.INSTANCE
+                : new Restriction.Search(kind, paths, compiler.apply(wanted), compiler.apply(condition));
+    }
+
+    /**
+     * Returns the order of some sort keys if a full-text index can compute its first key, and otherwise null.
+     *
+     * @param joins whether the rows have further FROM terms
+     */
+    Plan.@Nullable Ranking ranking(List<Plan.SortKey> keys, boolean joins) {
+        if (keys.isEmpty()
+                || !keys.getFirst().descending()
+                || !(keys.getFirst().key().expression() instanceof Expression.Call call)
+                || !call.name().equalsIgnoreCase("rank")) {
+            return null;
+        }
+        List<Expression> arguments = call.arguments();
+        List<Path> fields = paths(listed(arguments.getFirst()));
+        if (fields == null || !arguments.stream().skip(1).allMatch(Compiler::isRowIndependent)) {
+            return null;
+        }
+        List<RowRequirements.OrderKey> rest = RowRequirements.order(keys.subList(1, keys.size()), term);
+        boolean byId = rest != null && rest.stream().allMatch(key -> key.path().equals(Term.ID) && !key.descending());
+        return new Plan.Ranking(
+                fields,
+                arguments.getFirst() instanceof Expression.ArrayLiteral,
+                compiler.apply(arguments.get(1)),
+                arguments.size() > 2 ? compiler.apply(arguments.get(2)) : null,
+                byId && !joins);
+    }
+
+    /** Returns the elements of an array literal, or else the expression itself. */
+    private static List<Expression> listed(Expression texts) {
+        return texts instanceof Expression.ArrayLiteral array ? array.elements() : List.of(texts);
+    }
+
+    /** Returns the paths of the expressions, or null unless there are some, and all are fields of the term. */
+    private @Nullable List<Path> paths(List<Expression> fields) {
+        List<Path> paths = new ArrayList<>();
+        for (Expression expression : fields) {
+            if (!(expression instanceof Expression.Field field) || field.term() != term) {
+                return null;
+            }
+            paths.add(field.path());
+        }
+        return paths.isEmpty() ? null : paths;
     }
 
     /** Returns whether the operand's value is known before the row is read. */

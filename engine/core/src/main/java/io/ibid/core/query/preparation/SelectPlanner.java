@@ -163,7 +163,8 @@ public final class SelectPlanner {
                 grouping == null ? RowRequirements.order(sortKeys, 0) : List.of(),
                 use,
                 streams ? bounds : null,
-                new TreeSet<>());
+                new TreeSet<>(),
+                streams ? preparation.sourcePlanner(binder).ranking(sortKeys, terms.size() > 1) : null);
     }
 
     /** One element of the projection, with its bound expression if it has one. */

@@ -41,8 +41,7 @@ final class SourcePlanner {
      */
     Access access(Term term, int index, List<Expression> conditions, IntPredicate isKnown, Directives directives) {
         List<Expression> parts = new ArrayList<>(conditions);
-        Restrictions restrictions = new Restrictions(
-                index, isKnown, operand -> new Compiled(operand, compiler.compileWithoutWarnings(operand)));
+        Restrictions restrictions = restrictions(index, isKnown);
         Plan.Ids ids = hintedIds(term);
         if (ids == null && !term.system()) {
             ids = takeIds(parts, restrictions, index > 0);
@@ -55,6 +54,16 @@ final class SourcePlanner {
             asked.add(new Access.Condition(compiled(part), restriction, use, restriction.share()));
         }
         return new Access(term, index, scan(term, index, ids), ids != null, asked, directives);
+    }
+
+    /** Returns the order of the first term's rows if it is by a rank that an index can compute, and otherwise null. */
+    Plan.@Nullable Ranking ranking(List<Plan.SortKey> keys, boolean joins) {
+        return restrictions(0, number -> false).ranking(keys, joins);
+    }
+
+    private Restrictions restrictions(int index, IntPredicate isKnown) {
+        return new Restrictions(
+                index, isKnown, operand -> new Compiled(operand, compiler.compileWithoutWarnings(operand)));
     }
 
     private Plan scan(Term term, int index, Plan.@Nullable Ids ids) {

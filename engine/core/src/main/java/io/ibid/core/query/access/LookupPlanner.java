@@ -1,0 +1,152 @@
+package io.ibid.core.query.access;
+
+import io.ibid.core.query.data.IndexShape;
+import io.ibid.core.query.data.Source;
+import io.ibid.core.query.data.Span;
+import io.ibid.core.query.plan.Lookups;
+import io.ibid.core.query.plan.Lookups.Estimate;
+import io.ibid.core.query.plan.Lookups.Kind;
+import io.ibid.core.query.plan.Lookups.Node;
+import io.ibid.core.search.SearchQuery;
+import io.ibid.core.value.Value;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Translates a search query or an array element to lookups in an index. It leaves to the test of the documents what the
+ * index cannot decide, such as the order of a phrase's words, or what would cost more than that test. One use.
+ */
+public final class LookupPlanner {
+    /** Testing a document's words costs about as much as reading and sorting this many entries of a prefix. */
+    static final double ENTRIES_PER_DOCUMENT = 10;
+
+    /** The rarest words of a phrase leave few candidates, and further ones would only hold cursors open. */
+    private static final int PHRASE_WORDS_MAX = 4;
+
+    private final IndexShape index;
+    private final Source source;
+    private final double documents;
+    private final Map<Span, Node> leaves = new LinkedHashMap<>();
+    private final List<Integer> ranked = new ArrayList<>();
+
+    private LookupPlanner(IndexShape index, Source source) {
+        this.index = index;
+        this.source = source;
+        documents = Math.max(1, source.estimate(index.collection()));
+    }
+
+    /** @param wanted the query for a full-text index, or the element for an array index */
+    public static Lookups plan(IndexShape index, Value wanted, Source source) {
+        LookupPlanner planner = new LookupPlanner(index, source);
+        boolean warns = false;
+        Node root;
+        if (index.kind() == IndexShape.Kind.ARRAY) {
+            // The entry of a long element has only its beginning.
+            root = inexact(planner.leaf(Span.of(wanted)));
+        } else {
+            SearchQuery query = SearchQuery.parse(wanted instanceof Value.Text text ? text.value() : "");
+            warns = query.truncated() || !(wanted instanceof Value.Text);
+            root = planner.node(query.root());
+        }
+        return new Lookups(new ArrayList<>(planner.leaves.keySet()), root, planner.ranked, warns);
+    }
+
+    private Node node(SearchQuery.Node query) {
+        return switch (query) {
+            case SearchQuery.Term term -> term(term);
+            case SearchQuery.And and -> and(nodes(and.operands()), Integer.MAX_VALUE);
+            case SearchQuery.Or or -> or(nodes(or.operands()));
+            case SearchQuery.Not not -> except(node(not.wanted()), node(not.unwanted()));
+        };
+    }
+
+    private List<Node> nodes(List<SearchQuery.Node> queries) {
+        List<Node> nodes = new ArrayList<>();
+        queries.forEach(query -> nodes.add(node(query)));
+        return nodes;
+    }
+
+    private Node term(SearchQuery.Term term) {
+        List<Node> words = new ArrayList<>();
+        for (byte[] bytes : term.words()) {
+            String word = new String(bytes, StandardCharsets.UTF_8);
+            boolean isPrefix = term.prefix() && words.size() == term.words().size() - 1;
+            words.add(leaf(isPrefix ? Span.prefix(word) : Span.of(Value.of(word))));
+        }
+        if (words.size() > 1) {
+            return inexact(and(words, PHRASE_WORDS_MAX));
+        }
+        if (term.ranked()) {
+            ranked.add(words.getFirst().span());
+        }
+        return words.getFirst();
+    }
+
+    private Node leaf(Span span) {
+        Node leaf = leaves.get(span);
+        if (leaf == null) {
+            double entries = source.estimate(index, span);
+            Estimate estimate =
+                    new Estimate(entries, Lookups.isPrefix(span) ? entries : 0, Math.min(1, entries / documents));
+            leaf = new Node(Kind.SPAN, leaves.size(), List.of(), true, estimate);
+            leaves.put(span, leaf);
+        }
+        return leaf;
+    }
+
+    private static Node and(List<Node> operands, int keptMax) {
+        operands.sort(Comparator.comparingDouble(operand -> operand.estimate().entries()));
+        Node rarest = operands.getFirst();
+        List<Node> kept = new ArrayList<>();
+        boolean exact = true;
+        double sorted = 0;
+        double share = 1;
+        for (Node operand : operands) {
+            boolean isKept = kept.isEmpty() || (kept.size() < keptMax && isWorthReading(operand, rarest));
+            if (isKept) {
+                kept.add(operand);
+                sorted += operand.estimate().sorted();
+            }
+            exact &= isKept && operand.exact();
+            share *= operand.estimate().share();
+        }
+        return new Node(Kind.AND, 0, kept, exact, new Estimate(rarest.estimate().entries(), sorted, share));
+    }
+
+    private static Node or(List<Node> operands) {
+        boolean exact = true;
+        double entries = 0;
+        double sorted = 0;
+        double share = 0;
+        for (Node operand : operands) {
+            exact &= operand.exact();
+            entries += operand.estimate().entries();
+            sorted += operand.estimate().sorted();
+            share += operand.estimate().share();
+        }
+        return new Node(Kind.OR, 0, operands, exact, new Estimate(entries, sorted, Math.min(1, share)));
+    }
+
+    private static Node except(Node wanted, Node unwanted) {
+        if (!unwanted.exact() || !isWorthReading(unwanted, wanted)) {
+            return inexact(wanted);
+        }
+        Estimate all = wanted.estimate();
+        Estimate estimate =
+                new Estimate(all.entries(), all.sorted() + unwanted.estimate().sorted(), all.share());
+        return new Node(Kind.EXCEPT, 0, List.of(wanted, unwanted), wanted.exact(), estimate);
+    }
+
+    /** Returns whether sorting an operand's prefixes is cheaper than testing the documents of the candidates. */
+    private static boolean isWorthReading(Node operand, Node candidates) {
+        return operand.estimate().sorted() <= candidates.estimate().entries() * ENTRIES_PER_DOCUMENT;
+    }
+
+    private static Node inexact(Node node) {
+        return new Node(node.kind(), node.span(), node.operands(), false, node.estimate());
+    }
+}

@@ -1,0 +1,207 @@
+package io.ibid.core.query.cursor;
+
+import io.ibid.core.query.data.IndexShape;
+import io.ibid.core.query.data.InvertedReader;
+import io.ibid.core.query.data.Span;
+import io.ibid.core.query.expression.Scope;
+import io.ibid.core.query.plan.Lookups;
+import io.ibid.core.query.plan.Lookups.Node;
+import io.ibid.core.query.plan.Plan;
+import io.ibid.core.search.SearchMatcher;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the documents that may match a search, in id order and from the index alone. All postings advance to one common
+ * id, which leaps to the next document that could match. So a rare word skips most entries of a frequent one.
+ */
+final class IndexCandidates implements AutoCloseable {
+    private final InvertedReader reader;
+    private final IndexShape index;
+    private final Lookups lookups;
+    private final Scope scope;
+    private final Profiler.Meter meter;
+
+    /** The index keys of the searched fields. */
+    private final int[] keys;
+
+    /** Whether the statement sees the fields as the index has them. */
+    private final boolean trusted;
+
+    /** The postings by the number of their span, opened when they are first needed. */
+    private final @Nullable TermPostings[] postings;
+
+    private @Nullable TermPostings loose;
+    private boolean isLoose;
+
+    /** Takes over the reader. */
+    IndexCandidates(InvertedReader reader, Plan.SearchScan scan, Lookups lookups, Scope scope, Profiler.Meter meter) {
+        this.reader = reader;
+        this.index = scan.shape();
+        this.lookups = lookups;
+        this.scope = scope;
+        this.meter = meter;
+        keys = Objects.requireNonNull(Lookups.keys(index, scan.search().fields()));
+        trusted = reader.isExact();
+        postings = new TermPostings[lookups.spans().size()];
+    }
+
+    InvertedReader reader() {
+        return reader;
+    }
+
+    /** Returns the least candidate's id that is at least {@code from}, which never decreases, or null at the end. */
+    byte @Nullable [] seek(byte[] from) {
+        if (loose == null) {
+            loose = new StreamedPostings(reader.loose(), meter);
+        }
+        byte[] id = from;
+        while (true) {
+            scope.limits.check();
+            byte[] nextLoose = loose.seek(id);
+            byte[] bound = least(bound(lookups.root(), id), nextLoose);
+            if (bound == null) {
+                return null;
+            }
+            if (!Arrays.equals(bound, id)) {
+                id = bound;
+                continue;
+            }
+            isLoose = Arrays.equals(nextLoose, id);
+            if (isLoose || holds(lookups.root(), id)) {
+                return id;
+            }
+            id = after(id);
+        }
+    }
+
+    /** Returns the least key that is greater than an id. */
+    static byte[] after(byte[] id) {
+        return Arrays.copyOf(id, id.length + 1);
+    }
+
+    /** Returns whether the current candidate is known to match, without a test of its document. */
+    boolean isMatch() {
+        return trusted && !isLoose && lookups.root().exact();
+    }
+
+    /** Returns an id before which the node has no document from {@code from} on, or null if it has none at all. */
+    private byte @Nullable [] bound(Node node, byte[] from) {
+        return switch (node.kind()) {
+            case SPAN -> postings(node.span()).seek(from);
+            case EXCEPT -> bound(node.operands().getFirst(), from);
+            case AND -> {
+                for (Node operand : node.operands()) {
+                    byte[] bound = bound(operand, from);
+                    if (!Arrays.equals(bound, from)) {
+                        yield bound;
+                    }
+                }
+                yield from;
+            }
+            case OR -> {
+                byte[] least = null;
+                for (Node operand : node.operands()) {
+                    least = least(least, bound(operand, from));
+                }
+                yield least;
+            }
+        };
+    }
+
+    private static byte @Nullable [] least(byte @Nullable [] a, byte @Nullable [] b) {
+        return a == null || (b != null && Arrays.compareUnsigned(b, a) < 0) ? b : a;
+    }
+
+    private boolean holds(Node node, byte[] id) {
+        List<Node> operands = node.operands();
+        return switch (node.kind()) {
+            case SPAN -> isInSearchedField(postings(node.span()), id);
+            case AND -> !anyIs(false, operands, id);
+            case OR -> anyIs(true, operands, id);
+            // The unwanted word may be in a field that the statement does not see.
+            case EXCEPT -> holds(operands.get(0), id) && !(trusted && holds(operands.get(1), id));
+        };
+    }
+
+    private boolean anyIs(boolean truth, List<Node> operands, byte[] id) {
+        for (Node operand : operands) {
+            if (holds(operand, id) == truth) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean isInSearchedField(TermPostings term, byte[] id) {
+        if (!Arrays.equals(term.seek(id), id)) {
+            return false;
+        }
+        for (int key : keys) {
+            if (index.kind() == IndexShape.Kind.ARRAY || term.occurrences(key) > 0) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /**
+     * Returns the rank of a candidate that {@link #isMatch}, in the same steps as RANK, or NaN if only its document can
+     * tell.
+     *
+     * @param fields the index keys of the ranked fields
+     * @param bracketed false if each element of an array counts as a field
+     */
+    double rank(byte[] id, int[] fields, double[] weights, boolean bracketed) {
+        double rank = 0;
+        for (int i = 0; i < fields.length; i++) {
+            int key = fields[i];
+            int occurrences = 0;
+            int words = 0;
+            for (int span : lookups.ranked()) {
+                TermPostings term = postings(span);
+                if (Arrays.equals(term.seek(id), id) && term.occurrences(key) > 0) {
+                    if (!bracketed && term.isArray(key)) {
+                        return Double.NaN;
+                    }
+                    occurrences += term.occurrences(key);
+                    words = term.words(key);
+                }
+            }
+            rank += SearchMatcher.fieldRank(i < weights.length ? weights[i] : 1, occurrences, words);
+        }
+        return rank;
+    }
+
+    private TermPostings postings(int number) {
+        TermPostings known = postings[number];
+        if (known == null) {
+            Span span = lookups.spans().get(number);
+            known = Lookups.isPrefix(span)
+                    ? new PrefixPostings(
+                            () -> reader.postings(span), index.keys().size(), prefixBytes(), scope, meter)
+                    : new StreamedPostings(reader.postings(span), meter);
+            postings[number] = known;
+        }
+        return known;
+    }
+
+    /** Returns the memory for one prefix. Together they take at most a quarter of what the statement has left. */
+    private long prefixBytes() {
+        return scope.limits.availableBytes()
+                / 4
+                / lookups.spans().stream().filter(Lookups::isPrefix).count();
+    }
+
+    @Override
+    public void close() {
+        reader.close();
+        for (TermPostings term : postings) {
+            if (term != null) {
+                term.release();
+            }
+        }
+    }
+}
