@@ -51,6 +51,7 @@ class CorpusTest {
                 "guide/reading-and-writing.md",
                 "guide/modelling.md",
                 "guide/schema-changes.md",
+                "guide/search.md",
             })
     void the_statements_answer_what_the_corpus_says(String name) {
         CorpusFile file = CorpusFile.read(name);
