@@ -126,6 +126,25 @@ class ConsoleAdminTest {
     }
 
     @Test
+    void a_full_text_and_an_array_index_are_created_and_dropped(ConsoleBrowser browser, Site site) {
+        browser.open(site, "/admin/indexes");
+        for (String kind : List.of("Full-text", "Array")) {
+            browser.press("New index");
+            browser.fill("Collection", "cars");
+            browser.choose("Kind", kind);
+            browser.fill("Field 1", "tags");
+            browser.fill("Name", "tagged");
+            browser.press("Create index");
+            browser.awaitGone("dialog");
+
+            assertThat(browser.find("tbody tr").getText()).contains("tagged", kind, "tags");
+            browser.press("Drop tagged");
+            browser.press("Drop index");
+            browser.awaitText("No indexes yet");
+        }
+    }
+
+    @Test
     void a_setting_is_found_changed_and_reset(ConsoleBrowser browser, Site site) {
         String name = "dql_slow_request_warn_seconds";
         browser.open(site, "/admin/settings");

@@ -57,6 +57,66 @@ class ConsoleBrowsingTest {
     }
 
     @Test
+    void a_read_only_key_searches_while_typing_beside_filter_and_sort() {
+        site.execute("""
+                INSERT INTO menu DOCUMENTS
+                  ({'_id': 1, 'name': 'Crème brûlée', 'note': 'with tea', 'price': 7}),
+                  ({'_id': 2, 'name': 'Café crème', 'tags': ['hot'], 'price': 3}),
+                  ({'_id': 3, 'name': 'Green tea', 'tags': ['hot'], 'price': 2})""");
+        browser.open(site.withNewKey("searcher", "read"), "/data/menu?sort=price");
+        data.awaitIds("3", "2", "1");
+
+        browser.fill("Search documents", "cre");
+        data.awaitIds("2", "1");
+        browser.awaitText("Searching in name, note, tags");
+        browser.screenshot("search");
+        browser.type("me bru");
+        data.awaitIds("1");
+        browser.type(" it's ')");
+        browser.awaitText("No document matches");
+        browser.type(Keys.ESCAPE);
+        data.awaitIds("3", "2", "1");
+        browser.type("hot", Keys.TAB, "price > 2", Keys.ENTER);
+        data.awaitIds("2");
+
+        site.execute("CREATE FULLTEXT INDEX by_name ON menu (name)");
+        data.go("/data/menu?search=tea");
+        data.awaitIds("3");
+        site.execute("INSERT INTO menu DOCUMENTS ({'_id': 4, 'name': 'Teacake'})");
+        data.awaitIds("3", "4");
+        site.execute("DROP INDEX by_name ON menu");
+    }
+
+    @Test
+    @Tag("long")
+    void a_search_pages_starts_at_its_top_and_ignores_a_late_response() {
+        data.insert("words", 0, 800, i -> "{\"_id\":%d,\"text\":\"%s\"}".formatted(i, i % 2 == 0 ? "even" : "odd"));
+        browser.open(site, "/data/words?search=odd");
+        data.awaitTop("1");
+        browser.press("Next page");
+        data.awaitTop("101");
+        browser.press("Last documents");
+        browser.await("the last match", () -> data.ids().contains("799"));
+
+        browser.script("""
+                const workingFetch = fetch;
+                window.fetch = async (path, options) => {
+                  if (!options.body?.includes('"od"')) return workingFetch(path, options);
+                  const response = await workingFetch(path, { ...options, signal: undefined });
+                  await new Promise((resolve) => (window.respond = resolve));
+                  return response;
+                };
+                """);
+        browser.fill("Search documents", "od");
+        browser.await("the held response", () -> browser.script("return Boolean(window.respond)"));
+        browser.fill("Search documents", "ev");
+        data.awaitTop("0");
+        browser.script("respond()");
+        site.execute("DELETE FROM words WHERE _id = 0");
+        data.awaitTop("2");
+    }
+
+    @Test
     @Tag("long")
     void scrolling_slides_a_bounded_window_and_keeps_the_visible_rows_in_place() {
         data.insert("numbers", 0, 1000, i -> "{\"_id\":" + i + "}");
@@ -149,7 +209,7 @@ class ConsoleBrowsingTest {
 
     @Test
     void a_read_only_key_is_offered_no_change_and_a_restricted_one_sees_only_its_documents() {
-        data.insert("shops", 1, 3, i -> "{\"_id\":" + i + "}");
+        data.insert("shops", 1, 3, i -> "{\"_id\":" + i + ",\"town\":\"Bern\"}");
         Value.Struct created = site.call("POST", "api/v5/keys", """
                 {"name": "one", "role": "read", "permissions": {"read": {"queriesByCollection": {"shops": ["_id == 1"]}}}}""");
         browser.open(
@@ -161,6 +221,10 @@ class ConsoleBrowsingTest {
         assertThat(browser.findAll(".data-rows input, [aria-label='New collection']"))
                 .isEmpty();
 
+        browser.fill("Search documents", "ber");
+        browser.awaitText("Searching in town");
+        browser.awaitGone(".data-busy");
+        data.awaitIds("1");
         data.go("/data/shops?id=2");
         browser.awaitText("There is no such document");
         site.call("DELETE", "api/v5/keys/one", "");

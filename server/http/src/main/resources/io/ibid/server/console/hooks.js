@@ -49,10 +49,10 @@ export function useQuery(statement, args = {}, options = {}) {
   return useLoad(async (signal) => (await execute(statement, args, { signal })).items, [statement, stringify(args)], options);
 }
 
-/** @returns {Resource} with the rows of a SELECT, which follow every commit */
+/** @returns {Resource} with the rows of a SELECT, which follow every commit. Without a statement it keeps loading */
 export function useLiveQuery(statement, args = {}) {
   return useResource(
-    ({ onResult, onError }) => observe(statement, args, { onResult: (envelope) => onResult(envelope.items), onError }),
+    ({ onResult, onError }) => (statement ? observe(statement, args, { onResult: (envelope) => onResult(envelope.items), onError }) : undefined),
     [statement, stringify(args)],
   );
 }

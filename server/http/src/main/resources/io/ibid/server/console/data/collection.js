@@ -1,10 +1,10 @@
-// One collection: its toolbar and filter, its documents, and the open document. All of this state is in the address.
+// One collection: its toolbar, search and filter, its documents, and the open document. All of this state is in the address.
 import { useEffect, useState } from 'preact/hooks';
 import { html } from '../html.js';
 import { stringify } from '../json.js';
 import { setParams } from '../router.js';
 import { can, identity } from '../session.js';
-import { Button, Empty, Segmented, Switch, TextField, Workspace } from '../ui/index.js';
+import { Button, Empty, SearchField, Segmented, Switch, TextField, Workspace } from '../ui/index.js';
 import { DocumentPane } from './document-pane.js';
 import { Documents } from './documents.js';
 import { InsertDialog } from './editor.js';
@@ -21,9 +21,9 @@ function selectionOf(collection, { filter = '', conflicts, sort = '_id', order }
   return { collection, filter: filter.trim(), onlyConflicts: conflicts === 'only', sort, isDescending: order === 'desc' };
 }
 
-const select = (changes) => setParams({ ...changes, at: null, atValue: null }, { replace: false });
+const select = (changes, { replace = false } = {}) => setParams({ ...changes, at: null, atValue: null }, { replace });
 
-function Filter({ selection }) {
+function Filter({ selection, typed }) {
   const [text, setText] = useState(selection.filter);
   useEffect(() => setText(selection.filter), [selection.filter]);
   function apply(event) {
@@ -32,6 +32,7 @@ function Filter({ selection }) {
   }
   return html`
     <form class="toolbar data-filter" role="search" onSubmit=${apply}>
+      <${SearchField} class="data-search" label="Search documents" value=${typed} onChange=${(search) => select({ search }, { replace: typed !== '' })} />
       <${TextField} class="grow" label="Filter" hideLabel mono icon="filter" placeholder="Filter, such as color = 'blue' AND year > 2015" value=${text} onChange=${setText} />
       ${text.trim() !== selection.filter && html`<${Button} type="submit">Apply<//>`}
       <${Switch} label="Conflicts" value=${selection.onlyConflicts} onChange=${(isOn) => select({ conflicts: isOn ? 'only' : null })} />
@@ -53,7 +54,8 @@ export function NoDocuments({ title, onOpen }) {
 
 export function Collection({ collection, params, onOpen }) {
   const selection = selectionOf(collection, params);
-  const open = (dialog) => onOpen(dialog, selection);
+  const typed = params.search ?? '';
+  const open = (dialog) => onOpen(dialog, { ...selection, search: typed.trim() ? { text: typed } : null });
   const toolbar = html`
     <${Segmented} label="Form" items=${FORMS} value=${params.as === 'tree' ? 'tree' : 'table'} onChange=${(as) => setParams({ as: as === 'tree' ? as : null })} />
     <div class="data-toolbar-actions row">
@@ -68,9 +70,9 @@ export function Collection({ collection, params, onOpen }) {
   const empty = html`<${NoDocuments} title="This collection has no documents" onOpen=${open} />`;
   return html`
     <${Workspace} title=${collection} toolbar=${toolbar}>
-      <${Filter} selection=${selection} />
+      <${Filter} ...${{ selection, typed }} />
       <div class="data-collection">
-        <${Documents} key=${stringify([selection, params.as ?? ''])} ...${{ selection, params, empty }} />
+        <${Documents} key=${stringify([selection, params.as ?? ''])} ...${{ selection, typed, params, empty }} />
         ${params.id && html`<${DocumentPane} key=${params.id} collection=${collection} documentKey=${params.id} />`}
       </div>
     <//>

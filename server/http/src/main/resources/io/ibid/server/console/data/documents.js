@@ -1,25 +1,26 @@
 // The documents of one selection, with the bar below them.
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { execute } from '../api.js';
-import { quote } from '../dql.js';
+import { quote, quotePath } from '../dql.js';
 import { plural } from '../format.js';
 import { useAction, useLoad, useQuery } from '../hooks.js';
 import { html } from '../html.js';
 import { isEqual } from '../json.js';
 import { href, setParams } from '../router.js';
 import { can, identity } from '../session.js';
-import { Button, ColumnsMenu, confirm, Empty, ErrorNotice, Loaded, Notice, toast, useColumnLayout } from '../ui/index.js';
+import { Button, ColumnsMenu, confirm, Empty, ErrorNotice, Loaded, Loading, Notice, toast, useColumnLayout } from '../ui/index.js';
 import { fieldNames, Grid } from './grid.js';
 import { RowTrees } from './row-views.js';
 import { useRowWindow } from './row-window.js';
-import { decodeKey, idText } from './rows.js';
+import { decodeKey, idText, pathText } from './rows.js';
 import { Scroller } from './scroller.js';
+import { useSearch } from './search.js';
 import { conditionOf } from './statements.js';
 import { deleteDocuments } from './writes.js';
 
 const COUNT_EVERY_MS = 1000;
 
-/** Above this many documents, sorting without an index is slow, and the view says so. */
+/** Above this many documents, sorting or searching without an index is slow, and the view says so. */
 const UNINDEXED_DOCUMENTS = 50_000;
 
 /**
@@ -31,25 +32,44 @@ function useCount(collection) {
   return useLoad(async (signal) => (identity().isRestricted ? undefined : count(signal)), [collection], { everyMs: COUNT_EVERY_MS }).data;
 }
 
-function IndexAdvice({ collection, sort, count }) {
-  const indexes = useQuery('SELECT fields FROM system:indexes WHERE `collection` = :collection', { collection });
+/** Explains in its children why an index would help, and offers to run the statement that creates it. */
+function IndexAdvice({ statement, onCreated, children }) {
   const create = useAction(async () => {
-    await execute(`CREATE INDEX ${quote(`by_${sort}`)} ON ${quote(collection)} (${quote(sort)})`);
-    indexes.reload();
+    await execute(statement);
+    onCreated();
   });
-  if (!indexes.data || indexes.data.some(({ fields }) => isEqual(fields[0].key, [sort]))) return null;
   return html`
     <div class="data-advice">
-      <${Notice}>Without an index, sorting by <code>${sort}</code> reads all ${plural(count, 'document')} for each page.<//>
+      <${Notice}>${children}<//>
       ${can('admin') && html`<${Button} icon="bolt" busy=${create.isBusy} onClick=${create.run}>Create index<//>`}
       <${ErrorNotice} error=${create.error} />
     </div>
   `;
 }
 
-/** @returns the `marks` of row-views.js */
-function useMarks() {
+function SortAdvice({ collection, sort, count }) {
+  const indexes = useQuery('SELECT fields FROM system:indexes WHERE `collection` = :collection AND kind IS MISSING', { collection });
+  if (!indexes.data || indexes.data.some(({ fields }) => isEqual(fields[0].key, [sort]))) return null;
+  return html`
+    <${IndexAdvice} statement="CREATE INDEX ${quote(`by_${sort}`)} ON ${quote(collection)} (${quote(sort)})" onCreated=${indexes.reload}>
+      Without an index, sorting by <code>${sort}</code> reads all ${plural(count, 'document')} for each page.
+    <//>
+  `;
+}
+
+function SearchAdvice({ collection, search, count, onCreated }) {
+  if (search.isIndexed || !search.paths?.length) return null;
+  return html`
+    <${IndexAdvice} statement="CREATE FULLTEXT INDEX by_words ON ${quote(collection)} (${search.paths.map(quotePath).join(', ')})" onCreated=${onCreated}>
+      Without a full-text index, a search may read all ${plural(count, 'document')}.
+    <//>
+  `;
+}
+
+/** Returns the `marks` of row-views.js. A new search clears them, so that nobody deletes a document that it has hidden. */
+function useMarks(search) {
   const [keys, setKeys] = useState(new Set());
+  useEffect(() => setKeys((old) => (old.size > 0 ? new Set() : old)), [search]);
   const set = (changed, isMarked) => setKeys((old) => new Set(isMarked ? [...old, ...changed] : [...old].filter((key) => !changed.includes(key))));
   return can('write') ? { keys, set } : null;
 }
@@ -80,6 +100,8 @@ function describeSize(page, count, isFiltered) {
   return isFiltered ? `Filtered from ${plural(count, 'document')}` : plural(count, 'document');
 }
 
+const describeSearch = ({ paths }) => (paths.length > 0 ? `Searching in ${paths.map(pathText).join(', ')}` : 'The first documents have no text to search');
+
 /** The position is in the address as `at` and `atValue`, the cursor of the first visible row. */
 const cursorIn = ({ at, atValue = '' }) => (at ? { id: at, value: atValue } : null);
 
@@ -102,21 +124,24 @@ function usePositionInAddress(params, rowWindow) {
 }
 
 /** The key of this component must change with the selection. `empty` is shown for a collection without documents. */
-export function Documents({ selection, params, empty }) {
+export function Documents({ selection, typed, params, empty }) {
   const { collection, sort } = selection;
-  const rowWindow = useRowWindow(selection, cursorIn(params));
+  const { search, ...searchFields } = useSearch(selection, typed);
+  const rowWindow = useRowWindow({ ...selection, search }, cursorIn(params));
   const onSettle = usePositionInAddress(params, rowWindow);
   const count = useCount(collection);
-  const marks = useMarks();
+  const marks = useMarks(search);
   const layout = useColumnLayout(collection);
-  const isFiltered = conditionOf(selection) !== '';
-  const { error } = rowWindow.page;
+  const isFiltered = conditionOf(selection) !== '' || search !== null;
+  const resource = searchFields.error ? searchFields : rowWindow.page;
+  const { error } = resource;
 
   function show(page) {
     if (page.isFirst && page.rows.length === 0) {
-      if (!isFiltered) return empty;
-      const action = html`<${Button} onClick=${() => setParams({ filter: null, conflicts: null }, { replace: false })}>Show all documents<//>`;
-      return html`<${Empty} icon="search" title="No document matches" action=${action}>Those that come to match appear here at once.<//>`;
+      if (!isFiltered) return rowWindow.isLoading ? html`<${Loading} />` : empty;
+      const action = html`<${Button} onClick=${() => setParams({ search: null, filter: null, conflicts: null }, { replace: false })}>Show all documents<//>`;
+      const explanation = search?.paths ? `${describeSearch(search)}.` : 'Those that come to match appear here at once.';
+      return html`<${Empty} icon="search" title="No document matches" action=${action}>${explanation}<//>`;
     }
     const isGrid = params.as !== 'tree';
     const fields = fieldNames(page.rows, sort);
@@ -124,7 +149,8 @@ export function Documents({ selection, params, empty }) {
       ${isGrid && html`<${ColumnsMenu} names=${fields} layout=${layout} />`}
       <div class="row grow">
         ${marks?.keys.size > 0 ? html`<${MarkActions} ...${{ collection, marks }} />` : html`<span class="muted">${describeSize(page, count, isFiltered)}</span>`}
-        ${isGrid && marks?.keys.size === 0 && !params.id && html`<span class="faint wide-only">· Double-click a cell to change it</span>`}
+        ${search?.paths && html`<span class="faint truncate wide-only">· ${describeSearch(search)}</span>`}
+        ${isGrid && marks?.keys.size === 0 && !params.id && !search && html`<span class="faint wide-only">· Double-click a cell to change it</span>`}
       </div>
     `;
     const linkTo = (id) => href(['data', collection], { ...params, id });
@@ -141,10 +167,11 @@ export function Documents({ selection, params, empty }) {
   const isInvalidFilter = selection.filter && error?.code?.startsWith('query/') && !error.isForbidden;
   return html`
     <div class="data-documents">
-      ${sort !== '_id' && count > UNINDEXED_DOCUMENTS && html`<${IndexAdvice} ...${{ collection, sort, count }} />`}
+      ${sort !== '_id' && count > UNINDEXED_DOCUMENTS && html`<${SortAdvice} ...${{ collection, sort, count }} />`}
+      ${search && count > UNINDEXED_DOCUMENTS && html`<${SearchAdvice} ...${{ collection, search, count }} onCreated=${searchFields.reload} />`}
       ${isInvalidFilter
         ? html`<div class="data-advice"><${Notice} tone="danger" title="The filter cannot be applied"><pre>${error.message.replace(/\(line \d+, column/, '(column')}</pre><//></div>`
-        : html`<${Loaded} resource=${rowWindow.page}>${show}<//>`}
+        : html`<${Loaded} resource=${resource}>${show}<//>`}
     </div>
   `;
 }

@@ -58,6 +58,7 @@ export function ExportDialog({ selection, onClose }) {
     <${Dialog} title="Export ${collection}" footer=${footer} onSubmit=${start} onClose=${onClose}>
       <${Select} label="Format" autofocus options=${FORMATS} hint=${FORMATS.find(({ value }) => value === format).hint} value=${format} onChange=${setFormat} disabled=${isRunning} />
       ${condition && html`<${Checkbox} label="Only the documents that match the filter" value=${isFiltered} onChange=${setFiltered} disabled=${isRunning} />`}
+      ${selection.search && html`<${Notice}>The search does not limit an export. The filter does, and may use <code>MATCH</code>.<//>`}
       ${saved && html`<div role="status"><${Notice} tone="success">${saved}<//></div>`}
       <${TransferStatus} transfer=${transfer} />
     <//>

@@ -26,14 +26,19 @@ function reuseRows(items, previous = []) {
  */
 
 /**
- * The component that calls this must have a key that changes with the selection.
+ * The component that calls this must have a key that changes with the selection, except for its search. A new search
+ * begins at `initialCursor` again, and the old rows stay until it has results.
  *
  * @param {import('./statements.js').Selection} selection
  */
 export function useRowWindow(selection, initialCursor) {
-  const [position, setPosition] = useState({ cursor: initialCursor });
+  const { search } = selection;
+  const start = useMemo(() => ({ cursor: initialCursor, scrollTo: 'top' }), [search]);
+  const [moved, setMoved] = useState();
+  const position = moved?.start === start ? moved : start;
   const [size, setSize] = useState(WINDOW_ROWS);
-  const { data: items, error, reload } = useLiveQuery(...selectForwards(selection, position.cursor, size));
+  const lacksFields = search && !search.paths;
+  const { data: items, error, reload } = useLiveQuery(...(lacksFields ? [] : selectForwards(selection, position.cursor, size)));
 
   const shown = useRef();
   shown.current = useMemo(() => {
@@ -49,7 +54,7 @@ export function useRowWindow(selection, initialCursor) {
   const moves = useRef(0);
   function moveTo(cursor, scrollTo) {
     moves.current++;
-    setPosition({ cursor, scrollTo });
+    setMoved({ start, cursor, scrollTo });
   }
 
   /** Begins the window `count` rows before a cursor, or before the end if it is null. A later move wins over this one. */
@@ -57,8 +62,8 @@ export function useRowWindow(selection, initialCursor) {
     const move = ++moves.current;
     const limit = cursor ? count + 1 : count;
     const { items: earlier } = await execute(...selectBackwards(selection, cursor, limit));
-    const start = earlier.length < limit ? null : cursorOf(toRow(earlier.at(-1)), selection.sort);
-    if (move === moves.current) moveTo(start, scrollTo);
+    const first = earlier.length < limit ? null : cursorOf(toRow(earlier.at(-1)), selection.sort);
+    if (move === moves.current) moveTo(first, scrollTo);
   }
 
   return {

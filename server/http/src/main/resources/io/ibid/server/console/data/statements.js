@@ -6,7 +6,7 @@ import { decodeKey, encodeKey, isObject, keyAt } from './rows.js';
 /**
  * Which documents of a collection are shown, and in which order.
  *
- * @typedef {{collection: string, filter: string, onlyConflicts: boolean, sort: string, isDescending: boolean}} Selection
+ * @typedef {{collection: string, filter: string, onlyConflicts: boolean, sort: string, isDescending: boolean, search?: ?import('./search.js').Search}} Selection
  */
 
 /** @typedef {{id: string, value: string}} Cursor a place in the order: a document's id and its sort field, as `encodeKey` writes them */
@@ -55,8 +55,8 @@ export function selectDocument(collection, key) {
 }
 
 /**
- * Returns the DQL condition of a selection, which is empty for all documents. The filter has lines of its own, so that
- * a comment in it ends there.
+ * Returns the DQL condition of a selection without its search, which is empty for all documents. The filter has lines of
+ * its own, so that a comment in it ends there.
  */
 export function conditionOf({ collection, filter, onlyConflicts }) {
   return [filter && `(\n${filter}\n)`, onlyConflicts && `conflicts(${quote(collection)}) IS NOT MISSING`].filter(Boolean).join(' AND ');
@@ -82,9 +82,12 @@ function keyset({ collection, sort }, cursor, isDescending, args) {
   return isDescending ? `${field} IS NOT MISSING AND ${byBoth}` : `(${field} IS MISSING OR ${byBoth})`;
 }
 
+/** The last word may be unfinished. */
+const matches = ({ collection, search }, args) => `MATCH([${search.paths.map((path) => qualified(collection, path)).join(', ')}], ${args.add(search.text)} || '*')`;
+
 function selectFrom(select, selection, cursor, isDescending, limit) {
   const args = new Arguments();
-  const conditions = [conditionOf(selection), cursor && keyset(selection, cursor, isDescending, args)].filter(Boolean);
+  const conditions = [conditionOf(selection), selection.search && matches(selection, args), cursor && keyset(selection, cursor, isDescending, args)].filter(Boolean);
   const order = [...new Set([selection.sort, '_id'])].map((name) => qualified(selection.collection, [name]) + (isDescending ? ' DESC' : ''));
   return [`${select}${conditions.length > 0 ? ' WHERE ' : ''}${conditions.join(' AND ')} ORDER BY ${order.join(', ')} LIMIT ${limit}`, args.values];
 }
@@ -97,3 +100,10 @@ export const selectForwards = (selection, cursor, limit) => selectFrom(selectRow
  * first.
  */
 export const selectBackwards = (selection, cursor, limit) => selectFrom(selectRows(selection.collection), selection, cursor, !selection.isDescending, limit);
+
+/** Returns the statement and arguments that list, for each of the first rows, its fields with a string or an array of strings. */
+export function selectTextFields(selection, limit) {
+  const name = quote(selection.collection);
+  const names = `ARRAY \`~name\` FOR \`~name\`:\`~value\` IN ${name} WHEN is_string(\`~value\`) OR is_string(\`~value\`[0]) END`;
+  return selectFrom(`SELECT ${names} AS \`~names\` FROM ${name}`, selection, null, selection.isDescending, limit);
+}
