@@ -6,12 +6,20 @@ import { StorageNotice } from './StorageNotice';
 import { EmptyList, SyncProblems, SyncStatus, useSyncState } from './SyncStatus';
 import { TaskRow } from './TaskRow';
 
+/** The star lets the last word be unfinished. */
+const TASKS = `SELECT _id, title, done, siblings(title) AS titles FROM tasks
+  WHERE deleted = false AND (:search = '' OR MATCH(title, :search || '*')) ORDER BY createdAt, _id`;
+
 export function App() {
   const ditto = useDitto();
   const sync = useSyncState();
-  const tasks = useQuery<Task>(
-    'SELECT _id, title, done, siblings(title) AS titles FROM tasks WHERE deleted = false ORDER BY createdAt, _id',
-  );
+  const [search, setSearch] = useState('');
+  const tasks = useQuery<Task>(TASKS, { search: search.trim() });
+  // The rows of the previous keystroke stay until the new ones have arrived.
+  const [shown, setShown] = useState<{ rows: readonly Task[]; search: string }>();
+  if (!tasks.isLoading && shown?.rows !== tasks.data) {
+    setShown({ rows: tasks.data, search: search.trim() });
+  }
   const undelivered = useQuery<{ document_id: string; reason: string }>(
     "SELECT document_id, reason FROM system:undelivered WHERE `collection` = 'tasks'",
   );
@@ -33,6 +41,7 @@ export function App() {
   async function add() {
     const task = { title: title.trim(), done: false, deleted: false, createdAt: Date.now() };
     setTitle('');
+    setSearch('');
     if (task.title && !(await write('INSERT INTO tasks DOCUMENTS (:task)', { task }))) {
       setTitle((typed) => typed || task.title);
     }
@@ -68,9 +77,17 @@ export function App() {
         />
         <button type="submit">Add</button>
       </form>
+      <input
+        type="search"
+        dir="auto"
+        aria-label="Search tasks"
+        placeholder="Search"
+        value={search}
+        onChange={(event) => setSearch(event.target.value)}
+      />
       {error && <p role="alert">{error.message}</p>}
       <ul aria-label="Tasks">
-        {tasks.data.map((task) => (
+        {shown?.rows.map((task) => (
           <TaskRow
             key={task._id}
             task={task}
@@ -81,7 +98,8 @@ export function App() {
           />
         ))}
       </ul>
-      {!tasks.isLoading && tasks.data.length === 0 && <EmptyList sync={sync} />}
+      {shown?.rows.length === 0 &&
+        (shown.search ? <p className="hint">No task matches.</p> : <EmptyList sync={sync} />)}
       <footer>
         <SyncProblems sync={sync} />
         <StorageNotice />

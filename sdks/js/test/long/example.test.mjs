@@ -121,6 +121,25 @@ test('examples/web', { skip: browsers.length === 0 }, async (t) => {
     await awaitTexts(tab, 'li bdi', 'Black tea');
   });
 
+  await t.test('the list follows each keystroke of a search, also offline', async (t) => {
+    const tab = await (await launch(t, browsers[0])).tab(`${pages.url}/dist/`);
+    await awaitTexts(tab, '.title', 'Black tea');
+    sync.down();
+    t.after(() => sync.up());
+    await submit(tab, 'Crème brûlée');
+    await submit(tab, 'Café crème');
+    const box = await tab.page.waitForSelector('[type=search]');
+
+    await box.type('cre');
+    await awaitTexts(tab, '.title', 'Crème brûlée', 'Café crème');
+    await box.type('me bru');
+    await awaitTexts(tab, '.title', 'Crème brûlée');
+    await box.type('x');
+    await awaitTexts(tab, '.title, main > .hint', 'No task matches.');
+    await submit(tab, 'Bread');
+    await awaitTexts(tab, '.title', 'Black tea', 'Crème brûlée', 'Café crème', 'Bread');
+  });
+
   await t.test('a wrong token does not pass for being offline', async (t) => {
     runTool(root, ['vite', 'build'], { VITE_SERVER: server.url, VITE_TOKEN: 'wrong' });
     const tab = await (await launch(t, browsers[0])).tab(`${origin}/dist/`);
