@@ -9,6 +9,7 @@ const PURPOSES = {
   idScan: 'Looks up ids',
   countScan: 'Takes the stored count',
   indexScan: 'Reads an index',
+  searchScan: 'Searches an index',
   unionScan: 'Unites the scans',
   intersectScan: 'Intersects the scans',
   fetch: 'Reads the documents',
