@@ -35,6 +35,7 @@
       </resource>
     </resources>
     <plugins>
+      <plugin><groupId>org.moditect</groupId><artifactId>moditect-maven-plugin</artifactId></plugin>
       <!-- Rewrites the classes for JDK 17, and fails if they use what it or Android's API 26 lacks. -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
@@ -55,6 +56,18 @@
                 <argument>android</argument>
                 <argument>${project.build.outputDirectory}</argument>
               </arguments>
+            </configuration>
+          </execution>
+          <!-- Compresses the jar more tightly, after the plugin above has added the module descriptor. -->
+          <execution>
+            <id>repack</id>
+            <phase>package</phase>
+            <goals><goal>java</goal></goals>
+            <configuration>
+              <mainClass>io.ibid.backport.Repack</mainClass>
+              <includePluginDependencies>true</includePluginDependencies>
+              <includeProjectDependencies>false</includeProjectDependencies>
+              <arguments><argument>${project.build.directory}/${project.build.finalName}.jar</argument></arguments>
             </configuration>
           </execution>
         </executions>
@@ -83,7 +96,6 @@
           <excludes><exclude>${ibid.versioned}</exclude></excludes>
         </configuration>
       </plugin>
-      <plugin><groupId>org.moditect</groupId><artifactId>moditect-maven-plugin</artifactId></plugin>
     </plugins>
   </build>
 </project>

@@ -27,6 +27,7 @@
 
   <build>
     <plugins>
+      <plugin><groupId>org.moditect</groupId><artifactId>moditect-maven-plugin</artifactId></plugin>
       <!-- Rewrites the classes for JDK 17, and fails if they use what it or Android's API 26 lacks. -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
@@ -50,9 +51,20 @@
               </arguments>
             </configuration>
           </execution>
+          <!-- Compresses the jar more tightly, after the plugin above has added the module descriptor. -->
+          <execution>
+            <id>repack</id>
+            <phase>package</phase>
+            <goals><goal>java</goal></goals>
+            <configuration>
+              <mainClass>io.ibid.backport.Repack</mainClass>
+              <includePluginDependencies>true</includePluginDependencies>
+              <includeProjectDependencies>false</includeProjectDependencies>
+              <arguments><argument>${project.build.directory}/${project.build.finalName}.jar</argument></arguments>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
-      <plugin><groupId>org.moditect</groupId><artifactId>moditect-maven-plugin</artifactId></plugin>
       <!-- Which commit this is, for system:system_info. -->
       <plugin>
         <groupId>io.github.git-commit-id</groupId>

@@ -114,8 +114,9 @@ public final class Backport {
         type.version = Opcodes.V17;
         ClassWriter writer = new ClassWriter(0);
         type.accept(writer);
+        byte[] bytes = new ConstantPool(writer.toByteArray()).sortedClass();
         // An interrupted build must not leave a partial class file, which the compiler would consider up to date.
-        Path partial = Files.write(file.resolveSibling("backport.partial"), writer.toByteArray());
+        Path partial = Files.write(file.resolveSibling("backport.partial"), bytes);
         Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
     }
 }

@@ -3,6 +3,9 @@ package io.ibid.web.compiler;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.teavm.jso.JSBody;
@@ -17,6 +20,8 @@ import org.teavm.model.MethodHolder;
  * which a content security policy forbids. The Wasm keeps only the name of each script.
  */
 final class Scripts {
+    private static final Pattern NAME = Pattern.compile("\\$script\\d+\\$");
+
     private final Map<String, String> functions = new LinkedHashMap<>();
 
     void extract(ClassHolder type) {
@@ -42,9 +47,12 @@ final class Scripts {
 
     /** Returns the JavaScript that registers the scripts which the module names. */
     String usedBy(byte[] wasm) {
-        String content = new String(wasm, StandardCharsets.ISO_8859_1);
+        Set<String> named = NAME.matcher(new String(wasm, StandardCharsets.ISO_8859_1))
+                .results()
+                .map(MatchResult::group)
+                .collect(Collectors.toSet());
         return functions.entrySet().stream()
-                .filter(script -> content.contains(script.getKey()))
+                .filter(script -> named.contains(script.getKey()))
                 .map(script -> "scripts." + script.getKey() + " = " + script.getValue() + ";\n")
                 .collect(Collectors.joining());
     }

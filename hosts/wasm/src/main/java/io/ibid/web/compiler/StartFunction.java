@@ -1,5 +1,7 @@
 package io.ibid.web.compiler;
 
+import java.util.ArrayList;
+import java.util.List;
 import org.teavm.backend.wasm.model.WasmFunction;
 import org.teavm.backend.wasm.model.WasmModule;
 import org.teavm.backend.wasm.model.instruction.WasmArrayNewFixed;
@@ -38,6 +40,21 @@ final class StartFunction {
             module.functions.add(part);
             start.getBody().add(new WasmCall(part));
         }
+    }
+
+    /** Returns the outermost instructions of all parts, in the order in which they run. */
+    static List<WasmInstruction> instructions(WasmModule module) {
+        WasmFunction start = module.getStartFunction();
+        List<WasmInstruction> all = new ArrayList<>();
+        for (WasmInstruction instruction : start.getBody()) {
+            if (instruction instanceof WasmCall call
+                    && call.getFunction().getName().startsWith(start.getName())) {
+                call.getFunction().getBody().forEach(all::add);
+            } else {
+                all.add(instruction);
+            }
+        }
+        return all;
     }
 
     /** One instruction pushes each string. The machine code grows with the square of the stack's height. */
