@@ -60,6 +60,38 @@ class RollingUpgradeTest {
         }
     }
 
+    @Test
+    void a_full_text_index_is_created_only_without_older_servers_which_still_follow_it() throws Exception {
+        String create = "CREATE FULLTEXT INDEX by_words ON products (name)";
+        String released = ReleasedBuild.V0_3_0.classPath(folder);
+        LocalKafka kafka = LocalKafka.start(folder.resolve("kafka"), 1);
+        try (LocalCluster cluster =
+                new LocalCluster(folder, kafka.bootstrap(), Child.API_KEY, LocalCluster.SMALL_JVM)) {
+            IbidProcess current = cluster.startServers(1).getFirst();
+            cluster.retry(server -> server.execute("INSERT INTO products DOCUMENTS ({'name': 'green tea'})"));
+            IbidProcess older = cluster.addServer();
+            older.useBuild(released);
+            older.start();
+            cluster.awaitHealthy();
+            assertThat(current.execute(create).toString()).contains("upgrade every server first");
+
+            older.stop();
+            cluster.await("the index", () -> current.execute(create).status(), status -> status == 200);
+            older.start();
+            cluster.awaitEqualHashes();
+
+            cluster.retry(server -> server.execute("DROP INDEX IF EXISTS by_words ON products"));
+            cluster.awaitEqualHashes();
+            current.stop();
+            assertThat(cluster.retry(server -> server.execute("SELECT name FROM products"))
+                            .toString())
+                    .contains("green tea");
+        } finally {
+            kafka.kill();
+            kafka.close();
+        }
+    }
+
     private static void upgrade(IbidProcess server) {
         server.stop();
         server.useBuild(System.getProperty("java.class.path"));

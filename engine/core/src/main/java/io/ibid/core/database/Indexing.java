@@ -14,6 +14,7 @@ import io.ibid.core.store.image.IndexStep;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -37,6 +38,7 @@ public final class Indexing {
     /** The callbacks that wait for a build, by index number. */
     private final TreeMap<Integer, List<Consumer<@Nullable Throwable>>> waiting = new TreeMap<>();
 
+    private volatile BooleanSupplier hasOlderReplica = () -> false;
     private int stepMax = Integer.MAX_VALUE;
     private Phase phase = Phase.IDLE;
 
@@ -58,6 +60,12 @@ public final class Indexing {
                 head -> {
                     Change change = IndexWork.create(head, shape, ifNotExists);
                     Index known = head.indexes().find(shape.collection(), shape.name());
+                    if (known == null && shape.isInverted() && hasOlderReplica.getAsBoolean()) {
+                        throw new IbidException(
+                                ErrorCode.QUERY_UNSUPPORTED,
+                                "a server of the cluster runs a release before 0.4.0, and could not lead a database with"
+                                        + " a full-text or array index; upgrade every server first");
+                    }
                     number[0] = known == null ? head.indexes().lastNumber() + 1 : known.number();
                     isReady[0] = known != null && known.isReady();
                     return change;
@@ -107,6 +115,11 @@ public final class Indexing {
         }
         writer.submit(
                 decision, decided -> done.accept(decided instanceof Decided.Failed(Throwable cause) ? cause : null));
+    }
+
+    /** Rejects new full-text and array indexes while the condition holds. Any thread. */
+    public void setHasOlderReplica(BooleanSupplier condition) {
+        hasOlderReplica = condition;
     }
 
     /** Limits the size of a step, so that a test needs few documents for many steps. */

@@ -21,6 +21,11 @@ public final class Release {
         return reported.startsWith("0.1.") || reported.startsWith("0.2.");
     }
 
+    /** Returns whether a remote peer or server reports a version before 0.4.0. */
+    public static boolean isBefore040(String reported) {
+        return isBefore030(reported) || reported.startsWith("0.3.");
+    }
+
     /**
      * Returns the commit of this build as 40 hexadecimal digits, or {@code unknown} if it was not built from a checkout
      * of the repository.

@@ -63,6 +63,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -529,6 +530,11 @@ public final class OpenDatabase implements AutoCloseable {
     /** Returns the number of tasks that wait for the loop. Does not block. */
     public int loopBacklog() {
         return loop.backlog();
+    }
+
+    /** See {@link io.ibid.core.database.Indexing#setHasOlderReplica}. */
+    public void setHasOlderReplica(BooleanSupplier condition) {
+        database.indexing().setHasOlderReplica(condition);
     }
 
     /**

@@ -6,12 +6,19 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ibid.core.query.data.ResultRow;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
+import io.ibid.peer.encryption.JcaProvider;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.folder.Inspection;
+import io.ibid.runtime.encryption.EncryptionKey;
 import io.ibid.runtime.statement.ExecuteOptions;
 import io.ibid.runtime.statement.Execution;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,6 +35,54 @@ class IndexStatementsTest {
                     .map(ResultRow::value)
                     .map(Json::write)
                     .toList();
+        }
+    }
+
+    @Test
+    void full_text_and_array_indexes_are_listed_with_their_kind_and_encrypted(@TempDir Path directory)
+            throws IOException {
+        DatabaseOptions options = DatabaseOptions.peer(directory, "test")
+                .encryptedWith(new EncryptionKey(JcaProvider.INSTANCE, new byte[EncryptionKey.BYTES]));
+        try (OpenDatabase database = OpenDatabase.open(options)) {
+            run(database, "INSERT INTO cars DOCUMENTS ({'name': 'MarmaladeYellow', 'tags': ['marmalade']})");
+            run(database, "create fulltext index by_words ON cars (name, tags)");
+            run(database, "CREATE INDEX cars.by_tag (DISTINCT tags)");
+            run(database, "CREATE INDEX fulltext ON cars (fulltext)");
+            assertThat(run(database, "SELECT kind FROM system:indexes"))
+                    .containsExactly("{\"kind\":\"array\"}", "{\"kind\":\"fulltext\"}", "{}");
+        }
+        assertThat(Inspection.run(options)).isEmpty();
+        try (Stream<Path> files = Files.walk(directory)) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                assertThat(Files.readString(file, StandardCharsets.ISO_8859_1)).doesNotContain("armalade");
+            }
+        }
+    }
+
+    @Test
+    void keys_that_the_kind_cannot_have_are_rejected() {
+        try (OpenDatabase database = OpenDatabase.open(DatabaseOptions.peer(null, "test"))) {
+            Map.of(
+                            "CREATE INDEX i ON cars (DISTINCT a, b)", "DISTINCT must be the only key",
+                            "CREATE FULLTEXT INDEX i ON cars (DISTINCT a)", "DISTINCT must be the only key",
+                            "CREATE INDEX i ON cars (DISTINCT a DESC)", "remove DESC",
+                            "CREATE FULLTEXT INDEX i ON cars (a, b DESC)", "remove DESC",
+                            "CREATE FULLTEXT INDEX i ON cars (a, a)", "appears twice")
+                    .forEach((statement, problem) ->
+                            assertThatThrownBy(() -> run(database, statement)).hasMessageContaining(problem));
+        }
+    }
+
+    @Test
+    void only_ordered_indexes_are_created_while_a_replica_runs_an_older_release() {
+        try (OpenDatabase database = OpenDatabase.open(DatabaseOptions.peer(null, "test"))) {
+            run(database, "CREATE FULLTEXT INDEX earlier ON cars (name)");
+            database.setHasOlderReplica(() -> true);
+            assertThatThrownBy(() -> run(database, "CREATE INDEX by_tag ON cars (DISTINCT tags)"))
+                    .hasMessageContaining("upgrade every server first");
+            run(database, "CREATE FULLTEXT INDEX IF NOT EXISTS earlier ON cars (name)");
+            run(database, "CREATE INDEX by_name ON cars (name)");
+            assertThat(run(database, "SELECT _id FROM system:indexes")).hasSize(2);
         }
     }
 

@@ -36,6 +36,7 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
@@ -93,6 +94,23 @@ class StoredFoldersTest {
             Conversion.run(DatabaseOptions.peer(each, DATABASE), other);
         }
         assertWholeAndSyncing();
+    }
+
+    /** The integrity check computes every entry again, so this fails if a word or an entry's format changes. */
+    @Test
+    void stored_full_text_and_array_indexes_still_agree_with_their_documents() throws IOException {
+        unzip("0.4.0-search");
+        DatabaseOptions options = DatabaseOptions.peer(folder.resolve("demo"), "demo");
+        assertThat(Inspection.run(options)).isEmpty();
+        Conversion.run(options, StoreKind.ROCKSDB);
+        try (OpenDatabase database = OpenDatabase.open(options)) {
+            assertThat(FolderFixture.rows(database, "SELECT kind FROM system:indexes"))
+                    .containsExactly("{\"kind\":\"array\"}", "{\"kind\":\"fulltext\"}");
+            assertThat(FolderFixture.rows(database, "SELECT _id FROM products WHERE MATCH([name, tags], 'creme bru*')"))
+                    .containsExactly("{\"_id\":1}");
+            FolderFixture.execute(database, "UPDATE products SET name = 'coffee', tags = [2]");
+        }
+        assertThat(Inspection.run(options)).isEmpty();
     }
 
     private void assertWholeAndSyncing() throws IOException {

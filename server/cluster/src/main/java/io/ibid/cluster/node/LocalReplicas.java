@@ -20,6 +20,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,6 +39,7 @@ final class LocalReplicas implements Membership.Replicas {
     private final ClusterObjects objects;
     private final ClusterMeters meters;
     private final Member server;
+    private final BooleanSupplier hasOlderServer;
     private final DataFolder data;
     private final DroppedDatabases dropped;
 
@@ -46,13 +48,19 @@ final class LocalReplicas implements Membership.Replicas {
 
     private volatile boolean leaving;
 
-    LocalReplicas(NodeOptions options, Connection connection, ClusterMeters meters, Member server) {
+    LocalReplicas(
+            NodeOptions options,
+            Connection connection,
+            ClusterMeters meters,
+            Member server,
+            BooleanSupplier hasOlderServer) {
         this.options = options;
         this.catalog = connection.catalog();
         this.connection = connection;
         this.objects = connection.objects();
         this.meters = meters;
         this.server = server;
+        this.hasOlderServer = hasOlderServer;
         this.data = new DataFolder(options);
         this.dropped = new DroppedDatabases(data, connection);
     }
@@ -211,7 +219,7 @@ final class LocalReplicas implements Membership.Replicas {
                     server.address(),
                     connection.openLog(options, topic),
                     shared,
-                    new ServingListener(server, options));
+                    new ServingListener(server, options, hasOlderServer));
         } catch (RuntimeException e) {
             shared.close();
             throw e;

@@ -9,11 +9,12 @@ import io.ibid.peer.runtime.folder.Leadership;
 import io.ibid.server.forward.Barrier;
 import io.ibid.server.forward.Member;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Lets the HTTP server serve a database while the local replica leads it. */
-record ServingListener(Member server, NodeOptions options) implements Replica.Listener {
+record ServingListener(Member server, NodeOptions options, BooleanSupplier hasOlderServer) implements Replica.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(ServingListener.class);
 
     private record TermBarrier(Leadership term) implements Barrier {
@@ -34,6 +35,7 @@ record ServingListener(Member server, NodeOptions options) implements Replica.Li
                 database.databaseId().equals(options.main().databaseId())
                         ? options.upstream()
                         : NodeOptions.Upstream.NONE;
+        database.setHasOlderReplica(hasOlderServer);
         upstream.setUp().accept(database);
         server.serve(
                 database,

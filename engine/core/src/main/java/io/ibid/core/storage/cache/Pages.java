@@ -125,8 +125,9 @@ final class Pages {
         Page[] next = null;
         long nextBytes = bytes;
         boolean dropped = false;
+        byte[] end = pages[pages.length - 1].to(); // index entries often lie beyond all pages
         for (Batch.Operation operation : batch.operations()) {
-            int at = floor(operation.key());
+            int at = Arrays.compareUnsigned(operation.key(), end) >= 0 ? -1 : floor(operation.key());
             if (at < 0 || Arrays.compareUnsigned(operation.key(), pages[at].to()) >= 0) {
                 continue;
             }

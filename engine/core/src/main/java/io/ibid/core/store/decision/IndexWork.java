@@ -17,7 +17,12 @@ import io.ibid.core.store.record.Record;
 import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.value.ByteWriter;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -137,10 +142,50 @@ public final class IndexWork {
     }
 
     private static Change built(Head head, Index index, Index.State state, List<Entry> entries) {
-        if (index.shape().isInverted()) {
-            entries.sort(Entry.BY_KEY); // a memtable takes neighbouring keys much faster
+        return step(
+                head,
+                new IndexStep.Build(index.number(), state, index.shape().isInverted() ? sorted(entries) : entries));
+    }
+
+    /**
+     * Sorts postings, because a memtable takes neighbouring keys much faster. Those of one word or element are in id
+     * order already, so only their groups are compared.
+     */
+    private static List<Entry> sorted(List<Entry> postings) {
+        Map<Term, List<Entry>> byTerm = new LinkedHashMap<>(postings.size());
+        for (Entry posting : postings) {
+            byTerm.computeIfAbsent(new Term(posting), unused -> new ArrayList<>())
+                    .add(posting);
         }
-        return step(head, new IndexStep.Build(index.number(), state, entries));
+        List<Term> terms = new ArrayList<>(byTerm.keySet());
+        Collections.sort(terms);
+        List<Entry> sorted = new ArrayList<>(postings.size());
+        terms.forEach(term -> sorted.addAll(Objects.requireNonNull(byTerm.get(term))));
+        return sorted;
+    }
+
+    /** The key of a posting without its document id. */
+    private static final class Term implements Comparable<Term> {
+        private final byte[] bytes;
+
+        Term(Entry posting) {
+            bytes = Arrays.copyOf(posting.key(), posting.idAt());
+        }
+
+        @Override
+        public int compareTo(Term other) {
+            return Arrays.compareUnsigned(bytes, other.bytes);
+        }
+
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Term term && Arrays.equals(bytes, term.bytes);
+        }
+
+        @Override
+        public int hashCode() {
+            return Arrays.hashCode(bytes);
+        }
     }
 
     private static boolean isFull(Index index, int documents, int entries, long bytes) {
