@@ -196,11 +196,11 @@ final class Lab {
     }
 
     void subscribe(SimulatedPeer peer, String query) {
-        process(peer).database().sync().subscriptions().add(query(query));
+        process(peer).subscribe(query(query));
     }
 
     void unsubscribe(SimulatedPeer peer, String query) {
-        process(peer).database().sync().subscriptions().remove(query(query));
+        process(peer).unsubscribe(query(query));
     }
 
     private static SubscriptionQuery query(String text) {

@@ -130,6 +130,8 @@ class SyncThresholdTest extends SessionFixture {
         new StalePeerTest()
                 .the_device_loses_its_stale_copy_beyond_the_limits_of_reconciliation(
                         SyncThreshold.OFFERED_PAGE_DOCUMENTS, 1);
+        new PriorityTest().an_urgent_query_that_stalls_holds_the_bulk_back_for_ten_seconds();
+        new PriorityTest().a_bulk_that_has_just_begun_starts_over_only_once();
         new MassEvictionTest().a_sender_that_receives_too_many_evictions_reconnects_once();
     }
 

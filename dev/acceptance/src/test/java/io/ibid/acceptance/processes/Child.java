@@ -83,6 +83,16 @@ public final class Child implements AutoCloseable {
                 arguments);
     }
 
+    /** Starts a command that serves, with the classes of another build. */
+    static Child startBuild(String classPath, String name, Path folder, String... arguments) throws IOException {
+        return start(
+                name,
+                folder,
+                Map.of(),
+                command -> Collections.replaceAll(command, Launched.CLASS_PATH, classPath),
+                arguments);
+    }
+
     /** Starts a command that serves on a host of a virtual network, where it may multicast on every interface. */
     static Child startOn(VirtualNetwork.Host host, String classPath, String name, Path folder, String... arguments)
             throws IOException {

@@ -37,6 +37,7 @@ import io.ibid.core.store.record.Keys;
 import io.ibid.core.sync.context.SessionContext;
 import io.ibid.core.sync.context.SyncConfig;
 import io.ibid.core.sync.session.Interceptor;
+import io.ibid.core.sync.subscription.Priority;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.threshold.Ablation;
 import io.ibid.core.value.Value;
@@ -54,6 +55,7 @@ import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -122,6 +124,9 @@ public final class SimulatedPeer {
 
     /** The release that this peer imitates. A change takes effect at the next start. */
     public Release release = Release.CURRENT;
+
+    /** The priority with which the peer subscribes to each query. */
+    public Function<SubscriptionQuery, Priority> priorities = query -> Priority.NORMAL;
 
     /** Called right after a running process has salvaged its store, or has failed to. */
     public Runnable onSalvaged = () -> {};
@@ -233,8 +238,7 @@ public final class SimulatedPeer {
         process = started;
         network.open(address, started);
         started.restrictTo(scopes);
-        queries.forEach(query ->
-                started.database.sync().subscriptions().add(SubscriptionQuery.ofCanonical(query, Value.Struct.EMPTY)));
+        queries.forEach(query -> started.subscribe(SubscriptionQuery.ofCanonical(query, Value.Struct.EMPTY)));
         started.database.sync().deliveries().expectRemotePeer();
         started.database.sync().start();
         neighbours.forEach(started.database.sync()::connect);
@@ -580,6 +584,14 @@ public final class SimulatedPeer {
 
         public Database database() {
             return database;
+        }
+
+        public void subscribe(SubscriptionQuery query) {
+            database.sync().subscriptions().add(query, priorities.apply(query));
+        }
+
+        public void unsubscribe(SubscriptionQuery query) {
+            database.sync().subscriptions().remove(query, priorities.apply(query));
         }
 
         /**

@@ -2,10 +2,12 @@ package io.ibid.simulation.oracle;
 
 import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.Dot;
+import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.settings.SyncScopes;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.sync.progress.ResumeToken;
+import io.ibid.core.sync.subscription.Priority;
 import io.ibid.core.sync.subscription.QueryKey;
 import io.ibid.core.value.Value;
 import io.ibid.simulation.population.Population;
@@ -22,6 +24,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -107,6 +110,18 @@ public final class Guarantees {
     public void added(int peer, SimulatedQuery query) {
         subscribed.get(peer).add(query);
         if (!settled.get(peer)) {
+            subscribedEarly.set(peer);
+        }
+    }
+
+    /** Records the peer's priorities. An initial subscription may overtake a less urgent one, as a later one may. */
+    public void prioritized(int peer, Function<SubscriptionQuery, Priority> priorities) {
+        if (always.get(peer).stream()
+                        .map(SimulatedQuery::subscription)
+                        .map(priorities)
+                        .distinct()
+                        .count()
+                > 1) {
             subscribedEarly.set(peer);
         }
     }

@@ -1,5 +1,7 @@
 package io.ibid.simulation.scenario;
 
+import io.ibid.core.query.SubscriptionQuery;
+import io.ibid.core.sync.subscription.Priority;
 import io.ibid.core.sync.wire.Limits;
 import io.ibid.core.threshold.Ablation;
 import io.ibid.core.threshold.SyncThreshold;
@@ -28,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param absent the peers that never start, to see whether the run also fails without them
  * @param scenario the scripted scenario that replaces the random actions; null in most runs
  * @param tuning the thresholds of all peers; null for those of production
+ * @param hasPriorities whether subscriptions get random priorities
  */
 public record RunPlan(
         long seed,
@@ -39,7 +42,8 @@ public record RunPlan(
         SortedSet<Integer> absent,
         @Nullable Scenario scenario,
         Kind kind,
-        @Nullable Tuning tuning) {
+        @Nullable Tuning tuning,
+        boolean hasPriorities) {
 
     /** How the faults of a run are timed. */
     public enum Kind {
@@ -80,17 +84,32 @@ public record RunPlan(
                 Collections.emptySortedSet(),
                 null,
                 Kind.PLAIN,
-                null);
+                null,
+                false);
     }
 
     /** Returns a copy with other machines. */
     public RunPlan with(Machine other) {
-        return new RunPlan(seed, ablation, population, other, traffic, stepsMax, absent, scenario, kind, tuning);
+        return new RunPlan(
+                seed, ablation, population, other, traffic, stepsMax, absent, scenario, kind, tuning, hasPriorities);
+    }
+
+    /** Returns a copy in which subscriptions get random priorities. */
+    public RunPlan withPriorities() {
+        return new RunPlan(
+                seed, ablation, population, machine, traffic, stepsMax, absent, scenario, kind, tuning, true);
+    }
+
+    /** Returns the priority that the peer gives the query throughout the run. */
+    public Priority priority(int peer, SubscriptionQuery query) {
+        long draw = (seed * 1_019 + peer) * 31 + query.canonicalText().hashCode();
+        return hasPriorities ? Priority.values()[new SplittableRandom(draw).nextInt(4)] : Priority.NORMAL;
     }
 
     /** Returns a copy with other traffic. */
     public RunPlan with(Traffic other) {
-        return new RunPlan(seed, ablation, population, machine, other, stepsMax, absent, scenario, kind, tuning);
+        return new RunPlan(
+                seed, ablation, population, machine, other, stepsMax, absent, scenario, kind, tuning, hasPriorities);
     }
 
     /** Returns a copy with other thresholds. */
@@ -105,7 +124,8 @@ public record RunPlan(
                 absent,
                 scenario,
                 kind,
-                endsWithBacklog() ? keepingInterruptedTransfers(other) : other);
+                endsWithBacklog() ? keepingInterruptedTransfers(other) : other,
+                hasPriorities);
     }
 
     /**
@@ -125,7 +145,8 @@ public record RunPlan(
     }
 
     private RunPlan as(Kind other) {
-        return new RunPlan(seed, ablation, population, machine, traffic, stepsMax, absent, scenario, other, tuning);
+        return new RunPlan(
+                seed, ablation, population, machine, traffic, stepsMax, absent, scenario, other, tuning, hasPriorities);
     }
 
     /** Returns a copy in which this peer never starts. */
@@ -135,7 +156,8 @@ public record RunPlan(
 
     /** Returns a copy with a limit of steps, and without these peers. */
     public RunPlan only(long steps, SortedSet<Integer> without) {
-        return new RunPlan(seed, ablation, population, machine, traffic, steps, without, scenario, kind, tuning);
+        return new RunPlan(
+                seed, ablation, population, machine, traffic, steps, without, scenario, kind, tuning, hasPriorities);
     }
 
     /**
@@ -294,7 +316,8 @@ public record RunPlan(
     }
 
     public MeshOracle.Conditions conditions() {
-        boolean changesSubscriptions = isStormy() || traffic.subscriptionChangesPerSecond() > Traffic.NEVER;
+        boolean changesSubscriptions =
+                isStormy() || hasPriorities || traffic.subscriptionChangesPerSecond() > Traffic.NEVER;
         return new MeshOracle.Conditions(population, machine, absent, scenario != null, changesSubscriptions, isShop());
     }
 

@@ -213,13 +213,13 @@ public final class ScenarioDriver {
     void subscribe(int number, SimulatedQuery query) {
         simulation.trace(SimulatedPeer.ADDRESS + number, "subscribe", query);
         oracle.guarantees().added(number, query);
-        processOf(number).database().sync().subscriptions().add(query.subscription());
+        processOf(number).subscribe(query.subscription());
     }
 
     void cancel(int number, SimulatedQuery query) {
         simulation.trace(SimulatedPeer.ADDRESS + number, "cancel", query);
         oracle.guarantees().cancelled(number, query);
-        processOf(number).database().sync().subscriptions().remove(query.subscription());
+        processOf(number).unsubscribe(query.subscription());
     }
 
     /** Requires causal order for the subscription from now on, even if the peer reports it as incomplete. */

@@ -194,7 +194,8 @@ public final class Scenarios {
                 Collections.emptySortedSet(),
                 scenario,
                 RunPlan.Kind.PLAIN,
-                null);
+                null,
+                false);
     }
 
     /**

@@ -2,7 +2,6 @@ package io.ibid.simulation.workload;
 
 import io.ibid.core.settings.SyncScope;
 import io.ibid.core.settings.SyncScopes;
-import io.ibid.core.sync.subscription.Subscriptions;
 import io.ibid.simulation.machine.SimulatedPeer;
 import io.ibid.simulation.machine.Simulation;
 import io.ibid.simulation.oracle.Guarantees;
@@ -56,7 +55,7 @@ public final class SubscriptionChanges {
                 simulation.trace(peer.address(), "cancel", query);
                 SimulatedPeer.Process process = peer.process();
                 if (process != null) {
-                    subscriptions(process).remove(query.subscription());
+                    process.unsubscribe(query.subscription());
                 }
             }
         } else if (isAllowed(number, query)) {
@@ -64,7 +63,7 @@ public final class SubscriptionChanges {
             simulation.trace(peer.address(), "subscribe", query);
             SimulatedPeer.Process process = peer.process();
             if (process != null) {
-                subscriptions(process).add(query.subscription());
+                process.subscribe(query.subscription());
             }
         }
     }
@@ -116,9 +115,5 @@ public final class SubscriptionChanges {
 
     private SimulatedPeer any() {
         return simulation.peers().get(random.nextInt(simulation.peers().size()));
-    }
-
-    private static Subscriptions subscriptions(SimulatedPeer.Process process) {
-        return process.database().sync().subscriptions();
     }
 }

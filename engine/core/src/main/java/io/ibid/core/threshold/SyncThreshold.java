@@ -87,6 +87,10 @@ public enum SyncThreshold implements Threshold {
     DICTIONARY_VECTOR_ACTORS(Range.tunable(64, 0, 2)),
     /** Bytes that a sender may send on a lane before it is granted credit. */
     INITIAL_CREDIT_BYTES(Range.tunable(64 << 10, 100, 2_000)),
+    /** The staged bytes up to which a backfill starts over to make way for a more urgent one. */
+    PRIORITY_RESTART_BYTES(Range.tunable(128 << 10, 1, 2_000)),
+    /** The time without progress after which a backfill no longer holds back less urgent ones. */
+    PRIORITY_STALL_MS(Range.limit(10_000)),
     /** Documents that one HELD request asks about. */
     HELD_CANDIDATES(Range.tunable(10_000, 1, 8)),
     /**

@@ -9,12 +9,15 @@ import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.peer.Recipient;
 import io.ibid.core.sync.peer.RemotePeer;
 import io.ibid.core.sync.setaside.SetAside;
+import io.ibid.core.sync.subscription.Priority;
 import io.ibid.core.sync.wire.ContentHash;
 import io.ibid.core.sync.wire.Message;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -77,6 +80,9 @@ public final class PeerProgress {
 
     /** The wall time of the last unit with content in a closed session; 0 for never. */
     private long lastReceivedMs;
+
+    /** The wall time of the last unit with content for each priority. The map is replaced on change. Not stored. */
+    private Map<Priority, Long> lastReceivedMsByPriority = Map.of();
 
     /** How many sessions in a row have begun a reconciliation and received nothing by it. Not stored. */
     private int interruptedReconciliations;
@@ -381,6 +387,17 @@ public final class PeerProgress {
 
     public long lastReceivedMs() {
         return lastReceivedMs;
+    }
+
+    public Map<Priority, Long> lastReceivedMsByPriority() {
+        return lastReceivedMsByPriority;
+    }
+
+    /** Records that a unit has brought changes for subscriptions of these priorities. */
+    public void noteReceived(Set<Priority> priorities, long wallMs) {
+        Map<Priority, Long> times = new TreeMap<>(lastReceivedMsByPriority);
+        priorities.forEach(priority -> times.put(priority, wallMs));
+        lastReceivedMsByPriority = times;
     }
 
     public long sentBytes() {

@@ -38,13 +38,18 @@ final class CreditWindow {
         }
     }
 
-    /** Raises the credit and returns the new total, or returns 0 if that is not worth a message yet. */
-    long grant() {
+    /**
+     * Raises the credit and returns the new total, or returns 0 if that is not worth a message yet.
+     *
+     * @param windowBytesMax narrows the window; 0 pauses the lane
+     */
+    long grant(long windowBytesMax) {
         if (received > granted) {
             throw new AssertionError("credit is granted to a sender that has exceeded " + granted + " bytes");
         }
-        long total = staged + windowBytes;
-        if (received == 0 || granted - received >= windowBytes / 2 || total <= granted + windowBytes / 4) {
+        long window = Math.min(windowBytes, windowBytesMax);
+        long total = staged + window;
+        if (received == 0 || granted - received >= window / 2 || total <= granted + window / 4) {
             return 0;
         }
         granted = total;

@@ -61,6 +61,7 @@ final class ReceiveLane {
     private final int number;
     private final Staging staging;
     private final CreditWindow credit;
+    private final LanePriority priority = new LanePriority();
 
     private Phase phase = Phase.NEW;
     private Resumable resumable = Resumable.FROM_ANY_CHECKPOINT;
@@ -83,6 +84,10 @@ final class ReceiveLane {
 
     Staging staging() {
         return staging;
+    }
+
+    LanePriority priority() {
+        return priority;
     }
 
     /** Returns the ids of the queries that the lane's next CUT completes. */
@@ -114,6 +119,7 @@ final class ReceiveLane {
     /** @param currentTags the sender's filter tags, including those of this CHUNK */
     void stage(Message.Chunk chunk, SortedMap<String, Long> currentTags) {
         credit.consume(chunk.length());
+        priority.countReceived(chunk.length());
         staging.setReadAt(chunk.readAt(), phase == Phase.PROGRESSIVE);
         List<Message.Entry> entries = phase == Phase.ABANDONED ? List.of() : chunk.entries();
         // A large entry gets a block of its own, so that it stays reusable when a document behind it changes.

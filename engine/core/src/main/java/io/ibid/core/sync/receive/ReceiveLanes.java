@@ -97,7 +97,25 @@ final class ReceiveLanes {
     /** See {@link CreditWindow#grant}. */
     long grant(int number) {
         CreditWindow credit = credits.find(number);
-        return credit == null ? 0 : credit.grant();
+        ReceiveLane lane = open.find(number);
+        return credit == null
+                ? 0
+                : credit.grant(lane == null ? Long.MAX_VALUE : lane.priority().windowBytesMax());
+    }
+
+    /** Returns the open backfill that carries the query, if any. */
+    @Nullable
+    ReceiveLane backfillOf(long query) {
+        return backfills().stream()
+                .filter(lane -> lane.queries().contains(query))
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** Returns whether the query's lane waits for a more urgent one. */
+    boolean isHeld(long query) {
+        ReceiveLane lane = backfillOf(query);
+        return lane != null && lane.priority().isHeld();
     }
 
     /** Abandons the backfills whose queries were all cancelled. */

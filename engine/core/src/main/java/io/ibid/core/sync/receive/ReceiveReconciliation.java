@@ -13,12 +13,11 @@ import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;
 import io.ibid.core.sync.wire.ReconStep;
 import io.ibid.core.threshold.SyncThreshold;
-import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Queue;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -45,8 +44,11 @@ final class ReceiveReconciliation {
     private final SessionKey key;
     private final BackfillPrecedence precedence;
 
+    /** Whether the query with this id waits for a more urgent one; see {@link BackfillScheduler}. */
+    private final Predicate<Long> isHeld;
+
     /** The ids of the queries that wait. None starts while a barrier is pending. */
-    private final Queue<Long> queue = new ArrayDeque<>(1);
+    private final List<Long> queue = new ArrayList<>(0);
 
     private int pendingBarriers;
     private @Nullable QueryReconciliation running;
@@ -73,7 +75,12 @@ final class ReceiveReconciliation {
     private final Set<String> copiesNamed = new TreeSet<>();
 
     ReceiveReconciliation(
-            ReceiveContext context, LocalSubscriptions queries, SessionKey key, BackfillPrecedence precedence) {
+            ReceiveContext context,
+            LocalSubscriptions queries,
+            SessionKey key,
+            BackfillPrecedence precedence,
+            Predicate<Long> isHeld) {
+        this.isHeld = isHeld;
         this.precedence = precedence;
         this.context = context;
         this.queries = queries;
@@ -165,8 +172,9 @@ final class ReceiveReconciliation {
         // Otherwise the query was cancelled while the message was in flight.
     }
 
-    private void startNext() {
-        while (running == null && pendingBarriers == 0 && !queue.isEmpty()) {
+    /** Starts the first query that is not held back, unless another is running. */
+    void startNext() {
+        while (running == null && pendingBarriers == 0 && !queue.stream().allMatch(isHeld)) {
             if (precedence.mustWait()) {
                 pendingBarriers++;
                 context.env()
@@ -174,7 +182,8 @@ final class ReceiveReconciliation {
                         .after(PRECEDENCE_POLL_MS, () -> context.session().event(this::onBarrierPassed));
                 return;
             }
-            long id = queue.remove();
+            Long id = queue.stream().filter(isHeld.negate()).findFirst().orElseThrow();
+            queue.remove(id);
             if (queries.isWanted(id)) {
                 precedence.onProgress();
                 start(id);
@@ -273,7 +282,7 @@ final class ReceiveReconciliation {
      */
     void onBackfillProgress() {
         precedence.onProgress();
-        if (isIdle()) {
+        if (running == null && queue.stream().allMatch(isHeld)) {
             context.progress().setInterruptedReconciliations(0);
         }
     }

@@ -23,6 +23,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -96,6 +97,7 @@ public final class Receiver {
     private final FlowControl flowControl;
     private final HeldResponder held;
     private final BackfillPrecedence precedence;
+    private final BackfillScheduler scheduler;
     private final ReceiveReconciliation reconciliation;
     private final AntiEntropy antiEntropy;
 
@@ -132,7 +134,8 @@ public final class Receiver {
         progressive = new ProgressiveApplier(context, lanes, queries, tokens, writer, unit, held);
         flowControl = new FlowControl(context, lanes, unit, reusable);
         precedence = new BackfillPrecedence(context, queries, lanes::backfillQueries);
-        reconciliation = new ReceiveReconciliation(context, queries, key, precedence);
+        scheduler = new BackfillScheduler(context, queries, tokens, lanes);
+        reconciliation = new ReceiveReconciliation(context, queries, key, precedence, lanes::isHeld);
         antiEntropy = new AntiEntropy(context, queries, tokens, reconciliation);
     }
 
@@ -245,18 +248,21 @@ public final class Receiver {
     private void resume(Start start, List<EvictionPosition> evicted) {
         boolean dropsToken = SyncThreshold.RESUME_EVICTIONS.isExceededBy(evicted.size());
         phase = phase.transitionTo(new Phase.AwaitingResumeOk(dropsToken ? Start.TOKEN_DROPPED : start), this);
-        SortedSet<QueryKey> wanted = queries.keys(context.wanted());
-        tokens.restrictTo(wanted);
+        tokens.restrictTo(queries.keys(context.wanted()));
         if (dropsToken) {
             tokens.invalidate(List.of());
             reconciliation.offerSurplusOf(List.of());
         }
         progressive.onTokenChanged();
         ResumeToken token = tokens.current();
-        queries.update(context.wanted(), token).forEach(context.session()::send);
+        List<InterruptedLane> interrupted = takeInterruptedLanes();
+        scheduler.update();
+        List<SubscriptionQuery> admitted = scheduler.admit(context.wanted(), interrupted);
+        SortedSet<QueryKey> wanted = queries.keys(admitted);
+        queries.update(admitted, token).forEach(context.session()::send);
         // The evictions that were published while the session prepared RESUME are only queued for FORGET.
         boolean hasEvicted = !evicted.isEmpty() || evictions.unconfirmedCount() > 0;
-        offers.select(takeInterruptedLanes(), token, hasEvicted, backfill -> mayResume(backfill, wanted));
+        offers.select(interrupted, token, hasEvicted, backfill -> mayResume(backfill, wanted));
         setAside.start();
         sendResume(token, evicted);
         antiEntropy.schedule();
@@ -367,6 +373,9 @@ public final class Receiver {
         if (accepted != null) {
             lane.resume(accepted);
         }
+        scheduler.update();
+        scheduler.onProgress(lane);
+        reschedule(); // the next priority's SUBS precedes RECON OPEN, so that its lane opens before this one ends
         reconciliation.enqueue(ok);
         if (defersNewQueries) {
             onSubscriptionsChanged();
@@ -379,6 +388,7 @@ public final class Receiver {
         stage(lane, chunk);
         if (chunk.lane() != ReceiveLanes.LIVE) {
             reconciliation.onBackfillProgress();
+            scheduler.onProgress(lane);
         }
         progressive.applyNextBatch();
         saver.onStaged();
@@ -387,6 +397,7 @@ public final class Receiver {
 
     public void on(Message.Reuse reuse) {
         ReceiveLane lane = lanes.get(reuse.lane(), "REUSE");
+        scheduler.onProgress(lane);
         if (reuse.isPiece()) {
             List<Message.Entry> entries = in.supplyPiece(reuse.lane(), reusable.takePiece(reuse.index()));
             stage(lane, new Message.Chunk(reuse.lane(), 0, reuse.readAt(), Message.NO_TAGS, 0, entries));
@@ -417,7 +428,7 @@ public final class Receiver {
         offers.discardUnanswered();
         tokens.noteArrived(arrivedUpTo);
         boolean leavesBackfillOpen = lanes.backfills().size() > (cut.backfillLane() == ReceiveLanes.LIVE ? 0 : 1);
-        unit.on(cut, mustReconcileAgain(), () -> onUnitAcknowledged(leavesBackfillOpen));
+        unit.on(cut, mustReconcileAgain(), this::onUnitApplied, () -> onUnitAcknowledged(leavesBackfillOpen));
     }
 
     private void requireReconciled(int lane) {
@@ -431,6 +442,10 @@ public final class Receiver {
     }
 
     public void on(Message.Recon step) {
+        ReceiveLane lane = lanes.backfillOf(step.query());
+        if (lane != null) {
+            scheduler.onProgress(lane);
+        }
         reconciliation.on(step);
     }
 
@@ -457,7 +472,32 @@ public final class Receiver {
         defersNewQueries = phase instanceof Phase.Streaming
                 ? tokens.repeatsCompleteQuery(sent)
                 : sent.stream().anyMatch(context.registry()::wasComplete); // RESET may still come
-        List<Message.Subs> revisions = queries.update(defersNewQueries ? alreadySent : wanted, tokens.current());
+        boolean wasScheduling = scheduler.isActive();
+        scheduler.update();
+        // A lane that starts over would drop the staged content that the sender is reusing.
+        Set<QueryKey> restarts = defersNewQueries || reusable.isOffered() ? Set.of() : scheduler.takeRestarts();
+        if (!restarts.isEmpty()) {
+            sendSubscriptions(alreadySent.stream()
+                    .filter(query -> !restarts.contains(QueryKey.of(query)))
+                    .toList());
+            scheduler.update();
+        }
+        sendSubscriptions(defersNewQueries ? alreadySent : scheduler.admit(wanted, List.of()));
+        if (wasScheduling || scheduler.isActive()) {
+            reconciliation.startNext();
+            flowControl.grantCredit();
+        }
+    }
+
+    /** Lets the queries proceed that no more urgent one holds back any longer. */
+    private void reschedule() {
+        if (scheduler.isActive()) {
+            onSubscriptionsChanged();
+        }
+    }
+
+    private void sendSubscriptions(List<SubscriptionQuery> active) {
+        List<Message.Subs> revisions = queries.update(active, tokens.current());
         if (!revisions.isEmpty()) {
             revisions.forEach(context.session()::send);
             reconciliation.dropCancelled();
@@ -472,6 +512,7 @@ public final class Receiver {
             return;
         }
         retryRefused();
+        reschedule();
         evictions.continueReport(tokens.arrivedUpTo());
         retainedCopies.onTick();
         if (!unit.hasPendingCut() && lanes.liveBytes() == 0 && !lanes.hasBackfill()) {
@@ -510,6 +551,15 @@ public final class Receiver {
                         StorageRetry.DELAY_MS);
         // The transfer that this session has left behind lacks the entries of the failed write.
         registry.interrupted().discardAll();
+    }
+
+    /** Sends the queries that waited for this unit. After the ACK, the sender would count them as delivered. */
+    private void onUnitApplied() {
+        if (scheduler.isActive()
+                && lanes.backfills().stream().allMatch(lane -> lane.priority().isWaiting())) {
+            precedence.leave(); // the remaining backfills have not begun, and may wait for another sender
+        }
+        reschedule();
     }
 
     /** @param leavesBackfillOpen whether a backfill was still open at the CUT, and so may reuse staged changes */

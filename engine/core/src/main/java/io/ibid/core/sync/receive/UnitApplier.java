@@ -77,13 +77,16 @@ final class UnitApplier {
     private static final class ClosedUnit {
         private final Message.Cut cut;
         private final Supplier<EvictionPosition> unreported;
+        private final Runnable onApplied;
         private final Runnable onAcknowledged;
         private Phase phase = Phase.SEALED;
 
         /** How often the storage has rejected the unit. */
         private int failures;
 
-        ClosedUnit(Message.Cut cut, Supplier<EvictionPosition> unreported, Runnable onAcknowledged) {
+        ClosedUnit(
+                Message.Cut cut, Supplier<EvictionPosition> unreported, Runnable onApplied, Runnable onAcknowledged) {
+            this.onApplied = onApplied;
             this.cut = cut;
             this.unreported = unreported;
             this.onAcknowledged = onAcknowledged;
@@ -155,9 +158,10 @@ final class UnitApplier {
      * Closes the unit, and applies it as soon as possible.
      *
      * @param confirmsNoEviction whether the token makes the next session report all evictions, or reconcile
+     * @param onApplied runs just before the ACK of this CUT
      * @param onAcknowledged runs after the ACK of this CUT, and not after a NEED
      */
-    void on(Message.Cut cut, boolean confirmsNoEviction, Runnable onAcknowledged) {
+    void on(Message.Cut cut, boolean confirmsNoEviction, Runnable onApplied, Runnable onAcknowledged) {
         if (closed != null) {
             throw new ProtocolException("CUT at commit " + cut.commit() + " before the CUT at commit "
                     + closed.cut.commit() + " was answered");
@@ -172,6 +176,7 @@ final class UnitApplier {
                 () -> confirmsNoEviction
                         ? EvictionPosition.after(0)
                         : tokens.unreported(evictions.firstUnconfirmed(cut.forgetSeen())),
+                onApplied,
                 onAcknowledged);
         lanes.closeUnit(cut, tokens.tags());
         commitIfReady();
@@ -293,6 +298,7 @@ final class UnitApplier {
         lanes.discardUnit();
         evictions.confirm(cut.forgetSeen());
         queries.dropRevisionsBefore(cut.revision());
+        unit.onApplied.run();
         context.session().send(new Message.Ack(cut.commit()));
         lazyPush.onAcknowledged(wasRedundant);
         unit.onAcknowledged.run();

@@ -1,9 +1,11 @@
 package io.ibid.core.sync.receive;
 
+import io.ibid.core.store.Commit;
 import io.ibid.core.store.Decided;
 import io.ibid.core.store.decision.Decision;
 import io.ibid.core.store.image.SidePut;
 import io.ibid.core.sync.progress.ResumeToken;
+import io.ibid.core.sync.subscription.Subscriptions;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -56,8 +58,12 @@ final class UnitWriter {
         context.registry().writeStarted(this, context.sender());
         context.submit(decision, unit.stagedBytes(), decided -> {
             context.registry().writeEnded(this);
-            if (decided instanceof Decided.Committed) {
+            if (decided instanceof Decided.Committed(Commit commit)) {
                 lastCommitWallMs = context.wallMs();
+                Subscriptions subscriptions = context.host().subscriptions();
+                if (subscriptions.hasPriorities()) {
+                    context.progress().noteReceived(ReceivedPriorities.of(commit, subscriptions), lastCommitWallMs);
+                }
                 causalGaps += unit.causalGaps();
                 context.host().peers().traffic().countReceivedDocuments(unit.acceptedChanges());
             }

@@ -11,9 +11,12 @@ import io.ibid.core.sync.send.BacklogEstimate;
 import io.ibid.core.sync.send.Sender;
 import io.ibid.core.sync.send.SenderStatistics;
 import io.ibid.core.sync.session.Session;
+import io.ibid.core.sync.subscription.Priority;
 import io.ibid.core.value.Value;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +36,7 @@ record PeerStatus(
         String status,
         long syncedUpTo,
         long lastReceivedMs,
+        Map<Priority, Long> lastReceivedMsByPriority,
         long sentBytes,
         long receivedBytes,
         String lastError,
@@ -94,6 +98,7 @@ record PeerStatus(
                 Math.max(
                         peer.lastReceivedMs(),
                         session == null ? 0 : session.receiver().lastContentWallMs()),
+                peer.lastReceivedMsByPriority(),
                 peer.sentBytes() + (session == null ? 0 : session.link().sentBytes()),
                 peer.receivedBytes() + (session == null ? 0 : session.link().receivedBytes()),
                 peer.lastError(),
@@ -129,6 +134,7 @@ record PeerStatus(
                         status,
                         commit,
                         lastReceivedMs,
+                        lastReceivedMsByPriority,
                         sentBytes,
                         receivedBytes,
                         lastError,
@@ -137,19 +143,32 @@ record PeerStatus(
                         session);
     }
 
-    Value.Struct dataSyncInfoRow(boolean inMilliseconds) {
-        Value.Struct.Builder documents = Value.Struct.builder()
-                .put("sync_session_status", Value.of(status))
-                .put("synced_up_to_local_commit_id", Value.of(syncedUpTo));
-        if (lastReceivedMs > 0) {
-            documents.put(
-                    "last_update_received_time", Value.of(inMilliseconds ? lastReceivedMs : lastReceivedMs / 1_000));
+    /** @param priorities those that get an entry in {@code per_priority_status}, which is absent without any */
+    Value.Struct dataSyncInfoRow(boolean inMilliseconds, Set<Priority> priorities) {
+        Value.Struct.Builder documents = Value.Struct.builder().put("sync_session_status", Value.of(status));
+        putProgress(documents, lastReceivedMs, inMilliseconds);
+        if (!priorities.isEmpty()) {
+            Value.Struct.Builder perPriority = Value.Struct.builder();
+            for (Priority priority : priorities) {
+                Value.Struct.Builder entry = Value.Struct.builder();
+                putProgress(entry, lastReceivedMsByPriority.getOrDefault(priority, 0L), inMilliseconds);
+                perPriority.put(priority.text(), entry.build());
+            }
+            documents.put("per_priority_status", perPriority.build());
         }
         return Value.Struct.builder()
                 .put("_id", Value.of(key.toString()))
                 .put("is_ditto_server", Value.of(isServer))
                 .put("documents", documents.build())
                 .build();
+    }
+
+    /** Our changes travel in one order, so the synced commit holds for every priority. */
+    private void putProgress(Value.Struct.Builder fields, long receivedMs, boolean inMilliseconds) {
+        fields.put("synced_up_to_local_commit_id", Value.of(syncedUpTo));
+        if (receivedMs > 0) {
+            fields.put("last_update_received_time", Value.of(inMilliseconds ? receivedMs : receivedMs / 1_000));
+        }
     }
 
     /** Returns the row of {@code system:sync_peers}. */

@@ -15,6 +15,7 @@ import io.ibid.core.sync.peer.Recipient;
 import io.ibid.core.sync.peer.RemotePeer;
 import io.ibid.core.sync.progress.PeerProgress;
 import io.ibid.core.sync.session.Session;
+import io.ibid.core.sync.subscription.Priority;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.Value;
 import java.time.Instant;
@@ -23,8 +24,10 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -261,9 +264,14 @@ public final class SyncStatus {
     private List<Value.Struct> dataSyncInfoRows() {
         boolean inMilliseconds = usesMilliseconds;
         Snapshot current = snapshot;
+        Set<Priority> priorities = new TreeSet<>();
+        current.subscriptions().forEach(subscription -> priorities.add(subscription.priority()));
+        if (priorities.equals(Set.of(Priority.NORMAL))) {
+            priorities.clear(); // an application without priorities gets the rows of earlier releases
+        }
         try (Published now = host.published()) {
             return peers(current, now).stream()
-                    .map(peer -> peer.dataSyncInfoRow(inMilliseconds))
+                    .map(peer -> peer.dataSyncInfoRow(inMilliseconds, priorities))
                     .toList();
         }
     }

@@ -24,6 +24,9 @@ public final class Subscriptions {
     private final CoalescingTimer notification;
     private @Nullable SubscriptionQuery serverQuery;
 
+    /** The number of references whose priority is not the normal one. */
+    private int prioritized;
+
     /** @param onChange called once for all changes that one task of the loop makes */
     public Subscriptions(RoutingFields routing, Timers timers, Runnable onChange) {
         this.routing = routing;
@@ -49,6 +52,7 @@ public final class Subscriptions {
             queries.put(key, counted);
             routing.add(query);
         }
+        prioritized += priority == Priority.NORMAL ? 0 : 1;
         if (counted.references().merge(priority, 1, Integer::sum) == 1) {
             notification.schedule(0);
         }
@@ -66,6 +70,7 @@ public final class Subscriptions {
         if (counted == null || !counted.references().containsKey(priority)) {
             throw new AssertionError("a subscription was removed more often than added: " + key);
         }
+        prioritized -= priority == Priority.NORMAL ? 0 : 1;
         if (counted.references().merge(priority, -1, Integer::sum) == 0) {
             counted.references().remove(priority);
             if (counted.references().isEmpty()) {
@@ -73,6 +78,11 @@ public final class Subscriptions {
             }
             notification.schedule(0);
         }
+    }
+
+    /** Returns whether any subscription has another priority than the normal one. */
+    public boolean hasPriorities() {
+        return prioritized > 0;
     }
 
     /** Returns the most urgent priority of the query's references; null for a cancelled or an internal query. */
