@@ -3,11 +3,13 @@ package io.ibid.core.query;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.error.IbidException;
+import io.ibid.core.query.data.IndexShape;
 import io.ibid.core.query.function.Function;
 import io.ibid.core.query.function.Functions;
 import io.ibid.core.query.plan.Plan;
 import io.ibid.core.query.syntax.Command;
 import io.ibid.core.value.Value;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.TreeSet;
@@ -112,11 +114,19 @@ public class OracleTest {
     /** The constructs that only mutations have, which {@link MutationOracleTest} runs. */
     static final List<String> OF_MUTATIONS = List.of("Plan.Given", "Plan.IndexScan.once true");
 
+    /** The constructs of full-text and array indexes, which {@code SearchOracleTest} runs on the real store. */
+    private static List<String> ofSearches() {
+        List<String> constructs = new ArrayList<>(Coverage.possible(Plan.SearchScan.class));
+        constructs.removeAll(Coverage.possible(IndexShape.class));
+        constructs.addAll(List.of("IndexShape.kind ARRAY", "IndexShape.kind FULLTEXT"));
+        return constructs;
+    }
+
     private static NavigableSet<String> required() {
         NavigableSet<String> required = new TreeSet<>();
         required.addAll(Coverage.possible(Command.Select.class));
         required.addAll(Coverage.possible(Plan.class));
-        for (List<String> elsewhere : List.of(BOUND, OBSERVED, OF_MUTATIONS, JoinOracleTest.COVERED)) {
+        for (List<String> elsewhere : List.of(BOUND, OBSERVED, OF_MUTATIONS, ofSearches(), JoinOracleTest.COVERED)) {
             assertThat(required).containsAll(elsewhere);
             elsewhere.forEach(required::remove);
         }

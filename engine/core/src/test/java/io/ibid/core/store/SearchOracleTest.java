@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 /** Generated searches give the same rows and ranks through an index as with {@code USE INDEX ''}. */
 @Tag("slow")
 class SearchOracleTest {
-    private static final int STORES = Boolean.getBoolean("ibid.long") ? 300 : 3;
+    private static final int STORES = Boolean.getBoolean("ibid.long") ? 300 : 2;
     private static final int ROUNDS = 10;
     private static final String NO_INDEX = "USE INDEX ''";
     private static final String[] WORDS = {

@@ -157,6 +157,17 @@ class SearchPlanTest {
     }
 
     @Test
+    void only_the_first_searches_of_a_statement_are_planned() {
+        try (SearchedStore store = filled(30)) {
+            String rare = "MATCH(name, 'saffron')";
+            assertThat(work(store, SEARCH + " AND MATCH(text, :q)".repeat(62) + " AND " + rare, "the"))
+                    .isEqualTo(new Work(3, 3));
+            assertThat(work(store, SEARCH + " AND MATCH(text, :q)".repeat(63) + " AND " + rare, "the"))
+                    .isEqualTo(new Work(30, 30));
+        }
+    }
+
+    @Test
     void advise_proposes_the_missing_index() {
         try (SearchedStore store = filled(30)) {
             assertThat(store.run("ADVISE SELECT * FROM c WHERE MATCH([title, a.b], :q)", "tea")

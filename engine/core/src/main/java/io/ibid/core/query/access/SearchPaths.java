@@ -20,6 +20,9 @@ public final class SearchPaths {
     /** The assumed share of the documents that a search finds, if its query or its index is not known yet. */
     public static final double NOMINAL_SHARE = 0.01;
 
+    /** Further searches of a statement are only tested, which bounds the time and memory of planning. */
+    private static final int PLANNED_MAX = 64;
+
     private final AccessChooser chooser;
     private final Access access;
     private final List<IndexShape> indexes;
@@ -28,6 +31,8 @@ public final class SearchPaths {
 
     /** For each condition, the estimated share of the documents that meet it. */
     private final double[] shares;
+
+    private int planned;
 
     SearchPaths(AccessChooser chooser, Access access, List<IndexShape> indexes, Source source, Scope scope) {
         this.chooser = chooser;
@@ -106,9 +111,10 @@ public final class SearchPaths {
                     .filter(search::isServedBy)
                     .min(Comparator.comparingInt(shape -> shape.keys().size()))
                     .orElse(null);
-            if (index == null) {
+            if (index == null || ++planned > PLANNED_MAX) {
                 continue;
             }
+            scope.limits.check();
             boolean whole = condition instanceof Restriction.Search;
             if (!Compiler.isRowIndependent(search.wanted().expression())) {
                 served.add(new Served(number, whole, search, index, null));
