@@ -137,7 +137,7 @@ test('examples/web', { skip: browsers.length === 0 }, async (t) => {
     await box.type('x');
     await awaitTexts(tab, '.title, main > .hint', 'No task matches.');
     await submit(tab, 'Bread');
-    await awaitTexts(tab, '.title', 'Black tea', 'Crème brûlée', 'Café crème', 'Bread');
+    await awaitTexts(tab, '.title', 'Crème brûlée', 'Café crème', 'Bread', 'Black tea');
   });
 
   await t.test('a wrong token does not pass for being offline', async (t) => {
