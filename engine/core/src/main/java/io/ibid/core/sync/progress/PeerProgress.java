@@ -82,7 +82,7 @@ public final class PeerProgress {
     private long lastReceivedMs;
 
     /** The wall time of the last unit with content for each priority. The map is replaced on change. Not stored. */
-    private Map<Priority, Long> lastReceivedMsByPriority = Map.of();
+    private Map<Priority, Long> lastReceivedMsByPriority = Collections.emptyMap();
 
     /** How many sessions in a row have begun a reconciliation and received nothing by it. Not stored. */
     private int interruptedReconciliations;

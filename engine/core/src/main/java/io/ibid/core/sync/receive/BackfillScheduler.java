@@ -6,6 +6,7 @@ import io.ibid.core.sync.subscription.Priority;
 import io.ibid.core.sync.subscription.QueryKey;
 import io.ibid.core.sync.wire.Limits;
 import io.ibid.core.threshold.SyncThreshold;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
@@ -65,7 +66,7 @@ final class BackfillScheduler {
         findLeader();
         restarted.retainAll(incomplete.keySet());
         for (ReceiveLane lane : lanes.backfills()) {
-            Set<QueryKey> keys = isActive() ? queries.keysOf(lane.queries()) : Set.of();
+            Set<QueryKey> keys = isActive() ? queries.keysOf(lane.queries()) : Collections.emptySet();
             Priority priority = mostUrgent(keys);
             lane.priority().assign(priority, isBehindLeader(priority) && areNew(keys));
         }
@@ -131,7 +132,7 @@ final class BackfillScheduler {
     }
 
     private boolean isHeldBack(QueryKey key) {
-        return isBehindLeader(incomplete.get(key)) && areNew(Set.of(key));
+        return isBehindLeader(incomplete.get(key)) && areNew(Collections.singleton(key));
     }
 
     private boolean hasFreeLane() {

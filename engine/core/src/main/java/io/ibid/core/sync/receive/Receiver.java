@@ -475,7 +475,8 @@ public final class Receiver {
         boolean wasScheduling = scheduler.isActive();
         scheduler.update();
         // A lane that starts over would drop the staged content that the sender is reusing.
-        Set<QueryKey> restarts = defersNewQueries || reusable.isOffered() ? Set.of() : scheduler.takeRestarts();
+        Set<QueryKey> restarts =
+                defersNewQueries || reusable.isOffered() ? Collections.emptySet() : scheduler.takeRestarts();
         if (!restarts.isEmpty()) {
             sendSubscriptions(alreadySent.stream()
                     .filter(query -> !restarts.contains(QueryKey.of(query)))

@@ -266,7 +266,7 @@ public final class SyncStatus {
         Snapshot current = snapshot;
         Set<Priority> priorities = new TreeSet<>();
         current.subscriptions().forEach(subscription -> priorities.add(subscription.priority()));
-        if (priorities.equals(Set.of(Priority.NORMAL))) {
+        if (priorities.size() == 1 && priorities.contains(Priority.NORMAL)) {
             priorities.clear(); // an application without priorities gets the rows of earlier releases
         }
         try (Published now = host.published()) {
