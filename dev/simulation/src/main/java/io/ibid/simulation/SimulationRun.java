@@ -188,7 +188,9 @@ public final class SimulationRun implements Simulation {
                     new SimulatedPeer(time, network, machine, random.split(), i, isServer, SimulatedPeer.DATABASE);
             peer.release = plan.release(i);
             peer.priorities = query -> plan.priority(peer.number(), query);
-            guarantees.prioritized(i, peer.priorities);
+            if (plan.hasPriorities()) {
+                guarantees.prioritized(i, peer.priorities);
+            }
             peer.powerProfile = plan.isInBackground(i) ? "BACKGROUND" : "FOREGROUND";
             if (plan.scenario() == null) {
                 peer.interceptor = () -> new AntiEntropyFilter(oracle, peer, inspection);

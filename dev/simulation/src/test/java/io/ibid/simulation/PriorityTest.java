@@ -18,6 +18,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +38,7 @@ class PriorityTest extends SessionFixture {
             Map.of("orders", Priority.HIGH, "notes", Priority.LOW, "products", Priority.BULK);
     private static final int BYTES_PER_SECOND = 20_000;
     private static final int DOCUMENT_BYTES = 1_000;
+    private static final int STAFF_MEMBERS = 1_500;
     private static final long DOCUMENT_MS = 1_000L * DOCUMENT_BYTES / BYTES_PER_SECOND;
 
     private final SplittableRandom random = new SplittableRandom(1);
@@ -63,15 +65,16 @@ class PriorityTest extends SessionFixture {
 
     private void insert(String collection, int count) {
         if (count > 0) {
-            lab.write(server, t -> {
-                byte[] noise = new byte[DOCUMENT_BYTES * 3 / 4];
-                for (int i = 0; i < count; i++) {
-                    random.nextBytes(noise);
-                    Lab.insert(
-                            t, collection, "d" + i, "text", Base64.getEncoder().encodeToString(noise));
-                }
-            });
+            lab.write(
+                    server,
+                    t -> IntStream.range(0, count).forEach(i -> Lab.insert(t, collection, "d" + i, "text", noise())));
         }
+    }
+
+    private String noise() {
+        byte[] noise = new byte[DOCUMENT_BYTES * 3 / 4];
+        random.nextBytes(noise);
+        return Base64.getEncoder().encodeToString(noise);
     }
 
     private void startDevice(String... queries) {
@@ -249,6 +252,106 @@ class PriorityTest extends SessionFixture {
         lab.subscribe(device, CARS);
         msUntilArrival("notes");
         assertThat(chunkBytes()).isLessThan(210L * DOCUMENT_BYTES);
+    }
+
+    @Test
+    void a_series_of_urgent_queries_cannot_starve_a_normal_backfill() {
+        openShop(0, 0);
+        insert("staff", 200);
+        startDevice(STAFF);
+        for (int i = 0; !has("staff"); i++) {
+            assertThat(i).as("urgent queries").isLessThan(10);
+            lab.run(2_000);
+            lab.subscribe(device, ORDERS + " WHERE `_id` = 'x" + i + "'");
+        }
+    }
+
+    @Test
+    void a_paused_backfill_resumes_when_the_urgent_query_is_cancelled_as_a_lane_opens() {
+        openShop(new Lab(8 << 20, 64 << 10, 256 << 20), Release.CURRENT, 0, 0);
+        insert("staff", 600);
+        AtomicBoolean cancelsAtNextLane = new AtomicBoolean();
+        device.interceptor = () -> new Interceptor() {
+            @Override
+            public Message inbound(SessionContext session, Message message) {
+                if (message instanceof Message.ResumeOk && cancelsAtNextLane.getAndSet(false)) {
+                    lab.unsubscribe(device, ORDERS);
+                }
+                return message;
+            }
+
+            // The urgent lane stays idle, because each of its CHUNKs would make the device grant credit.
+            @Override
+            public @Nullable Message outbound(SessionContext session, Message message) {
+                return message instanceof Message.Recon recon && recon.query() == 2 ? null : message;
+            }
+        };
+        startDevice(STAFF);
+        while (chunkBytes() < 250L * DOCUMENT_BYTES) {
+            lab.run(1);
+        }
+        lab.subscribe(device, ORDERS);
+        lab.run(1_000);
+        assertThat(has("staff")).isFalse();
+        cancelsAtNextLane.set(true);
+        lab.subscribe(device, CARS);
+
+        assertThat(msUntilArrival("staff")).isLessThan(1_000);
+    }
+
+    @Test
+    void a_backfill_that_was_held_back_is_reconciled_by_the_estimate_of_its_own_lane() {
+        openShop(10, 1);
+        lab.write(server, t -> IntStream.range(0, STAFF_MEMBERS).forEach(i -> Lab.insert(t, "staff", "d" + i)));
+        String others = STAFF + " WHERE `_id` != 'x'";
+        startDevice(others);
+        msUntilArrival("staff");
+        lab.unsubscribe(device, others);
+        lab.run(1_000);
+        lab.sent.clear();
+        List.of(ORDERS, STAFF, PRODUCTS).forEach(query -> lab.subscribe(device, query));
+        msUntilArrival("products");
+
+        assertThat(Lab.process(device).stateOf(STAFF)).isEqualTo("complete");
+        assertThat(chunkBytes()).isLessThan(12L * DOCUMENT_BYTES);
+    }
+
+    @Test
+    void a_new_sender_keeps_a_transaction_whole_across_queries_that_were_complete() {
+        openShop(1, 1);
+        startDevice(ORDERS, PRODUCTS);
+        msUntilArrival("products");
+        device.die(false);
+        SimulatedPeer till = lab.peer(false);
+        lab.start(till, List.of(), ORDERS, PRODUCTS);
+        lab.write(till, t -> List.of("orders", "products").forEach(collection -> Lab.insert(t, collection, "new")));
+        lab.commits.clear();
+        lab.start(device, List.of(till), ORDERS, PRODUCTS);
+        lab.run(2_000);
+
+        assertThat(lab.commits).contains(device.address() + " unit orders/new products/new");
+    }
+
+    @Test
+    void live_changes_stay_in_order_when_the_link_breaks_while_the_bulk_is_committed() {
+        openShop(1, 1);
+        SimulatedPeer slow = lab.deviceWithSlowDisk();
+        slow.priorities = device.priorities;
+        device = slow;
+        startDevice(ORDERS, PRODUCTS);
+        msUntil(() -> lab.sent.stream()
+                .flatMap(frame -> frame.messages().stream())
+                .anyMatch(message -> message instanceof Message.Cut cut && cut.backfillLane() == 2));
+        lab.run(3 * DOCUMENT_MS); // the CUT arrives
+        assertThat(has("products")).isFalse();
+        lab.network.resetOne();
+        lab.write(server, t -> {
+            IntStream.range(0, 200).forEach(i -> Lab.insert(t, "products", "e" + i, "text", noise()));
+            Lab.insert(t, "orders", "new");
+        });
+
+        msUntil(() -> Lab.knows(device, "orders", "new"));
+        assertThat(Lab.knows(device, "products", "e0")).isTrue();
     }
 
     @Test

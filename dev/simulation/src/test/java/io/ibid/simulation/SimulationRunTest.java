@@ -81,6 +81,13 @@ class SimulationRunTest {
         run(53_001_743, 53_001_743, RunOptions.STORMY.tiny());
     }
 
+    /** In this storm a backup holds a unit that no reader has seen, and a sync scope has kept documents out of it. */
+    @Test
+    @Tag("slow")
+    void a_restored_unit_may_lack_what_a_scope_has_withheld() {
+        run(1_242, 1_242, RunOptions.STORMY.tiny());
+    }
+
     /** {@link RuleTest} runs the first forty. */
     @Test
     @Tag("long")

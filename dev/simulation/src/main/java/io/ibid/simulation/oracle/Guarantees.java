@@ -6,6 +6,7 @@ import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.settings.SyncScopes;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
+import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.progress.ResumeToken;
 import io.ibid.core.sync.subscription.Priority;
 import io.ibid.core.sync.subscription.QueryKey;
@@ -39,7 +40,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Evictions, restores, sync scopes and logins exempt single peers for a while: see {@link Gaps} and
  * {@link Restrictions}. A subscription that is added during a first backfill may overtake that backfill, which then
- * counts as a later subscription.
+ * counts as a later subscription. Priorities exempt no collection: a unit opens gaps only for the documents of a first
+ * backfill that it has overtaken ({@link #inFirstBackfill}).
  */
 public final class Guarantees {
     private final Population population;
@@ -72,6 +74,12 @@ public final class Guarantees {
 
     private final BitSet subscribedEarly = new BitSet();
     private final TreeSet<SimulatedQuery> overtaken = new TreeSet<>();
+
+    /** By peer: the priority of each query. Empty in a run without priorities. */
+    private final Map<Integer, Function<SimulatedQuery, Priority>> priorities = new TreeMap<>();
+
+    /** By peer and sender: the subscriptions whose first backfill has ended. */
+    private final Map<Integer, Map<StoreId, Set<SimulatedQuery>>> everComplete = new TreeMap<>();
 
     public Guarantees(Population population) {
         this.population = population;
@@ -114,20 +122,40 @@ public final class Guarantees {
         }
     }
 
-    /** Records the peer's priorities. An initial subscription may overtake a less urgent one, as a later one may. */
+    /** Records the priority that the peer gives each query. */
     public void prioritized(int peer, Function<SubscriptionQuery, Priority> priorities) {
-        if (always.get(peer).stream()
-                        .map(SimulatedQuery::subscription)
-                        .map(priorities)
-                        .distinct()
-                        .count()
-                > 1) {
-            subscribedEarly.set(peer);
+        this.priorities.put(peer, query -> priorities.apply(query.subscription()));
+    }
+
+    /**
+     * Returns the peer's initial subscriptions that a sender's units may still omit. With several priorities, the first
+     * backfills from that sender end one by one.
+     */
+    List<SimulatedQuery> inFirstBackfill(int peer, StoreId sender) {
+        Function<SimulatedQuery, Priority> priorityOf = priorities.get(peer);
+        if (priorityOf == null
+                || population.queries().get(peer).stream()
+                                .map(priorityOf)
+                                .distinct()
+                                .count()
+                        < 2) {
+            return List.of();
         }
+        Set<SimulatedQuery> complete = everCompleteFrom(peer, sender);
+        return always.get(peer).stream()
+                .filter(query -> !complete.contains(query))
+                .toList();
+    }
+
+    private Set<SimulatedQuery> everCompleteFrom(int peer, StoreId sender) {
+        return everComplete
+                .computeIfAbsent(peer, first -> new TreeMap<>())
+                .computeIfAbsent(sender, first -> new TreeSet<>());
     }
 
     /** Records that the peer has complete or partial backfills of some subscriptions from one sender. */
-    void backfilled(int peer, Set<SimulatedQuery> complete, Set<SimulatedQuery> inPart) {
+    void backfilled(int peer, StoreId sender, Set<SimulatedQuery> complete, Set<SimulatedQuery> inPart) {
+        everCompleteFrom(peer, sender).addAll(complete);
         if (complete.containsAll(always.get(peer))) {
             settled.set(peer);
         } else if (subscribedEarly.get(peer)) {
@@ -209,6 +237,7 @@ public final class Guarantees {
      */
     public void restored(int peer) {
         settled.clear(peer);
+        everComplete.remove(peer);
     }
 
     void rolledBack(int peer, DocumentKey key) {
@@ -270,6 +299,7 @@ public final class Guarantees {
                 && restrictions.isEmpty()
                 && untraced.isEmpty()
                 && overtaken.isEmpty()
+                && priorities.isEmpty()
                 && subscribed.stream().flatMap(Collection::stream).noneMatch(SimulatedQuery::isMutable)
                 && (population.isShrinking() || isEqual)
                 && always.equals(subscribed)

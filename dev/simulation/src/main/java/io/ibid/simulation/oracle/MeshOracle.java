@@ -92,6 +92,7 @@ public final class MeshOracle {
             oracle.guarantees()
                     .backfilled(
                             peer,
+                            sender,
                             oracle.guarantees().queriesAmong(peer, token.complete()),
                             partial == null ? Set.of() : oracle.guarantees().queriesAmong(peer, partial.queries()));
         }

@@ -343,8 +343,8 @@ public final class Oracle {
 
     /**
      * Passes a sender's gaps on to the receiver of a unit. A unit lacks the documents that its sender lacked when it
-     * cut the unit, and those that a scope or a login has withheld. If the sender's store was replaced, any gap of the
-     * run may have been passed on.
+     * cut the unit, those that a scope or a login has withheld, and those of a first backfill of another priority. If
+     * the sender's store was replaced, any gap of the run may have been passed on.
      */
     private void inheritGaps(int peer, Published state, StoreId sender) {
         PeerView shown = shown(peer);
@@ -352,16 +352,23 @@ public final class Oracle {
         ResumeToken token = stored == null ? null : ResumeToken.decode(stored.bytes());
         Integer owner = token == null || token.commit() == 0 ? peerByStore.get(sender) : ownerOf(sender, token);
         inheritGaps(shown, owner == null ? everLost : shown(owner).gaps.openSince(position(state, sender)));
-        Restrictions restrictions = guarantees.restrictions();
-        if (restrictions.isEmpty()) {
-            return;
+        for (SimulatedQuery query : guarantees.inFirstBackfill(peer, sender)) {
+            openGaps(shown, key -> query.isMutable() ? query.collection().equals(key.collection()) : query.covers(key));
         }
-        shown.need.forEach((key, needs) -> {
-            if (!shown.gaps.isOpen(key)
-                    && !needs.isAtMost(shown.latest(key))
-                    && (owner == null || token == null
+        Restrictions restrictions = guarantees.restrictions();
+        if (!restrictions.isEmpty()) {
+            openGaps(
+                    shown,
+                    key -> owner == null || token == null
                             ? restrictions.hasApplied(key)
-                            : guarantees.mayBeWithheld(owner, peer, key, token))) {
+                            : guarantees.mayBeWithheld(owner, peer, key, token));
+        }
+    }
+
+    /** Opens a gap for each document that a visible change depends on, and that the unit was allowed to omit. */
+    private void openGaps(PeerView shown, Predicate<DocumentKey> mayBeOmitted) {
+        shown.need.forEach((key, needs) -> {
+            if (!shown.gaps.isOpen(key) && !needs.isAtMost(shown.latest(key)) && mayBeOmitted.test(key)) {
                 shown.gaps.inherit(key);
                 everLost.add(key);
             }
@@ -562,6 +569,8 @@ public final class Oracle {
             }
         }
         inheritGaps(shown(peer), everLost);
+        // The backup may hold units that were durable but never published, so their gaps are not recorded yet.
+        state.tokens().keySet().forEach(sender -> inheritGaps(peer, state, sender));
         for (Written transaction : written) {
             if (transaction.origin() == peer && !shown(peer).seen.get(transaction.id())) {
                 rolledBack.set(transaction.id());

@@ -60,16 +60,25 @@ final class BackfillScheduler {
         return !incomplete.isEmpty();
     }
 
-    /** Decides anew which lanes are held back. */
+    /** Decides anew which lanes are held back. The caller must then resume the lanes that no longer are. */
     void update() {
         findIncomplete();
         findLeader();
-        restarted.retainAll(incomplete.keySet());
-        for (ReceiveLane lane : lanes.backfills()) {
-            Set<QueryKey> keys = isActive() ? queries.keysOf(lane.queries()) : Collections.emptySet();
-            Priority priority = mostUrgent(keys);
-            lane.priority().assign(priority, isBehindLeader(priority) && areNew(keys));
-        }
+        restarted.removeIf(
+                key -> tokens.isComplete(key) || !context.host().subscriptions().contains(key));
+        lanes.backfills().forEach(this::assign);
+    }
+
+    /** Applies the last decision to a backfill that the sender has opened. */
+    void onOpened(ReceiveLane lane) {
+        assign(lane);
+        onProgress(lane);
+    }
+
+    private void assign(ReceiveLane lane) {
+        Set<QueryKey> keys = isActive() ? queries.keysOf(lane.queries()) : Collections.emptySet();
+        Priority priority = mostUrgent(keys);
+        lane.priority().assign(priority, isBehindLeader(priority) && areNew(keys));
     }
 
     private void findIncomplete() {
@@ -102,7 +111,7 @@ final class BackfillScheduler {
         }
     }
 
-    /** Called when the sender has opened the lane, sent changes on it, or continued its reconciliation. */
+    /** Called when the sender has sent changes on the lane, or has continued its reconciliation. */
     void onProgress(ReceiveLane lane) {
         Priority priority = lane.priority().priority();
         if (priority != null && progressMs.containsKey(priority)) {
@@ -143,8 +152,8 @@ final class BackfillScheduler {
      * Returns those of the wanted queries that SUBS may name now. A query that is held back follows once all more urgent
      * ones have their lanes, and a further lane is free.
      *
-     * @param interrupted the backfills that RESUME is about to offer. Only RESUME can continue one, so those that are
-     *     worth it are admitted at once
+     * @param interrupted the backfills that RESUME is about to offer. Only RESUME can continue a backfill, so
+     *     one that has staged too much to start over is admitted at once
      */
     List<SubscriptionQuery> admit(List<SubscriptionQuery> wanted, List<InterruptedLane> interrupted) {
         if (leader == null) {
@@ -180,10 +189,10 @@ final class BackfillScheduler {
         Set<QueryKey> restarts = new TreeSet<>();
         for (ReceiveLane lane : leader == null ? List.<ReceiveLane>of() : lanes.backfills()) {
             Set<QueryKey> keys = queries.keysOf(lane.queries());
-            boolean obstructs = !lane.priority().isWaiting() && keys.stream().anyMatch(this::isHeldBack);
+            boolean sharesLink = !lane.priority().isWaiting() && keys.stream().anyMatch(this::isHeldBack);
             // Without a free lane, the sender adds new queries to its newest one.
-            boolean isNeeded = lane.priority().isWaiting() && !hasFreeLane() && isLeaderUnsent();
-            if ((obstructs || isNeeded) && mayRestart(lane, keys)) {
+            boolean occupiesLane = lane.priority().isWaiting() && !hasFreeLane() && isLeaderUnsent();
+            if ((sharesLink || occupiesLane) && mayRestart(lane, keys)) {
                 restarts.addAll(keys);
             }
         }

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 final class LanePriority {
     private static final long WINDOW_BYTES_MIN = 32 << 10;
 
-    /** A lane below the normal priority gets at most this fraction of its received bytes as credit. */
+    /** A lane below the normal priority has a window of its received bytes divided by this number. */
     private static final int WINDOW_DIVISOR = 4;
 
     private enum State {

@@ -19,6 +19,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -53,7 +54,10 @@ final class ReceiveReconciliation {
     private int pendingBarriers;
     private @Nullable QueryReconciliation running;
 
-    /** The sender's estimate in its latest RESUME_OK. */
+    /** By query id: the RESUME_OK of each lane that is held back. Its estimate applies once the lane starts. */
+    private final Map<Long, Message.ResumeOk> postponed = new TreeMap<>();
+
+    /** The sender's estimate for the lane that has started last. */
     private long remoteDocuments;
 
     private long remoteBytes;
@@ -107,14 +111,23 @@ final class ReceiveReconciliation {
     void enqueue(Message.ResumeOk ok) {
         List<Long> wanted = ok.queries().stream().filter(queries::isWanted).toList();
         queue.addAll(wanted);
-        remoteDocuments = ok.documents();
-        remoteBytes = ok.bytes();
-        precedence.onLaneOpened(remoteBytes);
+        if (wanted.stream().anyMatch(isHeld)) {
+            wanted.forEach(id -> postponed.put(id, ok));
+        } else {
+            useEstimate(ok);
+        }
         if (wanted.stream().anyMatch(this::isFiltered)) {
             pendingBarriers++;
             context.barrier(this::onBarrierPassed);
         }
         startNext();
+    }
+
+    private void useEstimate(Message.ResumeOk ok) {
+        ok.queries().forEach(postponed::remove);
+        remoteDocuments = ok.documents();
+        remoteBytes = ok.bytes();
+        precedence.onLaneOpened(remoteBytes);
     }
 
     private void onBarrierPassed() {
@@ -154,6 +167,7 @@ final class ReceiveReconciliation {
     /** Stops reconciling the queries that are no longer wanted. */
     void dropCancelled() {
         queue.removeIf(id -> !queries.isWanted(id));
+        postponed.keySet().removeIf(id -> !queries.isWanted(id));
         round.stream().filter(id -> !queries.isWanted(id)).toList().forEach(this::leaveRound);
         if (running != null && !queries.isWanted(running.query())) {
             running.cancel();
@@ -175,6 +189,11 @@ final class ReceiveReconciliation {
     /** Starts the first query that is not held back, unless another is running. */
     void startNext() {
         while (running == null && pendingBarriers == 0 && !queue.stream().allMatch(isHeld)) {
+            Long id = queue.stream().filter(isHeld.negate()).findFirst().orElseThrow();
+            Message.ResumeOk opening = postponed.get(id);
+            if (opening != null) {
+                useEstimate(opening);
+            }
             if (precedence.mustWait()) {
                 pendingBarriers++;
                 context.env()
@@ -182,7 +201,6 @@ final class ReceiveReconciliation {
                         .after(PRECEDENCE_POLL_MS, () -> context.session().event(this::onBarrierPassed));
                 return;
             }
-            Long id = queue.stream().filter(isHeld.negate()).findFirst().orElseThrow();
             queue.remove(id);
             if (queries.isWanted(id)) {
                 precedence.onProgress();

@@ -152,12 +152,22 @@ public final class Receiver {
         if (saver.isEnabled()) {
             context.registry().interrupted().discardFormerStores(context.remote());
         }
-        if (context.registry().isApplyingBatch(context.sender())) {
-            // Where the backfill resumes depends on the outcome.
+        if (mustAwaitEarlierSession()) {
             context.afterPendingWrites(this::prepareResume);
         } else {
             prepareResume();
         }
+    }
+
+    /** Returns whether RESUME depends on the outcome of a write that an earlier session has in flight. */
+    private boolean mustAwaitEarlierSession() {
+        if (context.registry().isApplyingBatch(context.sender())) {
+            return true; // the batch decides where its backfill resumes
+        }
+        // The unit may complete a less urgent query. With the older token, its backfill would run again, and the live
+        // changes of the urgent queries would overtake it.
+        return context.host().subscriptions().hasPriorities()
+                && context.registry().isApplying(context.sender());
     }
 
     private void prepareResume() {
@@ -373,9 +383,11 @@ public final class Receiver {
         if (accepted != null) {
             lane.resume(accepted);
         }
-        scheduler.update();
-        scheduler.onProgress(lane);
-        reschedule(); // the next priority's SUBS precedes RECON OPEN, so that its lane opens before this one ends
+        if (ok.lane() != ReceiveLanes.LIVE) {
+            scheduler.onOpened(lane);
+        }
+        // The next priority's SUBS precedes RECON OPEN, so that its lane opens before this lane ends.
+        reschedule();
         reconciliation.enqueue(ok);
         if (defersNewQueries) {
             onSubscriptionsChanged();
@@ -474,7 +486,7 @@ public final class Receiver {
                 : sent.stream().anyMatch(context.registry()::wasComplete); // RESET may still come
         boolean wasScheduling = scheduler.isActive();
         scheduler.update();
-        // A lane that starts over would drop the staged content that the sender is reusing.
+        // No lane starts over while the sender may reuse staged content, because the lane would drop that content.
         Set<QueryKey> restarts =
                 defersNewQueries || reusable.isOffered() ? Collections.emptySet() : scheduler.takeRestarts();
         if (!restarts.isEmpty()) {
@@ -490,7 +502,7 @@ public final class Receiver {
         }
     }
 
-    /** Lets the queries proceed that no more urgent one holds back any longer. */
+    /** Resumes the queries that are no longer held back by a more urgent query. */
     private void reschedule() {
         if (scheduler.isActive()) {
             onSubscriptionsChanged();
@@ -554,7 +566,10 @@ public final class Receiver {
         registry.interrupted().discardAll();
     }
 
-    /** Sends the queries that waited for this unit. After the ACK, the sender would count them as delivered. */
+    /**
+     * Sends the queries that were held back for this unit. They precede the ACK, at which a sender without an open
+     * backfill reports this peer as synced.
+     */
     private void onUnitApplied() {
         if (scheduler.isActive()
                 && lanes.backfills().stream().allMatch(lane -> lane.priority().isWaiting())) {
