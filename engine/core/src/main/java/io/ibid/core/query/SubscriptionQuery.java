@@ -217,8 +217,8 @@ public final class SubscriptionQuery implements RowFilter {
                 }
                 if (node instanceof Expression.Call call && Functions.isAddition(call.name())) {
                     throw unsupported(
-                            call.name() + "() in a subscription or a permission, because older peers cannot evaluate"
-                                    + " it; use it in a query or an observer",
+                            call.name() + "() in a subscription, permission or feed, because older peers cannot"
+                                    + " evaluate it; use it in a query or an observer",
                             call.at());
                 }
                 return false;

@@ -35,7 +35,7 @@ public record SearchQuery(Node root, List<Term> terms, boolean truncated) {
      * A word, or a phrase: several words that follow each other in one string.
      *
      * @param index the term's place in {@link SearchQuery#terms}
-     * @param words one or more, in UTF-8 as the {@link Tokenizer} yields them; nobody may change them
+     * @param words one or more, in UTF-8 as the {@link Tokenizer} yields them; they must not be changed
      * @param prefix whether the last word stands for every word that begins with it
      * @param ranked whether RANK counts the term, which it does unless the term follows a NOT
      */

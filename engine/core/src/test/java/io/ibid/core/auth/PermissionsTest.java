@@ -70,6 +70,9 @@ class PermissionsTest {
                 "_id.shop = 'a' OR shop = 'a' # the path shop",
                 "`$subject` IS NOT NULL # the path $subject",
                 "_id.n < clock() # clock()",
+                "MATCH(_id.shop, 'north') # match() in a subscription, permission or feed",
+                "_id.n = 1 OR RANK(_id.shop, 'north') > 0 # rank() in a subscription, permission or feed",
+                "round(_id.n) = 1 # round() in a subscription, permission or feed",
                 "_id.shop == $args.shop # _id.shop == $args.shop",
                 "true LIMIT 1 # true LIMIT 1",
                 "_id.shop == # read.queriesByCollection.orders"

@@ -7,6 +7,8 @@ import io.ibid.core.error.ErrorCode;
 import io.ibid.core.query.plan.StatementOptions;
 import io.ibid.core.query.syntax.QueryException;
 import io.ibid.core.value.Value;
+import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /** The functions that are added to Ditto's DQL. The reference's examples show their ordinary use. */
@@ -57,8 +59,32 @@ class AddedFunctionTest {
                 power(10, -2) => 0.01
                 power(0, -1) => null
                 power(-1, 9223372036854775807) => -1
-                power(4, 0.5) => MISSING
+                power(4, 0.5) => 2.0
+                power(8, 1 / 3.0) => 2.0
+                power(2, 0.5) = sqrt(2) => true
+                power(-8, 0.5) => null
+                power(-2.0, -3) => -0.125
+                power(10, 23) = 1e23 => true
+                power(10.0, 308) = 1e308 => true
+                power(10, -310) = 1e-310 => true
+                power(2, -1074) = 5e-324 => true
+                power(5e-324, 0.5) = sqrt(5e-324) => true
+                power(0.5, 1e300) => 0.0
+                power(2, 1e300) > 1e308 => true
+                power(-1, 1e300) => 1.0
+                power('2', 2) => MISSING
                 """);
+    }
+
+    @Test
+    void a_power_is_the_float_nearest_to_the_exact_one() {
+        Random random = new Random(1);
+        for (int i = 0; i < 200; i++) {
+            double base = Math.scalb(random.nextDouble(), random.nextInt(40) - 20);
+            double exponent = (random.nextInt(400) - 200) / (i % 10 == 0 ? 7.0 : 8.0);
+            Value exact = NaiveAdditions.call("power", List.of(Value.of(base), Value.of(exponent)));
+            values("power(" + base + ", " + exponent + ") = " + ((Value.Float) exact).value() + " => true\n");
+        }
     }
 
     @Test
@@ -137,6 +163,7 @@ class AddedFunctionTest {
                 () -> SubscriptionQuery.prepare(
                         "SELECT * FROM c WHERE abs(ROUND(a)) = 1", StatementOptions.FLEXIBLE, Value.Struct.EMPTY));
         assertThat(rejected.code()).isEqualTo(ErrorCode.QUERY_UNSUPPORTED);
-        assertThat(rejected.getMessage()).contains("round() in a subscription or a permission, because older peers");
+        assertThat(rejected.getMessage())
+                .contains("round() in a subscription, permission or feed, because older peers");
     }
 }

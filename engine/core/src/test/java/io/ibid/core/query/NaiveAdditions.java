@@ -9,6 +9,8 @@ import static io.ibid.core.query.NaiveOperators.operation;
 import io.ibid.core.value.Value;
 import io.ibid.core.value.ValueOrder;
 import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.math.MathContext;
 import java.math.RoundingMode;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -108,25 +110,41 @@ final class NaiveAdditions {
             case "pi" -> Value.of(3.141592653589793);
             case "sign" -> Value.of(number(a.getFirst()) > 0 ? 1 : number(a.getFirst()) < 0 ? -1 : 0);
             case "sqrt" -> number(a.getFirst()) < 0 ? Value.NULL : Value.of(Math.sqrt(number(a.getFirst())));
-            case "power" -> {
-                if (!(whole(a.get(1)) instanceof Value.Int(long n))) {
-                    yield Value.MISSING;
-                }
-                Value power = power(a.getFirst(), n);
-                yield n < 0 ? operation("/", Value.of(1.0), power) : power;
-            }
+            case "power" -> power(a.getFirst(), a.get(1));
             case "array_range" -> range(a.get(0), a.get(1), a.size() == 3 ? a.get(2) : Value.of(1));
             default -> rounded(name, a.getFirst(), a.size() == 2 ? whole(a.get(1)) : Value.of(0));
         };
     }
 
-    private static Value power(Value x, long n) {
-        if (n == 0) {
-            return Value.of(1);
+    /** Computes the power in decimals, and rounds it once. */
+    private static Value power(Value base, Value exponent) {
+        double x = number(base);
+        double y = number(exponent);
+        if ((x == 0 && y < 0) || (x < 0 && y != Math.floor(y))) {
+            return Value.NULL;
         }
-        Value half = power(x, n / 2);
-        Value square = operation("*", half, half);
-        return n % 2 == 0 ? square : operation("*", square, x);
+        boolean isWhole = whole(exponent) instanceof Value.Int;
+        boolean isNegative = x < 0 && whole(exponent) instanceof Value.Int(long n) && n % 2 != 0;
+        double near = Math.pow(Math.abs(x), y);
+        if (base instanceof Value.Int(long integer) && isWhole && y >= 0 && near < 1e19) {
+            BigInteger exact = BigInteger.valueOf(integer).abs().pow((int) Math.min(y, 64));
+            exact = isNegative ? exact.negate() : exact;
+            if (exact.bitLength() < Long.SIZE) {
+                return Value.of(exact.longValue());
+            }
+        }
+        if (near > 0 && Double.isFinite(near) && Double.isFinite(x) && Math.abs(y) < 1e6) {
+            MathContext digits = new MathContext(50);
+            BigDecimal root = new BigDecimal(Math.abs(x));
+            BigDecimal power = root.pow((int) Math.abs(y), digits);
+            double fraction = Math.abs(y) % 1;
+            for (int bit = 0; bit < 100 && fraction > 0; bit++, fraction = 2 * fraction % 1) {
+                root = root.sqrt(digits);
+                power = fraction < 0.5 ? power : power.multiply(root, digits);
+            }
+            near = (y < 0 ? BigDecimal.ONE.divide(power, digits) : power).doubleValue();
+        }
+        return Value.of(isNegative ? -near : near);
     }
 
     private static Value range(Value start, Value end, Value step) {

@@ -139,9 +139,9 @@ class SearchFunctionTest {
         for (String condition : List.of("MATCH(name, 'tea')", "rank('tea', 'tea') > 0")) {
             String text = "SELECT * FROM products WHERE " + condition;
             assertThatThrownBy(() -> SubscriptionQuery.prepare(text, StatementOptions.FLEXIBLE, Value.Struct.EMPTY))
-                    .hasMessageContaining("in a subscription or a permission");
+                    .hasMessageContaining("in a subscription, permission or feed");
             assertThatThrownBy(() -> SubscriptionQuery.ofCanonical(text, Value.Struct.EMPTY))
-                    .hasMessageContaining("in a subscription or a permission");
+                    .hasMessageContaining("in a subscription, permission or feed");
         }
     }
 }

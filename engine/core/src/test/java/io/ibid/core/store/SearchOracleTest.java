@@ -168,6 +168,9 @@ class SearchOracleTest {
             case 0 -> search + " AND " + pick("n > 1", "n + 0 != 2", "_id > 'd3'", search());
             case 1 -> search + " OR " + pick("n = 1", "_id = 'd1'", search(), "(n < 3 AND " + search() + ")");
             case 2 -> "NOT (NOT " + search + pick(")", " OR n = 2)", " AND n = 2)");
+            case 3 -> pick(":q < 't' OR ", ":q IS NULL OR :q > 'u' OR ", ":q < 'h' OR n = 1 OR ") + search;
+            case 4 ->
+                pick("NOT (:q < 't' AND NOT ", "n = 1 OR (:q < 't' OR ", "n < 4 AND (:q < 't' OR ") + search + ")";
             default -> search;
         };
     }
@@ -180,6 +183,10 @@ class SearchOracleTest {
             case 2 -> "(" + pick("ANY", "ANY", "EVERY") + " t IN tags SATISFIES t = " + element + " END)";
             case 3 -> "(ANY i:t IN tags SATISFIES " + pick("1 = t", "1 = i", "'tea' = t") + " END)";
             case 4 -> "MATCH(" + fields() + ", :q || '*')";
+            case 5 ->
+                "array_contains_any(tags, ["
+                        + joined(random.nextInt(4), ",", ELEMENTS).replace('"', '\'') + "])";
+            case 6 -> "(MATCH(" + fields() + ", :q)" + pick(" = true", " = true", " != true", " = false") + ")";
             default -> "MATCH(" + fields() + ", :q)";
         };
     }

@@ -79,6 +79,44 @@ class SearchPlanTest {
     }
 
     @Test
+    void an_index_serves_a_search_that_an_empty_box_turns_off() {
+        try (SearchedStore store = filled(150)) {
+            String statement = "SELECT * FROM c WHERE :q = '' OR MATCH(name, :q || '*') = true";
+            assertThat(work(store, statement, "saff")).isEqualTo(new Work(3, 3));
+            assertThat(store.run(statement, "")).hasSize(150);
+        }
+    }
+
+    @Test
+    void an_array_index_serves_up_to_64_alternative_elements() {
+        try (SearchedStore store = filled(1_500)) {
+            String statement = "SELECT * FROM c WHERE array_contains_any(tags, array_range(0, 64))";
+            assertThat(work(store, statement, "")).isEqualTo(new Work(128, 128));
+            String more = statement.replace("64", "65");
+            assertThat(store.run("EXPLAIN " + more, "").getFirst()).doesNotContain("searchScan");
+            assertThat(store.run(more, "")).hasSize(130);
+        }
+    }
+
+    @Test
+    void a_prefix_orders_ids_of_all_types_and_lengths() {
+        try (SearchedStore store = filled(150)) {
+            List<Value> documents = new ArrayList<>();
+            for (int i = 0; i < 300; i++) {
+                String text = "\"" + "é".repeat(i / 3) + "\"";
+                String id = i % 3 == 0 ? text : i % 3 == 1 ? "{\"k\":" + text + "}" : "" + -i * i * i;
+                String words = " w" + i * 7 % 31 + " wa wb".repeat(i % 4);
+                documents.add(Json.parse("{\"_id\":" + id + ",\"text\":\"" + words + "\"}"));
+            }
+            store.run("INSERT INTO c DOCUMENTS (:q)", new Value.Array(documents));
+            assertThat(work(store, SEARCH.replace("*", "_id") + " ORDER BY _id", "w*")
+                            .documents())
+                    .isZero();
+            assertThat(work(store, BEST, "w*").documents()).isZero();
+        }
+    }
+
+    @Test
     void the_first_and_the_best_rows_need_few_documents() {
         try (SearchedStore store = filled(1_500)) {
             assertThat(work(store, SEARCH + " LIMIT 20", "the")).isEqualTo(new Work(20, 20));

@@ -17,8 +17,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Translates a search query or an array element to lookups in an index. It leaves to the test of the documents what the
- * index cannot decide, such as the order of a phrase's words, or what would cost more than that test. One use.
+ * Translates a search query or array elements to lookups in an index. It leaves to the test of the documents what the
+ * index cannot decide, such as the order of a phrase's words, or what would cost more than that test. Used once.
  */
 public final class LookupPlanner {
     /** Testing a document's words costs about as much as reading and sorting this many entries of a prefix. */
@@ -26,6 +26,9 @@ public final class LookupPlanner {
 
     /** The rarest words of a phrase leave few candidates, and further ones would only hold cursors open. */
     private static final int PHRASE_WORDS_MAX = 4;
+
+    /** Each element holds a cursor open, and is compared for each candidate. */
+    private static final int ELEMENTS_MAX = 64;
 
     private final IndexShape index;
     private final Source source;
@@ -39,14 +42,22 @@ public final class LookupPlanner {
         documents = Math.max(1, source.estimate(index.collection()));
     }
 
-    /** @param wanted the query for a full-text index, or the element for an array index */
+    /** Returns false if a search wants more elements than one scan may read. */
+    static boolean canPlan(Value wanted) {
+        return !(wanted instanceof Value.Array array) || array.elements().size() <= ELEMENTS_MAX;
+    }
+
+    /** @param wanted the query for a full-text index, or the array of alternative elements for an array index */
     public static Lookups plan(IndexShape index, Value wanted, Source source) {
         LookupPlanner planner = new LookupPlanner(index, source);
         boolean warns = false;
         Node root;
         if (index.kind() == IndexShape.Kind.ARRAY) {
-            // The entry of a long element has only its beginning.
-            root = inexact(planner.leaf(Span.of(wanted)));
+            List<Node> elements = new ArrayList<>();
+            if (wanted instanceof Value.Array array) {
+                array.elements().forEach(element -> elements.add(planner.leaf(Span.of(element))));
+            }
+            root = inexact(or(elements)); // the entry of a long element has only its beginning
         } else {
             SearchQuery query = SearchQuery.parse(wanted instanceof Value.Text text ? text.value() : "");
             warns = query.truncated() || !(wanted instanceof Value.Text);

@@ -111,7 +111,7 @@ public final class SearchPaths {
                     .filter(search::isServedBy)
                     .min(Comparator.comparingInt(shape -> shape.keys().size()))
                     .orElse(null);
-            if (index == null || ++planned > PLANNED_MAX) {
+            if (index == null || ++planned > PLANNED_MAX || !isRequired(search)) {
                 continue;
             }
             scope.limits.check();
@@ -121,11 +121,22 @@ public final class SearchPaths {
                 continue;
             }
             Value wanted = value(search.wanted());
-            if (wanted != null) {
+            if (wanted != null && LookupPlanner.canPlan(wanted)) {
                 served.add(new Served(number, whole, search, index, LookupPlanner.plan(index, wanted, source)));
             }
         }
         return served;
+    }
+
+    /** Returns whether none of the search's alternatives holds in this execution. */
+    private boolean isRequired(Restriction.Search search) {
+        for (Compiled alternative : search.alternatives()) {
+            Value truth = value(alternative);
+            if (truth == null || truth.equals(Value.TRUE)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Evaluates a constant operand, or returns null if that fails. Testing the first row then reports the error. */

@@ -3,7 +3,7 @@ package io.ibid.core.query.cursor;
 import io.ibid.core.value.Value;
 import org.jspecify.annotations.Nullable;
 
-/** What a sort and the scan below it tell each other about the first sort key, so that few documents are read. */
+/** The first sort key, shared by a sort and the scan below it, so that the scan reads few documents. */
 final class FirstSortKey {
     /** The key of the scan's current row; null if the sort must evaluate it. */
     @Nullable

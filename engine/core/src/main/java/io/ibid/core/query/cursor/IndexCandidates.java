@@ -27,16 +27,19 @@ final class IndexCandidates implements AutoCloseable {
     /** The index keys of the searched fields. */
     private final int[] keys;
 
-    /** Whether the statement sees the fields as the index has them. */
+    /** Whether the statement's types hide no indexed field, so that a posting proves that a document has its word. */
     private final boolean trusted;
 
     /** The postings by the number of their span, opened when they are first needed. */
     private final @Nullable TermPostings[] postings;
 
+    /** The documents without postings, which are always candidates. */
     private @Nullable TermPostings loose;
+
+    /** Whether the current candidate is one of them. */
     private boolean isLoose;
 
-    /** Takes over the reader. */
+    /** @param reader is closed together with this object */
     IndexCandidates(InvertedReader reader, Plan.SearchScan scan, Lookups lookups, Scope scope, Profiler.Meter meter) {
         this.reader = reader;
         this.index = scan.shape();
@@ -87,7 +90,7 @@ final class IndexCandidates implements AutoCloseable {
         return trusted && !isLoose && lookups.root().exact();
     }
 
-    /** Returns an id before which the node has no document from {@code from} on, or null if it has none at all. */
+    /** Returns a lower bound for the id of the node's next document from {@code from} on, or null if it has none. */
     private byte @Nullable [] bound(Node node, byte[] from) {
         return switch (node.kind()) {
             case SPAN -> postings(node.span()).seek(from);
@@ -148,8 +151,8 @@ final class IndexCandidates implements AutoCloseable {
     }
 
     /**
-     * Returns the rank of a candidate that {@link #isMatch}, in the same steps as RANK, or NaN if only its document can
-     * tell.
+     * Returns the rank of a candidate that {@link #isMatch}, in the same steps as RANK, or NaN if it must be computed
+     * from the document.
      *
      * @param fields the index keys of the ranked fields
      * @param bracketed false if each element of an array counts as a field

@@ -1,11 +1,8 @@
 package io.ibid.core.query.cursor;
 
 import io.ibid.core.query.data.Postings;
-import io.ibid.core.query.data.Sizes;
 import io.ibid.core.query.expression.Scope;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -19,9 +16,14 @@ final class PrefixPostings implements TermPostings {
     private final long bytesMax;
     private final Scope scope;
     private final Profiler.Meter meter;
-    private final List<Document> window = new ArrayList<>();
-    private int at;
+    private PostingBuffer window;
     private long reservedBytes;
+
+    /** The number of the current posting in the window. */
+    private int at;
+
+    /** The id of the current posting; null before the first and after the last. */
+    private byte @Nullable [] id;
 
     /** The least id after the window; null if the window reaches to the last document. */
     private byte @Nullable [] end = {};
@@ -33,66 +35,40 @@ final class PrefixPostings implements TermPostings {
         this.bytesMax = bytesMax;
         this.scope = scope;
         this.meter = meter;
-    }
-
-    /** The counts of one document: for each key the occurrences, and then the field's words, negated for an array. */
-    private static final class Document {
-        private final byte[] id;
-        private final int[] counts;
-
-        Document(Postings posting, int keys) {
-            id = posting.id();
-            counts = new int[2 * keys];
-            for (int key = 0; key < keys; key++) {
-                counts[2 * key] = posting.occurrences(key);
-                counts[2 * key + 1] = posting.isArray(key) ? -posting.words(key) : posting.words(key);
-            }
-        }
-
-        /** Adds the counts of another word in the same document. */
-        void add(Document other) {
-            for (int i = 0; i < counts.length; i += 2) {
-                if (other.counts[i] > 0) {
-                    counts[i] += other.counts[i];
-                    counts[i + 1] = other.counts[i + 1];
-                }
-            }
-        }
-
-        long bytes() {
-            return 2L * Sizes.OBJECT + id.length + 4L * counts.length;
-        }
+        window = new PostingBuffer(keys);
     }
 
     @Override
     public byte @Nullable [] seek(byte[] from) {
-        while (at < window.size() && Arrays.compareUnsigned(window.get(at).id, from) < 0) {
+        if (id != null && Arrays.compareUnsigned(id, from) >= 0) {
+            return id;
+        }
+        while (at < window.size() && window.isBefore(at, from)) {
             at++;
         }
         if (at == window.size() && end != null) {
             load(from);
         }
-        return at < window.size() ? window.get(at).id : null;
+        id = at < window.size() ? window.id(at) : null;
+        return id;
     }
 
     private void load(byte[] from) {
         release();
         end = null;
-        long bytes = 0;
         try (Postings postings = opening.get()) {
             while (next(postings)) {
-                byte[] id = postings.id();
-                if (Arrays.compareUnsigned(id, from) >= 0 && (end == null || Arrays.compareUnsigned(id, end) < 0)) {
-                    Document document = new Document(postings, keys);
-                    window.add(document);
-                    bytes += document.bytes();
-                    if (bytes > bytesMax) {
-                        bytes = compact(bytesMax / 2);
+                byte[] read = postings.id();
+                if (Arrays.compareUnsigned(read, from) >= 0 && (end == null || Arrays.compareUnsigned(read, end) < 0)) {
+                    window.add(postings);
+                    if (window.bytes() > bytesMax) {
+                        compact(bytesMax / 2);
                     }
                 }
             }
         }
-        reservedBytes = compact(Long.MAX_VALUE);
+        compact(Long.MAX_VALUE);
+        reservedBytes = window.bytes();
         scope.memory().grow(reservedBytes, "searching for a prefix", "forbid indexes with #disable_index_scan");
     }
 
@@ -106,48 +82,38 @@ final class PrefixPostings implements TermPostings {
 
     /**
      * Sorts the window, merges the postings of each document, and ends the window after the document that reaches the
-     * given size. Returns the window's size in bytes.
+     * given size.
      */
-    private long compact(long keptBytes) {
-        window.sort((a, b) -> Arrays.compareUnsigned(a.id, b.id));
-        int kept = 0;
-        long bytes = 0;
-        for (int i = 0; i < window.size(); i++) {
-            Document document = window.get(i);
-            if (kept > 0 && Arrays.equals(window.get(kept - 1).id, document.id)) {
-                window.get(kept - 1).add(document);
-            } else if (bytes > keptBytes) {
-                end = document.id;
+    private void compact(long keptBytes) {
+        PostingBuffer sorted = window.emptyCopy();
+        for (int number : window.order()) {
+            if (sorted.bytes() > keptBytes && !sorted.endsWith(window, number)) {
+                end = window.id(number);
                 break;
-            } else {
-                window.set(kept++, document);
-                bytes += document.bytes();
             }
+            sorted.merge(window, number);
         }
-        while (window.size() > kept) {
-            window.removeLast();
-        }
-        return bytes;
+        window = sorted;
     }
 
     @Override
     public int occurrences(int key) {
-        return window.get(at).counts[2 * key];
+        return window.occurrences(at, key);
     }
 
     @Override
     public int words(int key) {
-        return Math.abs(window.get(at).counts[2 * key + 1]);
+        return window.words(at, key);
     }
 
     @Override
     public boolean isArray(int key) {
-        return window.get(at).counts[2 * key + 1] < 0;
+        return window.isArray(at, key);
     }
 
     @Override
     public void release() {
-        window.clear();
+        window = new PostingBuffer(keys);
         at = 0;
         if (reservedBytes > 0) {
             scope.memory().shrink(reservedBytes);

@@ -29,7 +29,7 @@ final class SearchCursor implements Cursor {
     private @Nullable IndexCandidates candidates;
     private @Nullable Ranker ranker;
 
-    /** The scan of the first documents, while it lasts. */
+    /** The scan of the collection's first documents; null unless the plan has one, and once it has ended. */
     private @Nullable Rows first;
 
     private long scanned;
@@ -72,7 +72,7 @@ final class SearchCursor implements Cursor {
                 ? LookupPlanner.plan(scan.shape(), scan.search().wanted().evaluate(scope), source)
                 : scan.lookups();
         if (lookups.warns()) {
-            tested(null); // no document may be tested, and the warning must not depend on that
+            tested(null); // the function warns about its query, even if the index decides every document
         }
         IndexCandidates open = new IndexCandidates(
                 source.openInverted(scan.shape(), scan.term().typing(), scope.limits), scan, lookups, scope, meter);
@@ -165,7 +165,7 @@ final class SearchCursor implements Cursor {
             return Double.isFinite(rank) ? Value.of(rank) : null;
         }
 
-        /** Returns whether the sort would discard a row. Ids ascend, so a tie that the id breaks is lost. */
+        /** Returns whether the sort would discard a row. Ids ascend, so a later row loses a tie that ids break. */
         boolean isCutOff(Value rank) {
             int order = firstKey.cutoff == null ? 1 : ValueOrder.compare(rank, firstKey.cutoff);
             return order < 0 || (order == 0 && ranking.alone());

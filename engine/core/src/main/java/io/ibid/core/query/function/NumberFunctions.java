@@ -73,21 +73,36 @@ final class NumberFunctions {
         return number < 0 ? Value.NULL : Value.of(Math.sqrt(number));
     }
 
-    /** Raises to a whole power by squaring, because the last bit of {@link Math#pow} differs between platforms. */
     private static Value power(Value[] arguments, Invocation in) {
-        if (!Arithmetic.isNumber(arguments[0])
-                || !(Arithmetic.wholeAsInteger(arguments[1]) instanceof Value.Int(long exponent))) {
+        if (!Arithmetic.isNumber(arguments[0]) || !Arithmetic.isNumber(arguments[1])) {
             return in.wrongType("power");
         }
-        long bits = Math.abs(exponent);
-        Value power = Value.of(1);
-        for (int bit = Long.SIZE - 1 - Long.numberOfLeadingZeros(bits); bit >= 0; bit--) {
-            power = Arithmetic.multiply(power, power);
-            if (((bits >>> bit) & 1) != 0) {
-                power = Arithmetic.multiply(power, arguments[0]);
-            }
+        double base = Arithmetic.toDouble(arguments[0]);
+        double exponent = Arithmetic.toDouble(arguments[1]);
+        if ((base == 0 && exponent < 0) || (base < 0 && exponent != Math.floor(exponent))) {
+            return Value.NULL;
         }
-        return exponent < 0 ? Arithmetic.divide(Value.of(1.0), power) : power;
+        boolean isOdd = false;
+        if (Arithmetic.wholeAsInteger(arguments[1]) instanceof Value.Int(long whole)) {
+            if (whole >= 0
+                    && arguments[0] instanceof Value.Int
+                    && bySquaring(arguments[0], whole) instanceof Value.Int exact) {
+                return exact;
+            }
+            isOdd = (whole & 1) != 0;
+        }
+        double magnitude = Power.of(Math.abs(base), exponent);
+        return Value.of(base < 0 && isOdd ? -magnitude : magnitude);
+    }
+
+    /** Raises an integer to a power that is not negative. The result is an imprecise float if it overflows. */
+    private static Value bySquaring(Value base, long exponent) {
+        if (exponent == 0) {
+            return Value.of(1);
+        }
+        Value half = bySquaring(base, exponent / 2);
+        Value square = Arithmetic.multiply(half, half);
+        return exponent % 2 == 0 ? square : Arithmetic.multiply(square, base);
     }
 
     private static Value abs(Value[] arguments, Invocation in) {

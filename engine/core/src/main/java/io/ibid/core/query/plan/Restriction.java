@@ -22,12 +22,22 @@ public sealed interface Restriction {
     record Any(List<Restriction> parts) implements Restriction {}
 
     /**
-     * A MATCH, or a test of whether an array has an element. Only a full-text or an array index can serve it.
+     * A MATCH, or a test of whether an array has one of some elements. Only a full-text or an array index can serve it.
      *
-     * @param wanted the search query, or the element
+     * @param wanted the search query, or an array of the elements
      * @param test the condition itself, for the documents that the index cannot decide
+     * @param alternatives conditions of the arguments that are joined to the search by OR, as in {@code :typed = '' OR
+     *     MATCH(…)}. The search restricts nothing in an execution in which one of them holds
      */
-    record Search(IndexShape.Kind kind, List<Path> fields, Compiled wanted, Compiled test) implements Restriction {
+    record Search(IndexShape.Kind kind, List<Path> fields, Compiled wanted, Compiled test, List<Compiled> alternatives)
+            implements Restriction {
+        /** Returns this search with further alternatives. */
+        public Search or(List<Compiled> further) {
+            List<Compiled> all = new ArrayList<>(alternatives);
+            all.addAll(further);
+            return new Search(kind, fields, wanted, test, all);
+        }
+
         public boolean isServedBy(IndexShape index) {
             return index.kind() == kind && Lookups.keys(index, fields) != null;
         }

@@ -73,16 +73,7 @@ final class Restrictions {
                 isKnown(in.array())
                         ? test(in.operand(), FieldTest.Kind.ELEMENT, List.of(in.array()))
                         : element(in.array(), in.operand(), negated ? new Expression.Not(in.at(), in) : in);
-            case Expression.Call call
-            when !negated && call.name().equalsIgnoreCase("array_contains") ->
-                element(call.arguments().get(0), call.arguments().get(1), call);
-            case Expression.Call call
-            when !negated && call.name().equalsIgnoreCase("match") ->
-                search(
-                        IndexShape.Kind.FULLTEXT,
-                        listed(call.arguments().get(0)),
-                        call.arguments().get(1),
-                        call);
+            case Expression.Call call when !negated -> call(call);
             case Expression.Quantified any when !negated -> quantified(any);
             case Expression.Match match
             when negated == match.negated() && match.kind() == Expression.MatchKind.LIKE -> {
@@ -110,12 +101,23 @@ final class Restrictions {
     }
 
     private Restriction any(List<Expression> operands, boolean negated) {
+        List<Expression> constants = new ArrayList<>();
         List<Restriction> parts = new ArrayList<>(operands.size());
         for (Expression operand : operands) {
+            if (Compiler.isRowIndependent(operand)) {
+                constants.add(negated ? new Expression.Not(operand.at(), operand) : operand);
+                continue;
+            }
             switch (of(operand, negated)) {
                 case Restriction.Any(List<Restriction> inner) -> parts.addAll(inner);
                 case Restriction part -> parts.add(part);
             }
+        }
+        if (parts.size() == 1 && parts.getFirst() instanceof Restriction.Search search) {
+            return search.or(constants.stream().map(compiler).toList());
+        }
+        if (!constants.isEmpty()) {
+            parts.add(Restriction.Opaque.INSTANCE);
         }
         return new Restriction.Any(parts);
     }
@@ -126,6 +128,12 @@ final class Restrictions {
             return Restriction.Opaque.INSTANCE;
         }
         FieldTest.Kind meant = negated ? kind.complement() : kind;
+        if (meant == FieldTest.Kind.EQUAL
+                && operation.left() instanceof Expression.Call call
+                && operation.right() instanceof Expression.Literal literal
+                && literal.value().equals(Value.TRUE)) {
+            return call(call);
+        }
         if (operation.left() instanceof Expression.ArrayLiteral fields
                 && operation.right() instanceof Expression.ArrayLiteral bounds) {
             return keyset(fields.elements(), meant, bounds.elements());
@@ -177,6 +185,21 @@ final class Restrictions {
                 new FieldTest(path, kind, operands.stream().map(compiler).toList(), constant));
     }
 
+    /** Recognizes the functions that a full-text or an array index serves. */
+    private Restriction call(Expression.Call call) {
+        List<Expression> arguments = call.arguments();
+        if (call.name().equalsIgnoreCase("match")) {
+            return search(IndexShape.Kind.FULLTEXT, listed(arguments.get(0)), arguments.get(1), call);
+        }
+        if (call.name().equalsIgnoreCase("array_contains")) {
+            return element(arguments.get(0), arguments.get(1), call);
+        }
+        // The planner must see the elements, because it bounds their number.
+        return call.name().equalsIgnoreCase("array_contains_any") && Compiler.isRowIndependent(arguments.get(1))
+                ? search(IndexShape.Kind.ARRAY, arguments.subList(0, 1), arguments.get(1), call)
+                : Restriction.Opaque.INSTANCE;
+    }
+
     /** Recognizes {@code ANY t IN field SATISFIES t = x END}, with the operands of {@code =} in either order. */
     private Restriction quantified(Expression.Quantified any) {
         if (any.quantifier() != Expression.Quantifier.ANY
@@ -193,14 +216,15 @@ final class Restrictions {
     }
 
     private Restriction element(Expression array, Expression element, Expression condition) {
-        return search(IndexShape.Kind.ARRAY, List.of(array), element, condition);
+        Expression elements = new Expression.ArrayLiteral(element.at(), List.of(element));
+        return search(IndexShape.Kind.ARRAY, List.of(array), elements, condition);
     }
 
     private Restriction search(IndexShape.Kind kind, List<Expression> fields, Expression wanted, Expression condition) {
         List<Path> paths = paths(fields);
         return paths == null || !isKnown(wanted)
                 ? Restriction.Opaque.INSTANCE
-                : new Restriction.Search(kind, paths, compiler.apply(wanted), compiler.apply(condition));
+                : new Restriction.Search(kind, paths, compiler.apply(wanted), compiler.apply(condition), List.of());
     }
 
     /**
