@@ -46,6 +46,11 @@ public final class Tokenizer {
 
     private int lastEnd;
 
+    /** Returns whether a code point ends a word, as spaces, punctuation and emoji do. */
+    public static boolean isSeparator(int codePoint) {
+        return WordTable.kind(WordTable.rangeOf(codePoint)) == WordTable.SEPARATOR;
+    }
+
     /** Starts before the first word of a string. A lone surrogate in it separates words. */
     public void reset(String text) {
         this.text = text;

@@ -128,6 +128,7 @@ class AddedFunctionTest {
                 replace('abc', '', 'x') => "abc"
                 reverse('a😀b') => "b😀a"
                 title("CHEF'S éclair-box") => "Chef's Éclair-Box"
+                title("«élan»—chef’s 'best' 1st") => "«Élan»—Chef’s 'Best' 1st"
                 object_put({'a': 1}, 'a', NULL) => {"a":null}
                 object_put({'a': 1}, 'a', MISSING) => {}
                 object_remove({'a': 1}, 'b') => {"a":1}

@@ -6,6 +6,7 @@ import static io.ibid.core.query.NaiveOperators.absent;
 import static io.ibid.core.query.NaiveOperators.kind;
 import static io.ibid.core.query.NaiveOperators.operation;
 
+import io.ibid.core.search.Tokenizer;
 import io.ibid.core.value.Value;
 import io.ibid.core.value.ValueOrder;
 import java.math.BigDecimal;
@@ -202,7 +203,7 @@ final class NaiveAdditions {
                 .toArray()) {
             String one = Character.toString(c);
             result = name.equals("reverse") ? one + result : result + (inWord ? one : one.toUpperCase(Locale.ROOT));
-            inWord = c > 127 || c == '\'' || Character.isLetterOrDigit(c);
+            inWord = c == '\'' || c == '’' ? inWord : !Tokenizer.isSeparator(c);
         }
         return Value.of(result);
     }

@@ -4,6 +4,7 @@ import com.google.re2j.Pattern;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.syntax.TextLength;
+import io.ibid.core.search.Tokenizer;
 import io.ibid.core.threshold.QueryThreshold;
 import io.ibid.core.value.ParseBudget;
 import io.ibid.core.value.Value;
@@ -146,7 +147,7 @@ final class TextFunctions {
         return Value.of(result.toString());
     }
 
-    /** Capitalizes words. Only ASCII characters separate words, so that no platform's Unicode tables decide it. */
+    /** Capitalizes words. They end as in a search, except that an apostrophe continues a word. */
     private static Value title(String text) {
         String lower = text.toLowerCase(Locale.ROOT);
         StringBuilder result = new StringBuilder();
@@ -156,7 +157,7 @@ final class TextFunctions {
             int c = lower.codePointAt(at);
             String character = Character.toString(c);
             result.append(inWord ? character : character.toUpperCase(Locale.ROOT));
-            inWord = c >= 0x80 || c == '\'' || (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9');
+            inWord = !Tokenizer.isSeparator(c) || (inWord && (c == '\'' || c == '’'));
             at += character.length();
         }
         return Value.of(result.toString());
