@@ -81,7 +81,8 @@ class VolumePowerCutTest {
                 try {
                     step();
                 } catch (IOException e) {
-                    assertThat(e.getMessage()).containsAnyOf("injected", "the disk is full");
+                    // An injected failure of a shared flush is also reported to the next force of each file in it.
+                    assertThat(e.getMessage()).containsAnyOf("injected", "an earlier fsync failed", "the disk is full");
                     failures++;
                 }
                 if (step % 50 == 0) {
