@@ -8,6 +8,7 @@ import java.util.AbstractSet;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +27,9 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collector;
 import java.util.stream.Collectors;
+import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -135,6 +138,26 @@ public final class CollectionStandIns {
     @StaticOf(StreamBackports.class)
     public static <T> Stream<T> takeWhile(Stream<T> stream, Predicate<? super T> condition) {
         return stream.takeWhile(condition);
+    }
+
+    /**
+     * TeaVM forgets the elements that it has seen whenever the stream pauses: between the parts of a concatenation, and
+     * after each step of an iterator.
+     */
+    static <T> Stream<T> distinct(Stream<T> stream) {
+        return stream.filter(new HashSet<T>()::add);
+    }
+
+    static IntStream distinct(IntStream stream) {
+        return stream.filter(new HashSet<Integer>()::add);
+    }
+
+    static LongStream distinct(LongStream stream) {
+        return stream.filter(new HashSet<Long>()::add);
+    }
+
+    static DoubleStream distinct(DoubleStream stream) {
+        return stream.filter(new HashSet<Double>()::add);
     }
 
     /** TeaVM's removal can break the order of the heap. */

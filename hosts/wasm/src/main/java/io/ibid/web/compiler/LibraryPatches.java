@@ -35,6 +35,11 @@ final class LibraryPatches {
             case "java.util.TreeMap$EntryIterator" -> checkEndAfterRemoval(type);
             case "java.util.HashMap", "java.util.LinkedHashMap" ->
                 type.getMethods().forEach(LibraryPatches::spreadHashes);
+            case "java.util.stream.impl.SimpleStreamImpl",
+                    "java.util.stream.intimpl.SimpleIntStreamImpl",
+                    "java.util.stream.longimpl.SimpleLongStreamImpl",
+                    "java.util.stream.doubleimpl.SimpleDoubleStreamImpl" ->
+                replaceDistinct(method(type, "distinct"), hierarchy);
             case "java.lang.Integer", "java.lang.Long" ->
                 acceptAllDigits(ProgramEmitter.create(method(type, "decodeDigit"), hierarchy));
             case "io.ibid.web.classlib.ZoneStandIns" ->
@@ -135,6 +140,13 @@ final class LibraryPatches {
                                 : call.getArguments().getFirst()));
             }
         }
+    }
+
+    private static void replaceDistinct(MethodHolder distinct, ClassHierarchy hierarchy) {
+        ValueType stream = distinct.getResultType();
+        ProgramEmitter body = ProgramEmitter.create(distinct, hierarchy);
+        body.invoke(CollectionStandIns.class.getName(), "distinct", stream, body.var(0, stream))
+                .returnValue();
     }
 
     /** The JDK parses the digits of every script. */

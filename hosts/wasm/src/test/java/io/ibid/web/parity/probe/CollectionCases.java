@@ -217,6 +217,27 @@ final class CollectionCases {
                 });
     }
 
+    /** TeaVM's streams pause between the parts of a concatenation, and after each step of an iterator. */
+    void distinct_streams_that_pause(Random random) {
+        List<Integer> first = numbers(random);
+        List<Integer> second = numbers(random);
+        Supplier<Stream<Integer>> both = () -> Stream.concat(first.stream(), second.stream());
+        calls(
+                List.of(first, second),
+                () -> both.get().distinct().toList(),
+                () -> both.get().distinct().count(),
+                () -> both.get().distinct().sorted().toList(),
+                () -> both.get().distinct().skip(2).limit(9).toList(),
+                () -> both.get().mapToInt(x -> x).distinct().toArray(),
+                () -> both.get().mapToLong(x -> x).distinct().toArray(),
+                () -> both.get().mapToDouble(x -> x).distinct().count(),
+                () -> {
+                    List<Integer> iterated = new ArrayList<>();
+                    first.stream().distinct().iterator().forEachRemaining(iterated::add);
+                    return iterated;
+                });
+    }
+
     void bit_sets(Random random) {
         int a = random.nextInt(140);
         int b = a + random.nextInt(70);
