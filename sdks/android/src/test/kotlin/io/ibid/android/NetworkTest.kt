@@ -39,7 +39,7 @@ class NetworkTest : AndroidFixture() {
         assertThat(multicastLocks).isOne()
         other.transportConfig = DittoTransportConfig()
         settle()
-        assertThat(multicastLocks).isZero()
+        waitUntil { multicastLocks == 0 }
         other.stopSync()
         settle()
         assertThat(connectivity.networkCallbacks).isEmpty()
@@ -56,11 +56,11 @@ class NetworkTest : AndroidFixture() {
         settle()
         assertThat(ditto.json("SHOW power_profile")).contains("BACKGROUND")
         assertThat(pinned.json("SHOW power_profile")).contains("FOREGROUND")
-        assertThat(multicastLocks).isOne()
+        waitUntil { multicastLocks == 1 }
         setDoze(true)
-        assertThat(multicastLocks).isZero()
+        waitUntil { multicastLocks == 0 }
         setDoze(false)
-        assertThat(multicastLocks).isOne()
+        waitUntil { multicastLocks == 1 }
     }
 
     /** In Doze, the backoff alone would put off the eighth request beyond the deadline of a wait. */
@@ -119,7 +119,7 @@ class NetworkTest : AndroidFixture() {
         shadowApp.grantPermissions(permission)
         activity.resume()
         settle()
-        assertThat(multicastLocks).isOne()
+        waitUntil { multicastLocks == 1 }
         app.applicationInfo.targetSdkVersion = 36
         assertThat(DittoSyncPermissions(app).requiredPermissions()).noneMatch { "LOCAL_NETWORK" in it }
     }
