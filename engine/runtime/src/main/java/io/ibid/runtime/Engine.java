@@ -173,12 +173,12 @@ public final class Engine {
      */
     public Subscription subscribe(String text, Value.Struct arguments, StatementOptions options, Priority priority) {
         try {
-            Subscription subscription = Subscription.open(
-                    database.sync().subscriptions(),
-                    loop,
-                    SubscriptionQuery.prepare(text, options, arguments),
-                    priority,
-                    text);
+            SubscriptionQuery query = SubscriptionQuery.prepare(text, options, arguments);
+            Subscription subscription = Subscription.open(database.sync().subscriptions(), loop, query, priority, text);
+            if (!query.isSystem()) {
+                // The loop adds the subscription later, but the caller's next EVICT must already retain its changes.
+                database.sync().deliveries().expectRemotePeer();
+            }
             refusedSubscriptions.accepted(text);
             return subscription;
         } catch (IbidException refusal) {

@@ -5,6 +5,7 @@ import static io.ibid.core.threshold.TransportThreshold.LOGIN_RESPONSE_BYTES;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.core.value.Cbor;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.runtime.link.ServerAddress;
@@ -12,6 +13,7 @@ import io.ibid.runtime.login.Logins;
 import io.ibid.web.TestEngine;
 import io.ibid.web.engine.TestCalls.Sent;
 import io.ibid.web.tabs.LastLogout;
+import java.nio.ByteBuffer;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -60,6 +62,31 @@ class SyncCallsTest {
     private void logIn(String user) {
         beginLogin();
         respond(acceptance(user));
+    }
+
+    @Test
+    void an_eviction_directly_after_the_first_subscription_retains_undelivered_changes() {
+        try (TestEngine alone = new TestEngine()) {
+            alone.page
+                    .send(
+                            "store.execute",
+                            struct("{'query': 'INSERT INTO cars DOCUMENTS (:car)', 'args': {'car': {'_id': 1}}}"))
+                    .reply();
+
+            alone.page.send("sync.subscribe", struct("{'query': 'SELECT * FROM cars'}"));
+            alone.page
+                    .send("store.execute", struct("{'query': 'EVICT FROM cars WHERE true'}"))
+                    .reply();
+
+            Sent hidden = alone.page.send(
+                    "store.execute", struct("{'query': 'SELECT documents FROM system:unsynced_evictions'}"));
+            byte[] row = Cbor.encode(struct("{'documents': 1}"));
+            byte[] rows = ByteBuffer.allocate(Integer.BYTES + row.length)
+                    .putInt(row.length)
+                    .put(row)
+                    .array();
+            assertThat(((Value.Struct) hidden.reply()).get("rows")).isEqualTo(new Value.Binary(rows));
+        }
     }
 
     @Test
