@@ -134,7 +134,7 @@ final class BackfillScheduler {
         return leader != null && priority != null && leader.isMoreUrgentThan(priority);
     }
 
-    /** No query may overtake one that was complete before, because the application relies on their order. */
+    /** Returns whether none of the queries has ever been complete. Only such queries may be overtaken. */
     private boolean areNew(Set<QueryKey> keys) {
         return keys.stream()
                 .noneMatch(key -> tokens.isComplete(key) || context.registry().wasComplete(key));
