@@ -7,6 +7,7 @@ import io.ibid.cli.options.FormatOption;
 import io.ibid.cli.results.ResultPrinter;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.query.plan.StatementOptions;
+import io.ibid.core.sync.subscription.Priority;
 import io.ibid.core.value.Value;
 import io.ibid.transfer.client.StatementResult;
 import io.ibid.transfer.message.CommandFailure;
@@ -36,9 +37,8 @@ import picocli.CommandLine.Spec;
             "  ./ibid subscriptions remove --url http://127.0.0.1:4080 --api-key KEY 'SELECT * FROM orders'"
         })
 public final class SubscriptionsCommand implements Callable<Integer> {
-    /** Adds the subscription with the fields {@code :query} and {@code :args}, unless it exists. */
-    public static final String ADD =
-            "INSERT INTO system:sync_subscriptions VALUES ({'query': :query, 'args': :args}) ON ID CONFLICT DO NOTHING";
+    /** Adds the subscription {@code :row}, unless it exists. */
+    public static final String ADD = "INSERT INTO system:sync_subscriptions VALUES (:row) ON ID CONFLICT DO NOTHING";
 
     private static final String LIST = "SELECT * FROM system:sync_subscriptions";
     private static final String REMOVE = "DELETE FROM system:sync_subscriptions WHERE _id IN :ids";
@@ -60,6 +60,12 @@ public final class SubscriptionsCommand implements Callable<Integer> {
             description = "Values of the query's :parameters, as one JSON object.")
     private String arguments;
 
+    @Option(
+            names = "--priority",
+            paramLabel = "high|normal|low|bulk",
+            description = "With add: how urgent the first backfill is. Default: normal.")
+    private @Nullable Priority priority;
+
     @Mixin
     private FormatOption format = new FormatOption();
 
@@ -76,16 +82,13 @@ public final class SubscriptionsCommand implements Callable<Integer> {
     public Integer call() {
         PrintWriter out = spec.commandLine().getOut();
         Value.Struct given = DqlCommand.parseArguments(arguments);
+        if (priority != null && action != Action.ADD) {
+            throw CommandFailure.usage("--priority goes only with add");
+        }
         try (StatementClient client = database.openServed()) {
             switch (action) {
                 case LIST -> list(client);
-                case ADD -> {
-                    Value.Struct row = Value.Struct.builder()
-                            .put("query", Value.of(query()))
-                            .put("args", given)
-                            .build();
-                    out.println(changed(client, ADD, row).isEmpty() ? "already subscribed" : "subscribed");
-                }
+                case ADD -> out.println(add(client, given) ? "subscribed" : "already subscribed");
                 case REMOVE -> {
                     if (changed(client, REMOVE, ids(query(), given)).isEmpty()) {
                         throw CommandFailure.failure(
@@ -96,6 +99,27 @@ public final class SubscriptionsCommand implements Callable<Integer> {
             }
         }
         return 0;
+    }
+
+    /** Returns the arguments of {@link #ADD}. Peers before 0.4.0 reject a priority, so null leaves it out. */
+    public static Value.Struct argumentsOfAdd(String query, Value.Struct arguments, @Nullable Priority priority) {
+        Value.Struct.Builder row =
+                Value.Struct.builder().put("query", Value.of(query)).put("args", arguments);
+        if (priority != null) {
+            row.put("priority", Value.of(priority.text()));
+        }
+        return Value.Struct.builder().put("row", row.build()).build();
+    }
+
+    /** Returns whether the subscription is new. */
+    private boolean add(StatementClient client, Value.Struct given) {
+        boolean isNew =
+                !changed(client, ADD, argumentsOfAdd(query(), given, priority)).isEmpty();
+        if (!isNew && priority != null) {
+            throw CommandFailure.failure(
+                    "the subscription exists, and keeps its priority; remove it first to give it another one");
+        }
+        return isNew;
     }
 
     private String query() {

@@ -191,10 +191,8 @@ final class ConnectOptions {
     }
 
     private static void subscribe(OpenDatabase database, SubscriptionQuery subscription) {
-        Value.Struct arguments = Value.Struct.builder()
-                .put("query", Value.of(subscription.query()))
-                .put("args", subscription.arguments())
-                .build();
+        Value.Struct arguments =
+                SubscriptionsCommand.argumentsOfAdd(subscription.query(), subscription.arguments(), null);
         try {
             database.execute(SubscriptionsCommand.ADD, arguments, ExecuteOptions.STANDARD)
                     .close();

@@ -48,7 +48,8 @@ class SubscriptionsTest {
             team.awaitCount(peer, "SELECT * FROM system:sync_subscriptions", 0);
             server.http().require("UPDATE orders SET late = true WHERE n = 7");
             server.http().require("INSERT INTO other DOCUMENTS ({'_id': 'a'})");
-            team.command(peer, "subscriptions", "add", "SELECT * FROM other");
+            team.command(peer, "subscriptions", "add", "--priority", "high", "SELECT * FROM other");
+            team.awaitCount(peer, "SELECT * FROM system:sync_subscriptions WHERE priority = 'high'", 1);
             team.awaitCount(peer, "SELECT _id FROM other", 1);
             assertThat(peer.http().require("SELECT _id FROM orders WHERE late").items())
                     .as("nobody asked for it")
