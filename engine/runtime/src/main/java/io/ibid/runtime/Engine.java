@@ -175,10 +175,6 @@ public final class Engine {
         try {
             SubscriptionQuery query = SubscriptionQuery.prepare(text, options, arguments);
             Subscription subscription = Subscription.open(database.sync().subscriptions(), loop, query, priority, text);
-            if (!query.isSystem()) {
-                // The loop adds the subscription later, but the caller's next EVICT must already retain its changes.
-                database.sync().deliveries().expectRemotePeer();
-            }
             refusedSubscriptions.accepted(text);
             return subscription;
         } catch (IbidException refusal) {

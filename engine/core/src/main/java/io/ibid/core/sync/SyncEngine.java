@@ -105,7 +105,8 @@ public final class SyncEngine {
                     () -> intercepted(writer),
                     new Access(config.peerKey(), config.isServer()),
                     new VersionVerifier(config.databaseId(), env.signatures()),
-                    new Subscriptions(routing, env.timers(), this::onSubscriptionsChanged),
+                    new Subscriptions(
+                            routing, env.timers(), deliveries::expectRemotePeer, this::onSubscriptionsChanged),
                     routing,
                     new TombstoneTtl(config.tombstoneTtlHours()),
                     peers,

@@ -17,6 +17,8 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The order of events among pages, logins and dials. The JavaScript tests have a real server. */
 class SyncCallsTest {
@@ -64,8 +66,14 @@ class SyncCallsTest {
         respond(acceptance(user));
     }
 
-    @Test
-    void an_eviction_directly_after_the_first_subscription_retains_undelivered_changes() {
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "sync.subscribe | SELECT * FROM cars",
+                "store.execute | INSERT INTO system:sync_subscriptions DOCUMENTS (:row)"
+            })
+    void an_eviction_directly_after_the_first_subscription_retains_undelivered_changes(String method, String query) {
         try (TestEngine alone = new TestEngine()) {
             alone.page
                     .send(
@@ -73,7 +81,8 @@ class SyncCallsTest {
                             struct("{'query': 'INSERT INTO cars DOCUMENTS (:car)', 'args': {'car': {'_id': 1}}}"))
                     .reply();
 
-            alone.page.send("sync.subscribe", struct("{'query': 'SELECT * FROM cars'}"));
+            alone.page.send(
+                    method, struct("{'query': '" + query + "', 'args': {'row': {'query': 'SELECT * FROM cars'}}}"));
             alone.page
                     .send("store.execute", struct("{'query': 'EVICT FROM cars WHERE true'}"))
                     .reply();

@@ -78,9 +78,9 @@ final class SubscriptionsCollection implements SystemCollection {
         if (!row.get("_id").equals(Value.MISSING) && !row.get("_id").equals(Value.of(id))) {
             throw invalid("its _id is derived from query and args; leave it out");
         }
-        subscriptions.quota().acquire(query);
+        subscriptions.admit(query);
         if (inserted.putIfAbsent(id, new SubscriptionStatus(query, priority, List.of(), false)) != null) {
-            subscriptions.quota().release(query);
+            subscriptions.release(query);
             if (policy == Target.Conflict.FAIL) {
                 throw new IbidException(
                         ErrorCode.QUERY_EVALUATION,
@@ -141,7 +141,7 @@ final class SubscriptionsCollection implements SystemCollection {
         }
         deleted.add(name);
         applyOnLoop(() -> subscriptions.remove(removed.query(), removed.priority()));
-        subscriptions.quota().release(removed.query());
+        subscriptions.release(removed.query());
         timers.after(0, () -> deleted.remove(name));
         return true;
     }

@@ -21,21 +21,39 @@ public final class Subscriptions {
     private final TreeMap<QueryKey, Counted> queries = new TreeMap<>();
     private final SubscriptionQuota quota = new SubscriptionQuota();
     private final RoutingFields routing;
+    private final Runnable onAdmitted;
     private final CoalescingTimer notification;
     private @Nullable SubscriptionQuery serverQuery;
 
     /** The number of references whose priority is not the normal one. */
     private int prioritized;
 
-    /** @param onChange called once for all changes that one task of the loop makes */
-    public Subscriptions(RoutingFields routing, Timers timers, Runnable onChange) {
+    /**
+     * @param onAdmitted called by the thread that admits a query of a synced collection
+     * @param onChange called once for all changes that one task of the loop makes
+     */
+    public Subscriptions(RoutingFields routing, Timers timers, Runnable onAdmitted, Runnable onChange) {
         this.routing = routing;
+        this.onAdmitted = onAdmitted;
         this.notification = new CoalescingTimer(timers, onChange);
     }
 
-    /** Any thread. A user's query must be admitted here before it is {@link #add added}. */
-    public SubscriptionQuota quota() {
-        return quota;
+    /**
+     * Admits a user's query, which the loop {@link #add adds} later. The store counts as one that syncs from this moment,
+     * so that the caller's next EVICT already retains undelivered changes. Any thread.
+     *
+     * @throws io.ibid.core.error.IbidException {@code query/unsupported} beyond the limits of subscriptions
+     */
+    public void admit(SubscriptionQuery query) {
+        quota.acquire(query);
+        if (!query.isSystem()) {
+            onAdmitted.run();
+        }
+    }
+
+    /** Frees the capacity that one call of {@link #admit} took. Any thread. */
+    public void release(SubscriptionQuery query) {
+        quota.release(query);
     }
 
     /** Subscribes with the normal priority. */
