@@ -123,6 +123,50 @@ final class SharedTillTest {
     }
 
     @Test
+    void a_search_finds_the_orders_of_the_present_user_only_and_a_hidden_one_again_after_a_restart() {
+        String insert =
+                "INSERT INTO orders DOCUMENTS ({'_id': {'shop': '%s', 'n': %d}, 'note': '%s', 'tags': ['hot']})";
+        rows(till, "CREATE FULLTEXT INDEX by_words ON orders (note)");
+        rows(till, "CREATE INDEX by_tag ON orders (DISTINCT tags)");
+        till.sync.registerSubscription("SELECT * FROM orders");
+        AtomicInteger observed = new AtomicInteger();
+        till.store.registerObserver(
+                "SELECT * FROM orders WHERE MATCH(note, 'creme')",
+                result -> observed.set(result.getItems().size()));
+        write(insert.formatted("north", 1, "Crème brûlée")).join();
+        till.sync.stop();
+        rows(till, insert.formatted("north", 2, "crème caramel"));
+        Wait.until(() -> observed.get() == 2);
+
+        logIn("ben", "south");
+        assertThat(searchOrders()).isEmpty();
+        Wait.until(() -> observed.get() == 0);
+        till.sync.start();
+        write(insert.formatted("south", 3, "CREME fraiche")).join();
+        assertThat(searchOrders()).containsExactly("{\"n\":3}");
+
+        till.close();
+        open();
+        assertThat(searchOrders()).containsExactly("{\"n\":3}");
+        till.sync.registerSubscription("SELECT * FROM orders");
+        logIn("ann", "north");
+        till.sync.start();
+        Wait.until(() -> rows(till, "SELECT * FROM orders").size() == 2);
+        assertThat(searchOrders()).containsExactly("{\"n\":1}", "{\"n\":2}");
+    }
+
+    /** Returns the numbers of the orders that a search finds, on which both indexes and a scan must agree. */
+    private List<String> searchOrders() {
+        String select = "SELECT _id.n AS n FROM orders USE INDEX '%s' WHERE %s ORDER BY _id.n";
+        List<String> scanned = rows(till, select.formatted("", "MATCH(note, 'creme')"));
+        assertThat(rows(till, select.formatted("by_words", "MATCH(note, 'creme')")))
+                .isEqualTo(scanned);
+        assertThat(rows(till, select.formatted("by_tag", "array_contains(tags, 'hot')")))
+                .isEqualTo(scanned);
+        return scanned;
+    }
+
+    @Test
     void a_refused_write_does_not_borrow_the_rights_of_the_next_user_who_can_discard_it() {
         rows(till, "UPDATE menu SET price = 1 WHERE _id = 'tea'");
         awaitUndelivered("change,visible,permissionDenied,ann");
