@@ -36,7 +36,19 @@ export interface Opening {
   isPending: boolean;
 }
 
-/** The first message to a worker. */
+/** Asks a worker that has no client yet to download and compile the Wasm. */
+export interface Compile {
+  task: 'compile';
+  version: string;
+  url: string;
+}
+
+/** The response to `Compile`, which has no module after a failure. */
+export interface Compiled {
+  module?: WebAssembly.Module;
+}
+
+/** The first message of a client to its worker. */
 export interface Start {
   task: 'open' | 'delete';
   version: string;

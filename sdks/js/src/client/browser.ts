@@ -1,49 +1,15 @@
 import { names, type PageProbe, type Start, type ToPage, type ToWorker, VERSION } from '../protocol.ts';
 import { locateAsset } from './assets.ts';
 import { isIos, suspendWhileHidden } from './background.ts';
-import {
-  bodyOf,
-  download,
-  hasWasmFeatures,
-  type Platform,
-  request,
-  WASM_REQUIREMENT,
-  type WorkerHandle,
-} from './platform.ts';
+import { download, hasWasmFeatures, type Platform, WASM_REQUIREMENT, type WorkerHandle } from './platform.ts';
+import { compileInSpare, startSpare, takeSpare } from './spare.ts';
 
 /** The URLs from which a worker may start, best first. */
 let scripts: string[] = [];
 
-/** A worker that has started while the Wasm loads. The first client takes it. */
-let spare: Worker | undefined;
-
-/** As in the Wasm's loader. A module that is compiled without them copies its strings by the character. */
-const COMPILE_OPTIONS = { builtins: ['js-string'] };
-
-function startSpare(script: string): void {
-  try {
-    const worker = new Worker(script, { name: 'ibid' });
-    worker.addEventListener('error', (event) => {
-      event.preventDefault();
-      spare = spare === worker ? undefined : spare;
-    });
-    spare = worker;
-  } catch {
-    // The client's own attempt reports the cause.
-  }
-}
-
-/** Compiles the Wasm off the page's thread during its download, which also lets the browser cache the code. All workers of the page share the module. */
-async function compileWhileLoading(location: string | URL | Request): Promise<Start['wasm']> {
-  const compile: (source: Promise<Response>, options: object) => Promise<WebAssembly.Module> =
-    WebAssembly.compileStreaming;
-  const response = await request(location instanceof Request ? location.clone() : location);
-  if (response.headers.get('content-type') !== 'application/wasm') {
-    return bodyOf(response);
-  }
-  // The page's policy may forbid what the worker's allows. Otherwise the worker reports the cause.
-  return compile(Promise.resolve(response), COMPILE_OPTIONS).catch(() => download(location));
-}
+// Bundlers recognise `new URL(literal, import.meta.url)`, and copy the file.
+const locateWasm = () => locateAsset('ibid.wasm', new URL('./ibid.wasm', import.meta.url));
+const locateScript = () => locateAsset('ibid-worker.js', new URL('./ibid-worker.js', import.meta.url));
 
 class BrowserWorker implements WorkerHandle {
   readonly #start: Start;
@@ -114,8 +80,7 @@ class BrowserWorker implements WorkerHandle {
       return;
     }
     const { signal } = this.#terminated;
-    const worker = spare ?? new Worker(script, { name: 'ibid' });
-    spare = undefined;
+    const worker = takeSpare() ?? new Worker(script, { name: 'ibid' });
     let hasStarted = false;
     const onMessage = ({ data }: MessageEvent<ToPage>) => {
       hasStarted = true;
@@ -185,16 +150,19 @@ export const browser: Platform = {
     return parts.join('/') || '/';
   },
 
-  // Bundlers recognise `new URL(literal, import.meta.url)`, and copy the file.
-  readWasm: async (location) =>
-    compileWhileLoading(location ?? (await locateAsset('ibid.wasm', new URL('./ibid.wasm', import.meta.url)))),
+  /** If the spare worker fails for any reason, the page downloads the bytes, and so reports a missing file. */
+  async readWasm(given) {
+    const location = given ?? (await locateWasm());
+    startSpare(await locateScript());
+    // A worker cannot be sent a request with its headers.
+    const module = location instanceof Request ? undefined : await compileInSpare(new Request(location).url);
+    return module ?? download(location);
+  },
 
   /** A copy of the script serves when the package is on another origin, and when a worker restarts offline or after an update of the site. */
   async prepare() {
-    const url = await locateAsset('ibid-worker.js', new URL('./ibid-worker.js', import.meta.url));
-    if (url.origin === globalThis.origin && !spare) {
-      startSpare(url.href);
-    }
+    const url = await locateScript();
+    startSpare(url);
     const copy = URL.createObjectURL(new Blob([await download(url)], { type: 'text/javascript' }));
     scripts = url.origin === globalThis.origin ? [url.href, copy] : [copy];
   },

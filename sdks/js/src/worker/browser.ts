@@ -2,7 +2,7 @@
 
 import { decode } from '../cbor.ts';
 import { messageOf } from '../errors.ts';
-import { names, type Start, type ToPage, type ToWorker, VERSION } from '../protocol.ts';
+import { type Compile, type Compiled, names, type Start, type ToPage, type ToWorker, VERSION } from '../protocol.ts';
 import { runDeletion, withTabsClosed } from './deletion.ts';
 import { deleteDisk, openDisk } from './disk-browser.ts';
 import { announce, campaign, tryHold } from './election.ts';
@@ -12,6 +12,9 @@ import { findRoot } from './opfs.ts';
 import { Follower, serveFollowers } from './relay.ts';
 import { type Join, termsOf } from './terms.ts';
 import { type OpenOptions, openEngine } from './wasm.ts';
+
+/** As in the Wasm's loader. A module that is compiled without them copies its strings by the character. */
+const COMPILE_OPTIONS = { builtins: ['js-string'] };
 
 const scope = self as unknown as DedicatedWorkerGlobalScope;
 const toPage = (message: ToPage) => scope.postMessage(message);
@@ -93,13 +96,33 @@ async function share(start: Start, root: FileSystemDirectoryHandle): Promise<voi
   await announce(options.directory, worker);
 }
 
-scope.onmessage = ({ data: start }: MessageEvent<Start>) => {
-  if (start.version !== VERSION) {
-    // The site was updated since the page loaded. The page now starts its copy of the old script.
-    throw new Error(`the worker has version ${VERSION}, and its page ${start.version}`);
+/** The browser caches the code only of a module that is compiled from its response. All workers of the page share the module. */
+async function compile(url: string): Promise<void> {
+  const compileStreaming: (source: Promise<Response>, options: object) => Promise<WebAssembly.Module> =
+    WebAssembly.compileStreaming;
+  try {
+    scope.postMessage({ module: await compileStreaming(fetch(url), COMPILE_OPTIONS) } satisfies Compiled);
+  } catch {
+    // The page now downloads the bytes. That download, or their compilation, reports a lasting cause.
+    scope.postMessage({} satisfies Compiled);
   }
+}
+
+function begin(start: Start): void {
   scope.onmessage = ({ data }) => receive(data);
   scope.addEventListener('error', (event) => crash(start, event, event.error ?? event.message));
   scope.addEventListener('unhandledrejection', (event) => crash(start, event, event.reason));
   run(start);
+}
+
+scope.onmessage = ({ data }: MessageEvent<Compile | Start>) => {
+  if (data.version !== VERSION) {
+    // The site was updated since the page loaded. The page now starts its copy of the old script.
+    throw new Error(`the worker has version ${VERSION}, and its page ${data.version}`);
+  }
+  if (data.task === 'compile') {
+    compile(data.url);
+  } else {
+    begin(data);
+  }
 };

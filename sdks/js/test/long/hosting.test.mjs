@@ -71,6 +71,20 @@ for (const name of browsers) {
       await assertExampleRuns(await serve(t, { root: exampleApp(`${other}/${DIST}/index.js`) }));
     });
 
+    await t.test("the page's own thread fetches the Wasm only if its type prevents streaming", async (t) => {
+      for (const [type, fetchesOfPage] of [
+        ['application/wasm', 0],
+        ['application/octet-stream', 1],
+      ]) {
+        const headers = (path) => (path.endsWith('.wasm') ? { 'content-type': type } : {});
+        const tab = await openCounter(await runtime.tab(await serve(t, { headers })), 'streaming');
+        assert.equal(await incrementIn(tab), 1);
+        const fetched = await tab.run(() => performance.getEntriesByType('resource').map(({ name }) => name));
+        assert.equal(fetched.filter((url) => url.endsWith('.wasm')).length, fetchesOfPage, type);
+        await tab.close();
+      }
+    });
+
     await t.test('a policy that forbids the engine is named', async (t) => {
       for (const [policy, message] of [
         ["script-src 'self'", /wasm-unsafe-eval/],
