@@ -140,12 +140,21 @@ final class NaiveAdditions {
             BigDecimal power = root.pow((int) Math.abs(y), digits);
             double fraction = Math.abs(y) % 1;
             for (int bit = 0; bit < 100 && fraction > 0; bit++, fraction = 2 * fraction % 1) {
-                root = root.sqrt(digits);
+                root = squareRoot(root, digits);
                 power = fraction < 0.5 ? power : power.multiply(root, digits);
             }
             near = (y < 0 ? BigDecimal.ONE.divide(power, digits) : power).doubleValue();
         }
         return Value.of(isNegative ? -near : near);
+    }
+
+    /** Newton's method, because this oracle also runs in Wasm, which lacks {@link BigDecimal#sqrt}. */
+    private static BigDecimal squareRoot(BigDecimal square, MathContext digits) {
+        BigDecimal root = new BigDecimal(Math.sqrt(square.doubleValue()));
+        for (int correctDigits = 15; correctDigits < digits.getPrecision(); correctDigits *= 2) {
+            root = root.add(square.divide(root, digits)).divide(BigDecimal.valueOf(2), digits);
+        }
+        return root;
     }
 
     private static Value range(Value start, Value end, Value step) {
