@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { brotliCompressSync } from 'node:zlib';
 import { build, createServer } from 'vite';
 import { browsers, launch, until } from '../support/harness.mjs';
 import { project, readmeExample, serve, temporaryFolder } from '../support/project.mjs';
@@ -24,6 +25,13 @@ function appWithScriptIn(folder) {
   cpSync(join(root, DIST, 'index.js'), join(root, folder, 'sdk.js'));
   return root;
 }
+
+test("a browser's download stays below 1.2 MB with brotli", () => {
+  const bytes = ['index.js', 'ibid-worker.js', 'ibid.wasm']
+    .map((file) => brotliCompressSync(readFileSync(join(project(), DIST, file))).length)
+    .reduce((sum, size) => sum + size);
+  assert(bytes < 1_200_000, `the download has ${bytes} bytes`);
+});
 
 for (const name of browsers) {
   test(`hosting the package for ${name}`, async (t) => {
