@@ -6,6 +6,7 @@
 #include <semaphore.h>
 #include <setjmp.h>
 #include <signal.h>
+#include <stdatomic.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -500,6 +501,13 @@ static void leaked_handles(void) {
     ibid_queue_close(hog);
 }
 
+/* No limit foresees that these 3 MB become 18 MB of JSON. The bytes are a string of control characters in CBOR. */
+static void overfill_heap(void) {
+    char *growing = nested("{\"cbor\": {\"$binary\": \"egAtxsEB", "AQEB", 1000000, "", "", "\"}}");
+    EXPECT(call("json.write", growing), IBID_ERROR, "The heap of Ibid is full");
+    free(growing);
+}
+
 static void full_heap(void) {
     CHECK(setenv("IBID_HEAP_MB", "much", 1) == 0);
     EXPECT(ibid_queue_open(&queue, &answer), IBID_ERROR, "IBID_HEAP_MB");
@@ -514,12 +522,30 @@ static void full_heap(void) {
     many_watches();
     unread_messages();
     leaked_handles();
-
-    /* No limit foresees that these 3 MB become 18 MB of JSON. The bytes are a string of control characters in CBOR. */
-    char *growing = nested("{\"cbor\": {\"$binary\": \"egAtxsEB", "AQEB", 1000000, "", "", "\"}}");
-    EXPECT(call("json.write", growing), IBID_ERROR, "The heap of Ibid is full");
-    free(growing);
+    overfill_heap();
     EXPECT(execute(INSERT), IBID_REPLY, "commit");
+    close_database();
+}
+
+static atomic_bool is_overfilling = true;
+
+static void *insert_while_overfilling(void *unused) {
+    while (is_overfilling) {
+        EXPECT(execute(QUERY("INSERT INTO cars DOCUMENTS ({'text': repeat('x', 2000)})")), IBID_REPLY, "commit");
+    }
+    return unused;
+}
+
+static void writes_beside_a_full_heap(void) {
+    EXPECT(ibid_set_heap_limit(32 << 20, &answer), IBID_REPLY, "");
+    open_database();
+    pthread_t writer = start(insert_while_overfilling, 1 << 20);
+    for (int i = 0; i < 50; i++) {
+        overfill_heap();
+    }
+    is_overfilling = false;
+    CHECK(pthread_join(writer, NULL) == 0);
+    stays_writable();
     close_database();
 }
 
@@ -538,13 +564,10 @@ int main(int count, char **arguments) {
     const struct {
         const char *name;
         void (*run)(void);
-    } cases[] = {{"bad_input", bad_input},
-                 {"threads", threads},
-                 {"small_stacks", small_stacks},
-                 {"signals_and_locale", signals_and_locale},
-                 {"folder_in_utf8", folder_in_utf8},
-                 {"fork_and_exit", fork_and_exit},
-                 {"full_heap", full_heap}};
+    } cases[] = {{"bad_input", bad_input},           {"threads", threads},
+                 {"small_stacks", small_stacks},     {"signals_and_locale", signals_and_locale},
+                 {"folder_in_utf8", folder_in_utf8}, {"fork_and_exit", fork_and_exit},
+                 {"full_heap", full_heap},           {"writes_beside_a_full_heap", writes_beside_a_full_heap}};
     for (size_t i = 0; count == 2 && i < sizeof cases / sizeof *cases; i++) {
         if (strcmp(arguments[1], cases[i].name) == 0) {
             cases[i].run();

@@ -1,6 +1,7 @@
 package io.ibid.bridge;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ibid.testkit.Command;
 import io.ibid.testkit.NativeLibrary;
@@ -48,6 +49,14 @@ class HeaderTest {
                 .errorsTo(errors)
                 .run();
         assertThat(result).as(Files.readString(errors)).isEqualTo(new Command.Result(0, ""));
+    }
+
+    /** Which allocation fails is up to the collector, and only that of the image has a rule for it. */
+    @Test
+    @Tag("long")
+    void aCallThatOverfillsTheImagesHeapFailsAlone() throws Exception {
+        assumeTrue(NativeLibrary.isImage(), "only ./ibid test --long native builds images");
+        passesWithoutWritingToStdout("writes_beside_a_full_heap");
     }
 
     @Test

@@ -242,8 +242,9 @@ class MetadataTest {
     void the_substituted_members_of_ibid_and_its_libraries_exist() throws Exception {
         List<Source> image = Source.in(ImageScripts.FOLDER.resolve("src/java"));
         List<String> checked = new ArrayList<>();
-        for (Source source :
-                image.stream().filter(it -> !it.name().startsWith("Jdk")).toList()) {
+        for (Source source : image.stream()
+                .filter(it -> !it.name().matches("(Jdk|Collector).*"))
+                .toList()) {
             for (String block : source.find("(?s)@TargetClass\\((.*?\\n    })")) {
                 Source target = new Source(source.name(), block);
                 List<String> named = target.find("^className = \"(.*)\"");
