@@ -152,7 +152,7 @@ run_part() {
 # --- Which sources are checked --------------------------------------------------------------------------------------
 
 # All sources of this commit have passed the formatter and Error Prone. Any later commit that has passed the suite may replace it.
-checked_commit=fba5e8000db7af691fff140d1411e6ff21ff64e2
+checked_commit=a0c129f622e4bd5d62370100f7b14e83e9ec3f6d
 
 # Limits the formatter, and Error Prone in tests, to the sources with the name of one that differs from the checked commit.
 # All sources are checked if the clone lacks that commit, or if the names would not fit into an argument.
