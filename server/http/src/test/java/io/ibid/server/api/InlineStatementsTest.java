@@ -194,13 +194,15 @@ public final class InlineStatementsTest {
     @Test
     void a_delegate_runs_a_write_and_the_caller_runs_one_that_the_delegate_rejects() {
         try (OpenDatabase database = OpenDatabase.open(DatabaseOptions.peer(directory, "demo"))) {
-            assertThat(writingThread(database, work -> new Thread(work, "delegate").start())
-                            .getName())
-                    .isEqualTo("delegate");
-            assertThat(writingThread(database, work -> {
-                        throw new RejectedExecutionException();
-                    }))
-                    .isSameAs(Thread.currentThread());
+            Executor accepting = work -> new Thread(work, "delegate").start();
+            Executor rejecting = work -> {
+                throw new RejectedExecutionException();
+            };
+            Thread caller = Thread.currentThread();
+
+            // A thread that holds the write lock already, such as a worker after the opening, runs the write instead.
+            Wait.until(() -> writingThread(database, accepting).getName().equals("delegate"));
+            Wait.until(() -> writingThread(database, rejecting).equals(caller));
         }
     }
 
