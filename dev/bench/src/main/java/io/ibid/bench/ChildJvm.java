@@ -12,10 +12,15 @@ public final class ChildJvm extends ChildProgram {
 
     /** @param options for the JVM */
     public ChildJvm(Class<?> program, List<String> options, Object... arguments) throws IOException {
-        super("the process of " + program.getSimpleName(), builder(program, options, arguments));
+        this(System.getProperty("java.class.path"), program, options, arguments);
     }
 
-    private static ProcessBuilder builder(Class<?> program, List<String> options, Object... arguments) {
+    public ChildJvm(String classPath, Class<?> program, List<String> options, Object... arguments) throws IOException {
+        super("the process of " + program.getSimpleName(), builder(classPath, program, options, arguments));
+    }
+
+    private static ProcessBuilder builder(
+            String classPath, Class<?> program, List<String> options, Object... arguments) {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         for (String flag : ManagementFactory.getRuntimeMXBean().getInputArguments()) {
@@ -24,7 +29,7 @@ public final class ChildJvm extends ChildProgram {
             }
         }
         command.addAll(options);
-        command.addAll(List.of("-Dibid.log=WARN", "-cp", System.getProperty("java.class.path"), program.getName()));
+        command.addAll(List.of("-Dibid.log=WARN", "-cp", classPath, program.getName()));
         for (Object argument : arguments) {
             command.add(argument.toString());
         }

@@ -20,7 +20,7 @@ final class AppProcess implements AutoCloseable {
     private final ChildJvm jvm;
 
     AppProcess(Path folder, StoreVariant store, List<String> jvmOptions) throws IOException {
-        jvm = new ChildJvm(App.class, jvmOptions, folder, store);
+        jvm = new ChildJvm(AppClassPath.find(), App.class, jvmOptions, folder, store);
     }
 
     long call(String command) {
