@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -57,7 +58,8 @@ public final class SmallPeerInfo {
     private final Database database;
     private final Presence presence;
     private final Env env;
-    private final SubscriptionQuery own;
+    private final Supplier<SubscriptionQuery> ownQuerySupplier = this::ownQuery;
+    private @Nullable SubscriptionQuery ownQuery;
     private boolean isEnabled = true;
     private String metadata = PeerDescription.NO_METADATA;
     private @Nullable Reported reported;
@@ -70,13 +72,20 @@ public final class SmallPeerInfo {
         this.database = database;
         this.presence = presence;
         this.env = env;
-        this.own = SubscriptionQuery.prepare(
-                OWN,
-                StatementOptions.FLEXIBLE,
-                Value.Struct.builder()
-                        .put("device", Value.of(presence.own().toString()))
-                        .build());
         presence.whenChanged(this::update);
+    }
+
+    /** Returns the subscription to this device's document. Preparing it would slow down the opening of a database. */
+    private SubscriptionQuery ownQuery() {
+        if (ownQuery == null) {
+            ownQuery = SubscriptionQuery.prepare(
+                    OWN,
+                    StatementOptions.FLEXIBLE,
+                    Value.Struct.builder()
+                            .put("device", Value.of(presence.own().toString()))
+                            .build());
+        }
+        return ownQuery;
     }
 
     /**
@@ -93,7 +102,7 @@ public final class SmallPeerInfo {
 
     private void update() {
         PeerDescription self = isEnabled ? presence.description() : null;
-        database.sync().subscriptions().setServerQuery(self == null ? null : own);
+        database.sync().subscriptions().setServerQuery(self == null ? null : ownQuerySupplier);
         Reported now = self != null && presence.graph().hasServer() ? new Reported(self, metadata) : null;
         if (!Objects.equals(now, reported)) {
             reported = now;

@@ -31,12 +31,21 @@ public final class Processes {
      * command.
      */
     public static Optional<Instant> startOf(long id) {
-        return Optional.ofNullable(findInHandle("of", long.class))
-                .flatMap(of -> (Optional<?>) of.call(null, id))
-                .map(process -> OptionalMethod.require(HANDLE, "info").call(process))
-                .filter(info -> detail(info, "command").isPresent())
-                .flatMap(info -> detail(info, "startInstant"))
-                .map(Instant.class::cast);
+        OptionalMethod of = findInHandle("of", long.class);
+        return of == null ? Optional.empty() : ((Optional<?>) of.call(null, id)).flatMap(Processes::startOfHandle);
+    }
+
+    /** Returns when this process started. In a new JVM, this is much faster than {@link #startOf}. */
+    public static Optional<Instant> currentStart() {
+        OptionalMethod current = findInHandle("current");
+        return current == null ? Optional.empty() : startOfHandle(current.call(null));
+    }
+
+    private static Optional<Instant> startOfHandle(Object process) {
+        Object info = OptionalMethod.require(HANDLE, "info").call(process);
+        return detail(info, "command").isPresent()
+                ? Optional.ofNullable((Instant) detail(info, "startInstant").orElse(null))
+                : Optional.empty();
     }
 
     private static @Nullable OptionalMethod findInHandle(String name, Class<?>... parameters) {

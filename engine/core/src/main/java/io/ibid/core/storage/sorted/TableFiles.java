@@ -8,6 +8,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Queue;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -40,7 +41,7 @@ final class TableFiles implements AutoCloseable {
 
     /** Opens the tables that the manifest names. If all are there, deletes the others, which a crash has left. */
     List<Run> recover(Manifest manifest) throws IOException {
-        Set<TableName> unclaimed = new LinkedHashSet<>(TableName.in(folder));
+        Set<TableName> unclaimed = new TreeSet<>(TableName.in(folder));
         continueNumbersAfter(manifest);
         List<Run> runs = new ArrayList<>();
         for (Run.Descriptor run : manifest.runs()) {
@@ -61,8 +62,11 @@ final class TableFiles implements AutoCloseable {
 
     /** Gives new tables numbers that neither the manifest nor a file has. */
     void continueNumbersAfter(Manifest manifest) throws IOException {
-        lastNumber.set(
-                TableName.in(folder).stream().mapToLong(TableName::number).reduce(manifest.lastTable(), Math::max));
+        long last = manifest.lastTable();
+        for (TableName name : TableName.in(folder)) {
+            last = Math.max(last, name.number());
+        }
+        lastNumber.set(last);
     }
 
     Table open(Table.Descriptor descriptor) throws IOException {

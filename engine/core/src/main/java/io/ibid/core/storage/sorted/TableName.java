@@ -4,7 +4,7 @@ import io.ibid.core.storage.file.FileNames;
 import io.ibid.core.storage.file.Folder;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.Collections;
 import java.util.List;
 
 /**
@@ -14,7 +14,7 @@ import java.util.List;
  *     lost
  * @param number unique in the store
  */
-record TableName(long recency, long number) {
+record TableName(long recency, long number) implements Comparable<TableName> {
     /** The recency of a table that only an old snapshot reads. Its values may be outdated, so a salvage ignores it. */
     static final long SPILLED = 0;
 
@@ -34,8 +34,14 @@ record TableName(long recency, long number) {
                 names.add(new TableName(Long.parseLong(recency), Long.parseLong(number)));
             }
         }
-        names.sort(Comparator.comparingLong(TableName::recency).thenComparingLong(TableName::number));
+        Collections.sort(names);
         return names;
+    }
+
+    /** Orders the oldest table first. */
+    @Override
+    public int compareTo(TableName other) {
+        return recency != other.recency ? Long.compare(recency, other.recency) : Long.compare(number, other.number);
     }
 
     String file() {

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,7 +24,7 @@ public final class Subscriptions {
     private final RoutingFields routing;
     private final Runnable onAdmitted;
     private final CoalescingTimer notification;
-    private @Nullable SubscriptionQuery serverQuery;
+    private @Nullable Supplier<SubscriptionQuery> serverQuery;
 
     /** The number of references whose priority is not the normal one. */
     private int prioritized;
@@ -109,8 +110,11 @@ public final class Subscriptions {
         return counted == null ? null : counted.references().firstKey();
     }
 
-    /** Sets or clears the one internal query that is sent to servers only. It is not listed in {@link #queries}. */
-    public void setServerQuery(@Nullable SubscriptionQuery query) {
+    /**
+     * Sets or clears the one internal query that is sent to servers only. It is not listed in {@link #queries}. The
+     * supplier is first called when a server is connected.
+     */
+    public void setServerQuery(@Nullable Supplier<SubscriptionQuery> query) {
         if (!Objects.equals(query, serverQuery)) {
             serverQuery = query;
             notification.schedule(0);
@@ -136,7 +140,7 @@ public final class Subscriptions {
     public List<SubscriptionQuery> queriesFor(RemotePeer remote) {
         List<SubscriptionQuery> result = queries();
         if (serverQuery != null && remote.isServer()) {
-            result.add(serverQuery);
+            result.add(serverQuery.get());
         }
         return result;
     }

@@ -31,7 +31,7 @@ record LockOwner(long pid, String signature) {
     private static final Pattern TEXT = Pattern.compile("([0-9]{1,18})\\s*(.*)", Pattern.DOTALL);
 
     private static final long OWN_ID = Processes.currentId();
-    private static final Optional<Instant> OWN_START = Processes.startOf(OWN_ID);
+    private static final Optional<Instant> OWN_START = Processes.currentStart();
 
     static LockOwner thisProcess(Path file) throws IOException {
         return new LockOwner(OWN_ID, signature(OWN_START, file));
