@@ -2,11 +2,11 @@ package io.ibid;
 
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.error.IbidException;
-import io.ibid.peer.app.AppMetadata;
 import io.ibid.peer.runtime.Device;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.sdk.Stages;
 import io.ibid.peer.sdk.Watches;
+import io.ibid.runtime.device.AppMetadata;
 import io.ibid.serialization.DittoJsonSerializable;
 import java.util.Map;
 import java.util.Objects;

@@ -1,10 +1,10 @@
 package io.ibid;
 
 import io.ibid.core.error.IbidException;
-import io.ibid.peer.app.AppMetadata;
 import io.ibid.peer.app.SmallPeerInfo;
 import io.ibid.peer.platform.MainThread;
 import io.ibid.peer.runtime.OpenDatabase;
+import io.ibid.runtime.device.AppMetadata;
 import io.ibid.serialization.DittoJsonSerializable;
 import java.util.Map;
 import java.util.Objects;

@@ -2,7 +2,7 @@ package io.ibid;
 
 import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Json;
-import io.ibid.peer.app.AppMetadata;
+import io.ibid.runtime.device.AppMetadata;
 import io.ibid.serialization.DittoJsonSerializable;
 import java.util.Map;
 import java.util.Objects;

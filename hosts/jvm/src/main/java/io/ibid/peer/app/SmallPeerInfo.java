@@ -7,6 +7,7 @@ import io.ibid.core.value.Json;
 import io.ibid.peer.disk.DurableDirectory;
 import io.ibid.peer.encryption.SealedFile;
 import io.ibid.peer.runtime.OpenDatabase;
+import io.ibid.runtime.device.AppMetadata;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

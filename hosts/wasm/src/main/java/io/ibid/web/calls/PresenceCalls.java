@@ -7,10 +7,10 @@ import io.ibid.core.value.Value;
 import io.ibid.runtime.Engine;
 import io.ibid.runtime.EngineHost;
 import io.ibid.runtime.calls.Calls;
+import io.ibid.runtime.device.AppMetadata;
 import io.ibid.runtime.device.DeviceName;
 import io.ibid.runtime.device.Machine;
 import io.ibid.runtime.sync.PresenceJson;
-import io.ibid.runtime.threshold.SdkThreshold;
 import io.ibid.runtime.version.Release;
 
 /**
@@ -45,9 +45,9 @@ final class PresenceCalls {
         });
         calls.register(
                 "presence.checkMetadata",
-                request -> request.reply(Value.of(MetadataArgument.of(request, SdkThreshold.APP_PEER_METADATA_BYTES))));
+                request -> request.reply(Value.of(MetadataArgument.of(request, AppMetadata.PEER))));
         calls.register("presence.metadata", watch -> {
-            metadata = MetadataArgument.of(watch, SdkThreshold.APP_PEER_METADATA_BYTES);
+            metadata = MetadataArgument.of(watch, AppMetadata.PEER);
             introduce();
         });
         database.presence().whenChanged(graph::refresh);

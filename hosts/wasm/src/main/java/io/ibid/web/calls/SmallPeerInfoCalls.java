@@ -6,7 +6,7 @@ import io.ibid.core.store.LocalState;
 import io.ibid.core.value.Value;
 import io.ibid.runtime.calls.Call;
 import io.ibid.runtime.calls.Calls;
-import io.ibid.runtime.threshold.SdkThreshold;
+import io.ibid.runtime.device.AppMetadata;
 
 /**
  * The calls that control the application's part of this device's report to servers. The metadata is kept in the local
@@ -36,10 +36,7 @@ final class SmallPeerInfoCalls {
 
     private void setMetadata(Call request) {
         LocalState.Update update = new LocalState.Update()
-                .put(
-                        NAMESPACE,
-                        METADATA,
-                        Value.of(MetadataArgument.of(request, SdkThreshold.APP_SMALL_PEER_INFO_BYTES)));
+                .put(NAMESPACE, METADATA, Value.of(MetadataArgument.of(request, AppMetadata.SMALL_PEER_INFO)));
         database.localState().update(update, failure -> {
             if (failure == null) {
                 apply();

@@ -1,4 +1,4 @@
-package io.ibid.peer.app;
+package io.ibid.runtime.device;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
