@@ -1,6 +1,7 @@
 package io.ibid.acceptance.processes;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ibid.core.value.Value;
 import io.ibid.testkit.Wait;
@@ -63,6 +64,20 @@ class SubscriptionsTest {
             assertThat(received(peer))
                     .as("bytes received since the restart, of %s bytes of orders", ORDERS * ORDER_BYTES)
                     .isLessThan(ORDERS * ORDER_BYTES / 10);
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void a_priority_that_would_have_no_effect_is_an_error() throws Exception {
+        String query = "SELECT * FROM orders";
+        try (Team team = new Team(folder)) {
+            Child peer = team.peer("peer", "--subscribe", query);
+            assertThatThrownBy(() -> team.command(peer, "subscriptions", "add", "--priority", "high", query))
+                    .hasMessageContaining("keeps its priority");
+            assertThatThrownBy(() -> team.command(peer, "subscriptions", "remove", "--priority", "high", query))
+                    .hasMessageContaining("--priority goes only with add");
+            team.awaitCount(peer, "SELECT * FROM system:sync_subscriptions WHERE priority = 'normal'", 1);
         }
     }
 
