@@ -12,6 +12,7 @@ import io.ibid.core.store.image.Metadata;
 import io.ibid.peer.disk.DurableDirectory;
 import io.ibid.peer.runtime.folder.DatabaseDirectory;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
+import io.ibid.peer.runtime.folder.FileTree;
 import io.ibid.peer.runtime.folder.FormatMarker;
 import io.ibid.runtime.encryption.EncryptionKey;
 import io.ibid.server.backup.BackupFile;
@@ -28,7 +29,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
-import java.util.Objects;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -172,26 +172,46 @@ public final class ArchiveRestore {
         if (later != null) {
             shortfalls.add(lacksTimeline(mainId, later.timeline(), newest));
         }
-        Map<String, Integer> others = build(main, newest, staging);
+        Map<String, Integer> others = build(main, newest, SegmentReplay.OnDamage.FAIL, staging);
         for (var other : others.entrySet()) {
             History history = historyOf(other.getKey(), other.getValue());
-            Generation generation = history.newestAt(untilUs, newest.timeline());
-            if (generation == null) {
-                generation = history.newestAt(untilUs, null);
-                if (generation != null) {
-                    shortfalls.add(lacksTimeline(other.getKey(), newest.timeline(), generation));
+            requireNoRival(history, newest.timeline());
+            try {
+                buildFurther(history, newest.timeline(), staging);
+            } catch (IbidException e) {
+                if (e.code() != ErrorCode.STORE_CORRUPT) {
+                    throw e;
                 }
-            }
-            if (generation != null) {
-                build(history, generation, staging);
-            } else if (history.firstBaseAfter(untilUs) != null) {
-                throw beginsLater(history);
-            } else {
-                shortfalls.add(other.getKey()
-                        + ": the archive has no complete base of it, so the server lists it as"
-                        + " unavailable until you drop it");
+                FileTree.delete(staging.folderOf(other.getKey()));
+                leaveOut(history, String.valueOf(e.getMessage()));
             }
         }
+    }
+
+    /** Builds a database other than the main one. Whatever it lacks is a shortfall, and spoils no other database. */
+    private void buildFurther(History history, String timeline, RestoreStaging staging) throws IOException {
+        Generation generation = history.newestAt(untilUs, timeline);
+        if (generation == null) {
+            generation = history.newestAt(untilUs, null);
+            if (generation != null) {
+                shortfalls.add(lacksTimeline(history.files().id(), timeline, generation));
+            }
+        }
+        if (generation != null) {
+            build(history, generation, SegmentReplay.OnDamage.END_EARLY, staging);
+            return;
+        }
+        Instant first = history.firstBaseAfter(untilUs);
+        leaveOut(
+                history,
+                first == null
+                        ? "the archive has no complete base of it"
+                        : "the earliest time to which the archive can restore it is " + first);
+    }
+
+    private void leaveOut(History history, String cause) {
+        shortfalls.add(
+                history.files().id() + ": " + cause + ", so the server lists it as unavailable until you drop it");
     }
 
     private static String lacksTimeline(String id, String timeline, Generation used) {
@@ -204,7 +224,7 @@ public final class ArchiveRestore {
         return new History(database, listing.getOrDefault(database, new TreeSet<>()));
     }
 
-    /** Returns the main database's generation for the time. Never guesses between servers that ran side by side. */
+    /** Returns the main database's generation for the time. */
     private Generation chooseTimeline(History main) {
         Map<String, History.Timeline> timelines = main.timelines();
         if (request.timeline() != null && !timelines.containsKey(request.timeline())) {
@@ -215,20 +235,31 @@ public final class ArchiveRestore {
         if (newest == null) {
             throw beginsLater(main);
         }
-        History.Timeline chosen = Objects.requireNonNull(timelines.get(newest.timeline()));
+        requireNoRival(main, newest.timeline());
+        if (timelines.size() > 1) {
+            notes.add("used the timeline " + newest.timeline() + " of " + timelines.values());
+        }
+        return newest;
+    }
+
+    /**
+     * Never guesses between servers that ran side by side. Each database is checked, because an idle one shows only
+     * every hour that its server still runs.
+     */
+    private void requireNoRival(History history, String timeline) {
+        Map<String, History.Timeline> timelines = history.timelines();
+        History.Timeline chosen = timelines.get(timeline);
+        if (request.timeline() != null || chosen == null) {
+            return;
+        }
         List<History.Timeline> rivals = timelines.values().stream()
-                .filter(timeline ->
-                        timeline.equals(chosen) || (timeline.fromUs() <= untilUs && timeline.overlaps(chosen)))
+                .filter(other -> other.equals(chosen) || (other.fromUs() <= untilUs && other.overlaps(chosen)))
                 .toList();
-        if (request.timeline() == null && rivals.size() > 1) {
+        if (rivals.size() > 1) {
             throw new IbidException(
                     ErrorCode.VALIDATION,
                     "several servers have written to it side by side; choose one with --timeline ID: " + rivals);
         }
-        if (timelines.size() > 1) {
-            notes.add("used the timeline " + chosen.id() + " of " + timelines.values());
-        }
-        return newest;
     }
 
     private IbidException beginsLater(History history) {
@@ -242,14 +273,16 @@ public final class ArchiveRestore {
     }
 
     /** Builds a database from its newest intact base, and returns the further databases that it lists. */
-    private Map<String, Integer> build(History history, Generation newest, RestoreStaging staging) throws IOException {
+    private Map<String, Integer> build(
+            History history, Generation newest, SegmentReplay.OnDamage onDamage, RestoreStaging staging)
+            throws IOException {
         String id = history.files().id();
         List<Generation> ancestry = history.ancestry(newest);
         Path download = staging.folderOf(".base").resolve("backup");
         DurableDirectory.createPrivate(staging.folderOf(".base"));
         int baseIndex = downloadBase(history.files(), ancestry, download);
-        SegmentReplay replay =
-                new SegmentReplay(history, ancestry.subList(0, baseIndex + 1).reversed(), untilUs, notes, shortfalls);
+        SegmentReplay replay = new SegmentReplay(
+                history, ancestry.subList(0, baseIndex + 1).reversed(), untilUs, onDamage, notes, shortfalls);
         try (BackupFile base = BackupFile.open(download, request.key())) {
             notes.addAll(Restore.buildContinued(
                     base, replay, staging.folderOf(id), request.onDamage(), request.amendment()));

@@ -12,12 +12,14 @@ import org.jspecify.annotations.Nullable;
  * @param opener opens the store; the caller closes it
  * @param retention how far back a restore can go
  * @param spoolBytes how much of one database's writes may wait on the local disk. Beyond that, a new base replaces them
+ * @param segmentsPerBase after how many segments a new base is due at the latest, since a restore requests each of them
  * @param syncTimeout how long an fsync waits for an archive that fails; null if no write waits for the archive
  */
 public record ArchiveSettings(
         Supplier<ObjectStore> opener,
         Duration retention,
         long spoolBytes,
+        long segmentsPerBase,
         @Nullable Duration syncTimeout) {
     public static final Duration STANDARD_RETENTION = Duration.ofDays(7);
 
@@ -25,17 +27,20 @@ public record ArchiveSettings(
 
     static final long STANDARD_SPOOL_BYTES = 1L << 30;
 
+    /** Only a synchronous archive gets this many in a day. */
+    private static final long STANDARD_SEGMENTS_PER_BASE = 200_000;
+
     public ArchiveSettings(Supplier<ObjectStore> opener, Duration retention) {
         this(opener, retention, STANDARD_SPOOL_BYTES);
     }
 
     public ArchiveSettings(Supplier<ObjectStore> opener, Duration retention, long spoolBytes) {
-        this(opener, retention, spoolBytes, null);
+        this(opener, retention, spoolBytes, STANDARD_SEGMENTS_PER_BASE, null);
     }
 
     /** Returns a copy with which a write is durable only once it is archived. */
     public ArchiveSettings synchronous(Duration timeout) {
-        return new ArchiveSettings(opener, retention, spoolBytes, timeout);
+        return new ArchiveSettings(opener, retention, spoolBytes, segmentsPerBase, timeout);
     }
 
     /** Returns the time between two bases of a database that changes. */

@@ -31,7 +31,7 @@ record DatabaseFiles(SealedFiles files, String id, int drops) {
     static Map<DatabaseFiles, NavigableSet<String>> list(SealedFiles files, String... prefixes) {
         Map<DatabaseFiles, NavigableSet<String>> found = new LinkedHashMap<>();
         for (String prefix : prefixes) {
-            for (String file : files.list(prefix)) {
+            files.forEach(prefix, file -> {
                 Matcher name = NAME.matcher(file);
                 if (name.matches()) {
                     found.computeIfAbsent(
@@ -39,7 +39,7 @@ record DatabaseFiles(SealedFiles files, String id, int drops) {
                                     database -> new TreeSet<>())
                             .add(name.group(3));
                 }
-            }
+            });
         }
         return found;
     }
@@ -49,7 +49,11 @@ record DatabaseFiles(SealedFiles files, String id, int drops) {
     }
 
     boolean exists(String kind, String generation) {
-        return !files.list(name(kind, generation) + "/").isEmpty();
+        return hasFile(name(kind, generation));
+    }
+
+    boolean hasFile(String name) {
+        return !files.list(name + "/").isEmpty();
     }
 
     void delete(String kind, String generation) {

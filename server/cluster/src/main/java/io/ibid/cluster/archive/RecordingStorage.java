@@ -85,7 +85,7 @@ final class RecordingStorage implements Storage {
             written.set(state.write());
             isRecording = true;
             store.write(position(new Batch(), state.write()));
-            spool.saveShipped(state);
+            spool.saveShipped(state, true);
         });
     }
 
@@ -270,9 +270,9 @@ final class RecordingStorage implements Storage {
         locked(() -> spool.remove(file));
     }
 
-    void saveShipped(Spool.Shipped shipped) {
+    void saveShipped(Spool.Shipped shipped, boolean isDurable) {
         requireOpen();
-        spool.saveShipped(shipped);
+        spool.saveShipped(shipped, isDurable);
     }
 
     /** Reads a few entries, on a thread that may outlive the store. */

@@ -64,7 +64,8 @@ final class Retention {
                 throw e;
             }
             LOG.warn(
-                    "The archive of the database {} is not trimmed until this object is deleted: {}",
+                    "The archive of the database {} is not trimmed until this descriptor is deleted, together with the"
+                            + " objects of its generation under bases/ and segments/: {}",
                     database.id(),
                     e.getMessage());
             return List.of();

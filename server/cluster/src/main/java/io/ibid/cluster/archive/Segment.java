@@ -70,9 +70,10 @@ record Segment(String name, long first, long last, long timeUs) {
     /**
      * Uploads a file of the spool. Each attempt has a name of its own, because a failed request may still take effect.
      *
-     * @return the time of the last write
+     * @return the state that the archive has reached
      */
-    static long upload(SpoolFile file, DataCipher cipher, Blobs blobs, DatabaseFiles database, String generation)
+    static Spool.Shipped upload(
+            SpoolFile file, DataCipher cipher, Blobs blobs, DatabaseFiles database, String generation)
             throws SpoolFile.DamagedException {
         String name = prefix(database, generation, file.first())
                 + String.format(
@@ -90,7 +91,7 @@ record Segment(String name, long first, long last, long timeUs) {
             throw e;
         }
         out.finish(); // if this fails, the parts stay, because the last one may still arrive
-        return lastUs;
+        return new Spool.Shipped(generation, file.last(), lastUs, name);
     }
 
     /** Deletes what a failed attempt has stored, so that the retries of a large segment do not fill the archive. */
@@ -123,7 +124,10 @@ record Segment(String name, long first, long last, long timeUs) {
         return head.isWhole() && head.isFile();
     }
 
-    /** Writes an attachment's file, unless it has been erased since. A damaged one must not hold up the documents. */
+    /**
+     * Writes an attachment's file, unless it has been erased since. A file that is damaged, or that opens but cannot be
+     * read, must not hold up the documents.
+     */
     private static void writeFile(AttachmentId id, Blobs blobs, SealedFiles.Output out) {
         out.write(FILE);
         out.write(id.bytes(), 0, AttachmentId.LENGTH);
@@ -132,7 +136,7 @@ record Segment(String name, long first, long last, long timeUs) {
             if (file != null) {
                 byte[] block = new byte[BLOCK_BYTES];
                 int count;
-                for (long at = 0; (count = file.read(at, block, 0, block.length)) > 0; at += count) {
+                for (long at = 0; (count = readBlock(file, at, block)) > 0; at += count) {
                     writeBlock(block, count, out);
                 }
                 ending = COMPLETE;
@@ -144,6 +148,14 @@ record Segment(String name, long first, long last, long timeUs) {
             LOG.error("Cannot archive the attachment {}: {}", id, e.getMessage());
         }
         writeInt(ending, out);
+    }
+
+    private static int readBlock(Blobs.Reading file, long at, byte[] block) {
+        try {
+            return file.read(at, block, 0, block.length);
+        } catch (IbidException e) {
+            throw new IbidException(ErrorCode.STORE_CORRUPT, String.valueOf(e.getMessage()), e);
+        }
     }
 
     private static void writeBlock(byte[] bytes, int length, SealedFiles.Output out) {

@@ -28,11 +28,21 @@ import org.jspecify.annotations.Nullable;
 final class SegmentReplay implements Restore.Continuation {
     private static final int HEADS_PER_PAGE = 1_000;
 
+    /** What a damaged or missing segment, or a gap at the requested time, leads to. */
+    enum OnDamage {
+        FAIL,
+        /** The replay ends before the damage and reports a shortfall, unless a write is applied in part. */
+        END_EARLY
+    }
+
     private final History history;
     private final List<Generation> chain;
-    private final long untilUs;
+    private final OnDamage onDamage;
     private final List<String> notes;
     private final List<String> shortfalls;
+
+    /** The time up to which writes are applied. Damage may move it back. */
+    private long untilUs;
 
     /** The store as it was last opened. */
     private @Nullable RecordingStorage recording;
@@ -51,7 +61,14 @@ final class SegmentReplay implements Restore.Continuation {
      * @param notes receives sentences for the operator
      * @param shortfalls receives a sentence if the server is known to have had later writes
      */
-    SegmentReplay(History history, List<Generation> chain, long untilUs, List<String> notes, List<String> shortfalls) {
+    SegmentReplay(
+            History history,
+            List<Generation> chain,
+            long untilUs,
+            OnDamage onDamage,
+            List<String> notes,
+            List<String> shortfalls) {
+        this.onDamage = onDamage;
         this.shortfalls = shortfalls;
         this.history = history;
         this.chain = chain;
@@ -146,6 +163,12 @@ final class SegmentReplay implements Restore.Continuation {
             if (reachedUs >= untilUs && !isInWrite) {
                 return false; // the damage lies after the time
             }
+            if (onDamage == OnDamage.END_EARLY && !isInWrite) {
+                shortfalls.add(
+                        history.files().id() + ": the writes after " + reached() + " are lost: " + e.getMessage());
+                untilUs = reachedUs;
+                return false;
+            }
             throw new IbidException(
                     e.code(),
                     e.getMessage() + "; --until " + Micros.toInstant(intactUs) + " restores what came before it",
@@ -179,10 +202,12 @@ final class SegmentReplay implements Restore.Continuation {
             return;
         }
         Instant resumed = history.firstBaseAfter(untilUs);
-        throw new IbidException(
-                ErrorCode.IO_NOT_FOUND,
-                "the archive of the database " + database + " has a gap after " + reached()
-                        + (resumed == null ? "" : " and before " + resumed) + "; give --until a time outside it");
+        String gap = "the archive of the database " + database + " has a gap after " + reached()
+                + (resumed == null ? "" : " and before " + resumed);
+        if (onDamage == OnDamage.FAIL) {
+            throw new IbidException(ErrorCode.IO_NOT_FOUND, gap + "; give --until a time outside it");
+        }
+        shortfalls.add(gap);
     }
 
     /** Removes what an ordinary backup leaves out, and the files of the attachments that were erased. */

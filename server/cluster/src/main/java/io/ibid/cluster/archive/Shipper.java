@@ -47,6 +47,9 @@ final class Shipper {
             /** The state that the segments have reached. */
             Generation.Point reached;
 
+            /** How many segments the generation has. */
+            long segments;
+
             /** The generation with the newest complete base, or null until the first one is complete. */
             @Nullable
             Generation base;
@@ -132,8 +135,8 @@ final class Shipper {
     private void resume(Spool.Shipped shipped) {
         claim();
         Generation base = files.baseOf(shipped.generation());
-        if (base == null) {
-            onArchiveLost();
+        if (base == null || (!shipped.segment().isEmpty() && !files.hasFile(shipped.segment()))) {
+            onArchiveLost(); // or it is an older copy, whose missing segments would break every later restore
             return;
         }
         begin(shipped.generation(), new Generation.Point(shipped.write(), shipped.timeUs()), base);
@@ -180,10 +183,15 @@ final class Shipper {
                 shared.settings().retentionUs(),
                 readKeys());
         files.write(generation);
-        storage.saveShipped(new Spool.Shipped(generation.id(), start.write(), start.timeUs()));
+        saveShipped(new Spool.Shipped(generation.id(), start.write(), start.timeUs()));
         Phase.Shipping shipping = new Phase.Shipping(generation, base);
         phase = shipping;
         return shipping;
+    }
+
+    /** A write that has waited for the archive must stay restorable after a power cut. */
+    private void saveShipped(Spool.Shipped shipped) {
+        storage.saveShipped(shipped, shared.settings().syncTimeout() != null);
     }
 
     private SortedMap<String, byte[]> readKeys() {
@@ -276,6 +284,9 @@ final class Shipper {
         if (!base.timeline().equals(shared.timeline())) {
             return true; // a copied folder must not depend on the objects of its source
         }
+        if (shipping.segments >= shared.settings().segmentsPerBase()) {
+            return true;
+        }
         return shipping.reached.write() > base.start().write()
                 && hasPassed(base.start().timeUs(), shared.settings().baseIntervalUs());
     }
@@ -333,9 +344,10 @@ final class Shipper {
         }
         storage.makeDurable(file.last());
         try (Destination.Permit permit = shared.destination().permitSegment(isCancelled)) {
-            long timeUs = Segment.upload(file, cipher, blobs, files, shipping.generation.id());
-            shipping.reached = new Generation.Point(file.last(), timeUs);
-            storage.saveShipped(new Spool.Shipped(shipping.generation.id(), file.last(), timeUs));
+            Spool.Shipped shipped = Segment.upload(file, cipher, blobs, files, shipping.generation.id());
+            shipping.reached = new Generation.Point(shipped.write(), shipped.timeUs());
+            shipping.segments++;
+            saveShipped(shipped);
             return true;
         } catch (SpoolFile.DamagedException e) {
             onGap(shipping, String.valueOf(e.getMessage()));
@@ -364,7 +376,7 @@ final class Shipper {
     private void onArchiveLost() {
         claim(); // fails if the whole archive is gone, so that the spool is kept for its return
         LOG.warn(
-                "The archive {} lacks the base of the database {}, and gets a new one",
+                "The archive {} lacks the base or the last segment of the database {}, and gets a new base",
                 shared.destination().location(),
                 files.id());
         lastBase = null;

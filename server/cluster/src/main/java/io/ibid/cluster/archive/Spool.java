@@ -6,6 +6,7 @@ import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.MalformedException;
 import io.ibid.peer.disk.DurableDirectory;
+import io.ibid.peer.disk.DurableFile;
 import io.ibid.peer.disk.FreeSpace;
 import io.ibid.peer.runtime.folder.FileTree;
 import io.ibid.runtime.encryption.DataCipher;
@@ -47,8 +48,13 @@ final class Spool {
      * The last write that the archive has.
      *
      * @param timeUs when the store reached that state
+     * @param segment the name of the segment that ends with that write; empty if this folder has not uploaded it
      */
-    record Shipped(String generation, long write, long timeUs) {}
+    record Shipped(String generation, long write, long timeUs, String segment) {
+        Shipped(String generation, long write, long timeUs) {
+            this(generation, write, timeUs, "");
+        }
+    }
 
     private final Path folder;
     private final DataCipher cipher;
@@ -95,7 +101,7 @@ final class Spool {
     private @Nullable Shipped readShipped() throws IOException {
         try (DataInputStream file = new DataInputStream(Files.newInputStream(folder.resolve(SHIPPED)))) {
             ByteReader in = new ByteReader(SpoolFile.readFrame(file, cipher));
-            return new Shipped(in.text(), in.varint(), in.fixed64());
+            return new Shipped(in.text(), in.varint(), in.fixed64(), in.remaining() == 0 ? "" : in.text());
         } catch (NoSuchFileException absent) {
             return null;
         }
@@ -133,17 +139,28 @@ final class Spool {
         DurableDirectory.sync(folder); // the numbers of the deleted files are used again
     }
 
-    /** Records the archiver's progress. Only the archiver calls this, and needs no lock. */
-    void saveShipped(Shipped shipped) {
+    /**
+     * Records the archiver's progress. Only the archiver calls this, and needs no lock.
+     *
+     * @param isDurable whether to fsync it. Otherwise a power cut can make the next process continue an earlier write,
+     *     which hides the later segments from a restore until that process has archived their writes again
+     */
+    void saveShipped(Shipped shipped, boolean isDurable) {
         byte[] content = new ByteWriter()
                 .text(shipped.generation())
                 .varint(shipped.write())
                 .fixed64(shipped.timeUs())
+                .text(shipped.segment())
                 .toByteArray();
+        byte[] frame = SpoolFile.frame(content, cipher);
         try {
             DurableDirectory.createPrivate(folder);
-            Path next = Files.write(folder.resolve(SHIPPED + ".new"), SpoolFile.frame(content, cipher));
-            Files.move(next, folder.resolve(SHIPPED), StandardCopyOption.ATOMIC_MOVE);
+            if (isDurable) {
+                DurableFile.write(folder.resolve(SHIPPED), frame, false);
+            } else {
+                Path next = Files.write(folder.resolve(SHIPPED + ".new"), frame);
+                Files.move(next, folder.resolve(SHIPPED), StandardCopyOption.ATOMIC_MOVE);
+            }
         } catch (IOException e) {
             LOG.warn(
                     "Cannot record the archive's progress in {}, so a restart may need a new base: {}",

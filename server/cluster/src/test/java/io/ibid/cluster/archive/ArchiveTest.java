@@ -3,6 +3,7 @@ package io.ibid.cluster.archive;
 import static io.ibid.cluster.archive.ArchivedServer.MAIN;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.ibid.cluster.objects.store.FolderStore;
 import io.ibid.cluster.objects.store.ObjectStore;
@@ -37,6 +38,8 @@ import java.util.zip.ZipInputStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -344,6 +347,119 @@ final class ArchiveTest {
         try (ArchivedServer first = new ArchivedServer(root.resolve("first"), null, null)) {
             assertThat(first.orders(MAIN)).containsExactly(1, 2);
         }
+    }
+
+    @Test
+    void a_server_whose_main_database_is_idle_is_not_hidden_by_a_drill() throws Exception {
+        try (ArchivedServer server = serve("data")) {
+            server.server.databases().create("north");
+            server.flush();
+        }
+        try (ArchivedServer server = serve("data")) {
+            server.flush();
+            restore("drill", null, null);
+            try (ArchivedServer drill = serve("drill")) {
+                drill.flush();
+            }
+            server.order("north", 1);
+            Wait.until(() -> String.valueOf(catchThrowable(() -> restore("restored-" + ++restores, null, null)))
+                    .contains("side by side"));
+        }
+    }
+
+    @Test
+    void an_archive_that_lacks_the_last_segment_at_a_restart_gets_a_new_base() throws Exception {
+        try (ArchivedServer server = serve("data")) {
+            server.order(MAIN, 1);
+            server.flush();
+            server.order(MAIN, 2);
+            server.flush();
+        }
+        Files.delete(files("segments").getLast());
+        try (ArchivedServer server = serve("data")) {
+            server.order(MAIN, 3);
+            server.flush();
+        }
+        assertThat(restoredOrders(null)).containsExactly(1, 2, 3);
+    }
+
+    @Test
+    void a_damaged_attachment_does_not_prevent_a_base() throws Exception {
+        AttachmentId damaged;
+        AttachmentId intact;
+        try (ArchivedServer server = new ArchivedServer(root.resolve("data"), null, null)) {
+            server.order(MAIN, 1);
+            damaged = server.upload(photo(300_000));
+            intact = server.upload(photo(400_000));
+        }
+        Files.write(root.resolve("data/shop/ditto_attachments").resolve(damaged.toString()), new byte[300_000]);
+        try (ArchivedServer server = serve("data")) {
+            server.flush();
+        }
+        assertThat(restore("second", null, null).notes()).anyMatch(note -> note.contains(damaged.toString()));
+        try (ArchivedServer server = new ArchivedServer(root.resolve("second"), null, null)) {
+            assertThat(server.orders(MAIN)).containsExactly(1);
+            assertThat(server.download(intact)).contains(photo(400_000));
+            assertThat(server.download(damaged)).isEmpty();
+        }
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void an_attachment_that_cannot_be_read_does_not_hold_up_the_segments() throws Exception {
+        try (ArchivedServer server = serve("data")) {
+            server.flush();
+            isGone = true;
+            Path file = root.resolve("data/shop/ditto_attachments/" + server.upload(photo(300_000)));
+            Files.delete(file);
+            Files.createDirectory(file); // which opens, but fails every read
+            server.order(MAIN, 1);
+            isGone = false;
+            server.flush();
+        }
+        assertThat(restoredOrders(null)).containsExactly(1);
+    }
+
+    @Test
+    void damage_in_a_further_database_costs_only_that_one() throws Exception {
+        try (ArchivedServer server = serve("data")) {
+            server.server.databases().create("north");
+            server.server.databases().create("south");
+            server.order("north", 1);
+            server.flush();
+            server.order("north", 2);
+            server.flush();
+            server.order(MAIN, 3);
+            server.flush();
+        }
+        Files.delete(files("segments/north.0").getLast());
+        Files.write(files("bases/south.0").getLast(), new byte[100]);
+        assertThatThrownBy(() -> restore("failed", null, null))
+                .hasMessageContainingAll("north: the writes after", "is missing", "south: part 0 of", "--partial");
+
+        acceptsPartial = true;
+        assertThat(restore("second", null, null).ids()).containsExactlyInAnyOrder(MAIN, "north");
+        try (ArchivedServer server = new ArchivedServer(root.resolve("second"), null, null)) {
+            assertThat(server.orders(MAIN)).containsExactly(3);
+            assertThat(server.orders("north")).containsExactly(1);
+        }
+    }
+
+    @Test
+    void many_segments_bring_the_next_base_forward() throws Exception {
+        int segmentsPerBase = 6;
+        ArchiveSettings settings = new ArchiveSettings(Unreliable::new, retention, spoolBytes, segmentsPerBase, null);
+        int orders = 0;
+        try (ArchivedServer server = new ArchivedServer(root.resolve("data"), settings, null)) {
+            server.flush();
+            while (files("segments").size() < segmentsPerBase) {
+                assertThat(files("bases")).hasSize(1);
+                server.order(MAIN, ++orders);
+                server.flush();
+            }
+            Wait.until(() -> files("bases").size() == 2);
+        }
+        assertThat(restoredOrders(null)).hasSize(orders);
     }
 
     @Test

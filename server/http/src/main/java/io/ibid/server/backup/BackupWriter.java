@@ -29,12 +29,16 @@ import java.util.zip.DeflaterOutputStream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Streams a backup. It writes no file, and keeps one store entry or one block of an attachment in memory. All
  * attachments of a database share one ZIP entry, because a ZIP writer remembers each entry until the end. Used once.
  */
 public final class BackupWriter {
+    private static final Logger LOG = LoggerFactory.getLogger(BackupWriter.class);
+
     private static final int BLOCK_BYTES = 64 << 10;
 
     /** The size of one compression step, which takes about 0.1 ms. */
@@ -176,6 +180,9 @@ public final class BackupWriter {
                 BackupFormat.attachmentsEntry(source.databaseId()),
                 Deflater.NO_COMPRESSION,
                 data -> source.checkpoint().forEachFile((id, length) -> {
+                    if (source.isVerbatim() && !isIntact(source.blobs(), id, length)) {
+                        return;
+                    }
                     try (Blobs.Reading file = source.blobs().open(id.toString())) {
                         if (file != null) {
                             data.write(id.bytes());
@@ -188,6 +195,27 @@ public final class BackupWriter {
                     }
                 }));
         return files[0];
+    }
+
+    /**
+     * Reads a blob ahead of its copy, because one damaged blob must not prevent every base of an archive. A file that
+     * opens but cannot be read counts as damaged.
+     */
+    private boolean isIntact(Blobs blobs, AttachmentId id, long length) throws IOException {
+        boolean isOpen = false;
+        try (Blobs.Reading file = blobs.open(id.toString())) {
+            isOpen = file != null;
+            if (file != null) {
+                copyContent(file, id, length, new SteppedOutput(OutputStream.nullOutputStream()));
+            }
+            return isOpen;
+        } catch (IbidException e) {
+            if (!isOpen && e.code() != ErrorCode.STORE_CORRUPT) {
+                throw e;
+            }
+            LOG.error("Cannot archive the attachment {}: {}", id, e.getMessage());
+            return false;
+        }
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.ibid.peer.runtime.backup;
 
 import io.ibid.core.env.Blobs;
+import io.ibid.core.env.Logs;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.storage.Snapshot;
@@ -34,11 +35,14 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
  * A snapshot of one database for a backup. Its store and its attachments stay as they are until this source is closed.
  */
 public final class BackupSource implements AutoCloseable {
+    private static final Logger LOG = Logs.of(BackupSource.class);
+
     /** The file in the log folder to which a restore writes the content of {@link #replaceAuditLog}. */
     public static final String RESTORED_AUDIT_LOG = "audit-restored.jsonl";
 
@@ -180,7 +184,7 @@ public final class BackupSource implements AutoCloseable {
 
     /**
      * Makes the backup hold every entry unchanged, so that the store's later writes can be applied to it. Attachments
-     * may be deleted meanwhile, and are then left out.
+     * may be deleted meanwhile, and are then left out. So are damaged attachments and audit lines, which are logged.
      */
     public BackupSource verbatim() {
         isVerbatim = true;
@@ -254,7 +258,10 @@ public final class BackupSource implements AutoCloseable {
 
     private void copyLog(Path file, OutputStream out) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
-            if (SealedLines.copy(in, SideFiles.cipherOf(file, cipher), out, DataCipher.NONE) > 0) {
+            long damagedLines = SealedLines.copy(in, SideFiles.cipherOf(file, cipher), out, DataCipher.NONE);
+            if (damagedLines > 0 && isVerbatim) {
+                LOG.error("Cannot archive {} lines of {}, which are damaged or were altered", damagedLines, file);
+            } else if (damagedLines > 0) {
                 throw new IbidException(
                         ErrorCode.STORE_CORRUPT,
                         "the file " + file + " is damaged or was altered" + Damage.remedy(file));

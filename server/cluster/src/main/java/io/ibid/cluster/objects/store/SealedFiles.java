@@ -12,6 +12,7 @@ import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
@@ -49,12 +50,17 @@ public final class SealedFiles {
     /** Returns the names of the finished files below a prefix. */
     public List<String> list(String prefix) {
         List<String> names = new ArrayList<>();
+        forEach(prefix, names::add);
+        return names;
+    }
+
+    /** Visits the names of the finished files below a prefix, which may be too many for a list. */
+    public void forEach(String prefix, Consumer<String> visitor) {
         forEachPart(prefix, (name, part) -> {
             if (part.equals(LAST_PART)) {
-                names.add(name);
+                visitor.accept(name);
             }
         });
-        return names;
     }
 
     /** Deletes the files below a prefix whose names meet a condition, finished or not. */
