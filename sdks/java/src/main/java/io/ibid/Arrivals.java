@@ -40,16 +40,16 @@ final class Arrivals {
                 POLL_MS, () -> arrived.isDone() || database.sync().hasArrived(commitId, peerKey), isOver -> {
                     if (isOver) {
                         arrived.complete(null);
-                        forget(id, watch.get());
+                        unregister(id, watch.get());
                     }
                 }));
         if (arrived.isDone()) {
-            forget(id, watch.get());
+            unregister(id, watch.get());
         }
         return arrived;
     }
 
-    private void forget(long id, Watches.@Nullable Handle watch) {
+    private void unregister(long id, Watches.@Nullable Handle watch) {
         waiting.remove(id);
         if (watch != null) {
             watch.cancel();

@@ -11,14 +11,14 @@ public final class DittoStoreObserver implements DittoObserver {
     private final String query;
     private final Value.@Nullable Struct arguments;
     private final Observer observer;
-    private final Consumer<DittoStoreObserver> forget;
+    private final Consumer<DittoStoreObserver> unregister;
 
     DittoStoreObserver(
-            String query, Value.@Nullable Struct arguments, Observer observer, Consumer<DittoStoreObserver> forget) {
+            String query, Value.@Nullable Struct arguments, Observer observer, Consumer<DittoStoreObserver> unregister) {
         this.query = query;
         this.arguments = arguments;
         this.observer = observer;
-        this.forget = forget;
+        this.unregister = unregister;
     }
 
     /** Returns the query as it was registered. */
@@ -54,7 +54,7 @@ public final class DittoStoreObserver implements DittoObserver {
     @Override
     public void cancel() {
         observer.close();
-        forget.accept(this);
+        unregister.accept(this);
     }
 
     @Override

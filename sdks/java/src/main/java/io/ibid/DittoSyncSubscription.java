@@ -13,17 +13,17 @@ public final class DittoSyncSubscription implements Closeable {
     private final String query;
     private final Value.@Nullable Struct arguments;
     private final Subscription subscription;
-    private final Consumer<DittoSyncSubscription> forget;
+    private final Consumer<DittoSyncSubscription> unregister;
 
     DittoSyncSubscription(
             String query,
             Value.@Nullable Struct arguments,
             Subscription subscription,
-            Consumer<DittoSyncSubscription> forget) {
+            Consumer<DittoSyncSubscription> unregister) {
         this.query = query;
         this.arguments = arguments;
         this.subscription = subscription;
-        this.forget = forget;
+        this.unregister = unregister;
     }
 
     /** Returns the query as it was registered. */
@@ -59,7 +59,7 @@ public final class DittoSyncSubscription implements Closeable {
     /** The same as {@link #close()}. */
     public void cancel() {
         subscription.close();
-        forget.accept(this);
+        unregister.accept(this);
     }
 
     /** Cancels the subscription. Documents already received are kept. Idempotent. */

@@ -232,8 +232,8 @@ public final class StatusCommand implements Callable<Integer> {
                     bytes(row.get("bytes"))));
         }
         table.print(out, Console.columns());
-        if (rows.stream().anyMatch(row -> row.get("reason").equals(Value.of(Undelivered.CONTENT_TOO_BIG)))) {
-            out.println(Undelivered.CONTENT_TOO_BIG
+        if (rows.stream().anyMatch(row -> row.get("reason").equals(Value.of(Undelivered.BLOB_TOO_BIG)))) {
+            out.println(Undelivered.BLOB_TOO_BIG
                     + ": the server is a cluster without an object store. Restart its servers with --object-store.");
         }
         out.println();

@@ -267,7 +267,7 @@ class BlobDeliveryTest {
         Blob second = fixture.photos.share(till, "p", bytes(200));
         Blob deleted = fixture.photos.share(till, "q", bytes(300));
         fixture.lab.write(till, t -> Lab.delete(t, PHOTOS, "q"));
-        assertThat(undelivered(till)).extracting(Undelivered::content).containsExactly(second.id());
+        assertThat(undelivered(till)).extracting(Undelivered::blob).containsExactly(second.id());
 
         fixture.connect(till, fixture.server);
         fixture.awaitDelivery(till, second);
@@ -518,7 +518,7 @@ class BlobDeliveryTest {
         Blob photo = startUpload(fixture, till, "p");
         dropToken(fixture, till, how);
         long commit = Lab.head(till);
-        assertThat(undelivered(till)).extracting(Undelivered::content).contains(photo.id());
+        assertThat(undelivered(till)).extracting(Undelivered::blob).contains(photo.id());
 
         fixture.connect(till, fixture.server);
         fixture.runUntil(() -> undelivered(till).isEmpty() && fixture.synced(till) >= commit, 10_000);

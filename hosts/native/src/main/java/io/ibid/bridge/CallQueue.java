@@ -109,7 +109,7 @@ final class CallQueue {
             mailbox.put(new Mailbox.Slot(), Errors.message(encoding, id, e));
             return Message.PENDING;
         }
-        remember(call, method);
+        register(call, method);
         try {
             call.chargeWatch();
             route(call, request);
@@ -207,14 +207,14 @@ final class CallQueue {
 
     // ---- calls in flight
 
-    private synchronized void remember(OpenCall call, String method) {
+    private synchronized void register(OpenCall call, String method) {
         checkAdmission(call.mode, call.id, method, call.queuedBytes);
         calls.put(call.id, call);
         count(call, 1);
     }
 
     /** Called once by each call that ends. A closed queue stays known to the library until its writes have ended. */
-    synchronized void forget(OpenCall call) {
+    synchronized void unregister(OpenCall call) {
         if (!calls.remove(call.id, call)) {
             throw new AssertionError("the call " + call.id + " of the queue " + name + " has ended twice");
         }
@@ -224,7 +224,7 @@ final class CallQueue {
 
     private void retireIfDone() {
         if (phase instanceof Closed && calls.isEmpty()) {
-            library.forgetQueue(handle);
+            library.removeQueue(handle);
         }
     }
 

@@ -102,7 +102,7 @@ final class Library {
         }
     }
 
-    void forgetQueue(long handle) {
+    void removeQueue(long handle) {
         queues.remove(handle);
     }
 

@@ -35,7 +35,7 @@ final class Methods {
      * The watches whose events are questions that expire. A full queue drops the event and keeps the watch, without
      * which no login would be renewed, and every peer could connect.
      */
-    static final Set<String> QUESTIONS = Set.of("auth.handler", "presence.connectionRequests");
+    static final Set<String> EXPIRING_REQUESTS = Set.of("auth.handler", "presence.connectionRequests");
 
     /** The requests besides statements whose reply confirms something durable. Closing waits for their outcome. */
     static final Set<String> WRITES = Set.of(COMMIT, "auth.logout", "smallPeerInfo.set");

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A client that takes no messages cannot fill the heap. A state keeps only its latest event. Lines of the log are
  * dropped when the mailbox is half full, a large answer to a read becomes an error when it is full, and at twice that
- * size a question is dropped, and any other watch fails. The reply to a write is always kept.
+ * size an expiring request is dropped, and any other watch fails. The reply to a write is always kept.
  */
 final class OpenCall {
     /** The memory of a call without its arguments. An answer up to this size is always kept. */
@@ -171,7 +171,7 @@ final class OpenCall {
             emitLine(message);
         } else if (!isFull(2, message)) {
             queue.mailbox().put(new Mailbox.Slot(), message);
-        } else if (!Methods.QUESTIONS.contains(method)) {
+        } else if (!Methods.EXPIRING_REQUESTS.contains(method)) {
             fail(Errors.queueFull(queue.limits()));
         }
     }
@@ -231,7 +231,7 @@ final class OpenCall {
         }
         try {
             charge.close();
-            queue.forget(this);
+            queue.unregister(this);
             CallLoop target = loop;
             if (how == Ending.STOPPED && target != null) {
                 target.execute(calls -> calls.cancel(queue.name(), id));

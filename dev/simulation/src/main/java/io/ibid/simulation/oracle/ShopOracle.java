@@ -240,7 +240,7 @@ public final class ShopOracle {
                         .anyMatch(row -> row.get("attachment_id").equals(Value.of(blob.toString())))
                 || database.sync().status().undelivered().list(state).stream()
                         .anyMatch(work ->
-                                blob.equals(work.content()) && work.reason().equals(Undelivered.CONTENT_DAMAGED));
+                                blob.equals(work.blob()) && work.reason().equals(Undelivered.BLOB_DAMAGED));
     }
 
     public void published(int peer, Commit commit) {

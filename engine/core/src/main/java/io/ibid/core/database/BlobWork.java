@@ -69,10 +69,10 @@ final class BlobWork implements UndeliveredSource {
             return Undelivered.OTHER_USER;
         }
         if (isDamaged(entry)) {
-            return Undelivered.CONTENT_DAMAGED;
+            return Undelivered.BLOB_DAMAGED;
         }
         if (attachments.tooLargeForServer().contains(entry.id())) {
-            return Undelivered.CONTENT_TOO_BIG;
+            return Undelivered.BLOB_TOO_BIG;
         }
         Record record = now.recordOrRetained(entry.document());
         String refusal = record != null && sync.deliveries().awaitsToken(record, entry)

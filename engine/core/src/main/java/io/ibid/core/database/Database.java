@@ -120,10 +120,10 @@ public final class Database {
         sync.systemCollections().forEach(store::register);
         requests.systemCollections().forEach(store::register);
         store.register(statements.systemCollection());
-        BlobTable contents = new BlobTable(env.durable());
+        BlobTable blobs = new BlobTable(env.durable());
         this.attachments = new Attachments(
                 env,
-                contents,
+                blobs,
                 publisher::snapshotForSessions,
                 writer,
                 () -> parameters.current().get(Catalogue.ENABLE_ATTACHMENT_PERMISSION_CHECKS),
@@ -132,9 +132,9 @@ public final class Database {
         publisher.listen(attachments::onCommit);
         writer.whenWritten(commit -> ForbiddenDataErasure.eraseDocuments(
                 commit, sync.access().login().grant().permissions(), env.durable()));
-        publisher.listen(commit -> ForbiddenDataErasure.discardContents(
+        publisher.listen(commit -> ForbiddenDataErasure.discardBlobs(
                 commit, sync.access().login().grant().permissions(), attachments));
-        sync.status().undelivered().add(new BlobWork(sync, attachments, contents));
+        sync.status().undelivered().add(new BlobWork(sync, attachments, blobs));
         store.register(attachments.missing());
         this.presence = new Presence(
                 config.sync().peerKey(),

@@ -44,7 +44,7 @@ final class ForbiddenDataErasure {
     }
 
     /** Discards the blobs of forbidden documents. Runs on the loop when the commit is published. */
-    static void discardContents(Commit commit, Permissions login, Attachments attachments) {
+    static void discardBlobs(Commit commit, Permissions login, Attachments attachments) {
         forEachForbidden(
                 commit,
                 login,

@@ -13,10 +13,10 @@ import java.util.List;
  * rows of {@value #PEERS}. Both parts take the same arguments. Immutable.
  *
  * @param peers selects the {@code peerKeyString} of the devices to query
- * @param question the statement that those devices run: a SELECT, possibly with EXPLAIN or PROFILE, or an EXECUTE
- *     FUNCTION
+ * @param remoteStatement the statement that those devices run: a SELECT, possibly with EXPLAIN or PROFILE, or an
+ *     EXECUTE FUNCTION
  */
-public record RemoteQuery(Statement peers, Statement question) {
+public record RemoteQuery(Statement peers, Statement remoteStatement) {
     /** The {@code system:} collection of the peers that can be queried. */
     public static final String PEERS = "peers";
 
@@ -50,10 +50,10 @@ public record RemoteQuery(Statement peers, Statement question) {
                 null,
                 null,
                 Command.Range.ALL);
-        return new RemoteQuery(Statement.of(text, StatementOptions.FLEXIBLE, peers), question(text, options, remote));
+        return new RemoteQuery(Statement.of(text, StatementOptions.FLEXIBLE, peers), remoteStatement(text, options, remote));
     }
 
-    private static Statement question(String text, StatementOptions options, Command.RemoteQuery remote) {
+    private static Statement remoteStatement(String text, StatementOptions options, Command.RemoteQuery remote) {
         try {
             return Statement.prepare(text.substring(remote.command().at()), options);
         } catch (QueryException refused) {

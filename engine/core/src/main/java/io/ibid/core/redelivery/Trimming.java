@@ -216,7 +216,7 @@ public final class Trimming {
             }
             if (bytesOf(after) > limits.bytesMax()) {
                 long target = limits.bytesMax() - limits.bytesMax() / 4;
-                shrink(after, target, DeliveredEviction::withoutContents);
+                shrink(after, target, DeliveredEviction::withoutBlobs);
                 shrink(after, target, DeliveredEviction::withoutCopy);
             }
             for (int i = 0; i < before.size(); i++) {
@@ -243,7 +243,7 @@ public final class Trimming {
                     return;
                 }
                 if (reason == Reason.FULL_DISK) {
-                    page.forEach(step -> step.before.copy().contents().forEach(discard));
+                    page.forEach(step -> step.before.copy().blobs().forEach(discard));
                 }
                 writeFrom(first + page.size());
             });

@@ -146,9 +146,9 @@ public final class StoreSalvage {
      * newest writes count as undelivered.
      */
     private static final class AcknowledgedCommits implements Rebuild.Delivery {
-        private record Receipt(boolean isServer, long commit, SetAsideList refused) {}
+        private record DecodedAcknowledgement(boolean isServer, long commit, SetAsideList refused) {}
 
-        private final List<Receipt> receipts = new ArrayList<>();
+        private final List<DecodedAcknowledgement> acknowledgements = new ArrayList<>();
         private final Set<String> withheld;
 
         /** Whether the store has synced, and may have lost its newest acknowledgements. */
@@ -158,12 +158,12 @@ public final class StoreSalvage {
             tables.forEach(Keys.acknowledgements(), (key, value) -> {
                 Acknowledgement row =
                         Acknowledgement.read(Keys.reader(key).skip(1).bytes(StoreIdentity.KEY_LENGTH), value);
-                receipts.add(new Receipt(
+                acknowledgements.add(new DecodedAcknowledgement(
                         row.isServer(), row.commit(), SetAside.decode(row).outgoing()));
             });
             withheld = Deliveries.withheldFromServers(tables.snapshot());
             if (tables.mayHaveLost(Keys.ACKNOWLEDGEMENTS)) {
-                areIncomplete = !receipts.isEmpty() || tables.mayHaveLost(Keys.TOKENS);
+                areIncomplete = !acknowledgements.isEmpty() || tables.mayHaveLost(Keys.TOKENS);
                 tables.forEach(new byte[] {Keys.TOKENS}, (key, value) -> areIncomplete = true);
             }
         }
@@ -175,12 +175,12 @@ public final class StoreSalvage {
                 return false; // others have written it, or the device writes it again by itself
             }
             boolean mayHaveArrived = areIncomplete;
-            for (Receipt receipt : receipts) {
-                if (ownCommit <= Math.min(receipt.commit, receipt.refused.mark(document))) {
-                    if (receipt.isServer && !withheld.contains(document.collection())) {
+            for (DecodedAcknowledgement acknowledgement : acknowledgements) {
+                if (ownCommit <= Math.min(acknowledgement.commit, acknowledgement.refused.mark(document))) {
+                    if (acknowledgement.isServer && !withheld.contains(document.collection())) {
                         return false;
                     }
-                    mayHaveArrived |= !receipt.isServer;
+                    mayHaveArrived |= !acknowledgement.isServer;
                 }
             }
             return mayHaveArrived ? null : Boolean.TRUE;

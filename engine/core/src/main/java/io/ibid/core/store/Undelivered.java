@@ -7,16 +7,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * One piece of undelivered work: a row of {@code system:undelivered}.
  *
- * @param content the attachment, if the kind is {@link Kind#CONTENT}
+ * @param blob the attachment, if the kind is {@link Kind#CONTENT}
  * @param isHidden whether statements cannot see the work
- * @param reason {@link #WAITING}, {@link #OTHER_USER}, {@link #CONTENT_TOO_BIG}, {@link #CONTENT_DAMAGED}, or the label
+ * @param reason {@link #WAITING}, {@link #OTHER_USER}, {@link #BLOB_TOO_BIG}, {@link #BLOB_DAMAGED}, or the label
  *     of a remote peer's refusal
  * @param userId the login of its author; null if there was none
  */
 public record Undelivered(
         Kind kind,
         DocumentKey document,
-        @Nullable AttachmentId content,
+        @Nullable AttachmentId blob,
         boolean isHidden,
         String reason,
         @Nullable String userId,
@@ -28,12 +28,12 @@ public record Undelivered(
     public static final String OTHER_USER = "otherUser";
 
     /** The server stores no blob of this size, because it is a cluster without an object store. */
-    public static final String CONTENT_TOO_BIG = "attachmentTooBig";
+    public static final String BLOB_TOO_BIG = "attachmentTooBig";
 
     /** The blob's file on this device is altered, truncated or missing. */
-    public static final String CONTENT_DAMAGED = "attachmentDamaged";
+    public static final String BLOB_DAMAGED = "attachmentDamaged";
 
-    /** The kind of work: a write of a document, a deletion, or an attachment's blob. */
+    /** The kind of work: a write of a document, a deletion, or an attachment's blob. The names appear in the rows. */
     public enum Kind {
         CHANGE,
         DELETION,

@@ -18,13 +18,13 @@ class RemoteQueryTest {
                 prepare("SYNC CONTEXT ( PEERS WHERE peerKeyString = 'pkAg' ) SELECT * FROM cars WHERE _id = :id");
         assertThat(query.peers().systemCollections()).containsExactly("peers");
         assertThat(query.peers().kind()).isEqualTo(StatementKind.SELECT);
-        assertThat(query.question().text()).isEqualTo("SELECT * FROM cars WHERE _id = :id");
+        assertThat(query.remoteStatement().text()).isEqualTo("SELECT * FROM cars WHERE _id = :id");
         assertThat(prepare("SYNC CONTEXT (PEERS WHERE os = 'Größe 🚗') PROFILE SELECT a FROM b;")
-                        .question()
+                        .remoteStatement()
                         .kind())
                 .isEqualTo(StatementKind.PROFILE);
         assertThat(prepare("SYNC CONTEXT (PEERS WHERE true) EXPLAIN SELECT a FROM b")
-                        .question()
+                        .remoteStatement()
                         .kind())
                 .isEqualTo(StatementKind.EXPLAIN);
     }

@@ -35,12 +35,12 @@ final class RelayCheck {
     static List<Finding> findings(Facts facts, GraphHistory history) {
         List<Gap> gaps = PathGaps.of(facts, facts.graph());
         if (gaps.isEmpty()) {
-            return HandoverCheck.findings(facts);
+            return UnsignedRelayCheck.findings(facts);
         }
         RelayCheck check = new RelayCheck(facts, history);
         Stream<Finding> ofPaths = gaps.stream()
                 .map(gap -> check.isLasting(gap.ends()) ? check.blocked(gap) : check.connecting(gap.ends()));
-        return Stream.concat(ofPaths, HandoverCheck.findings(facts).stream()).toList();
+        return Stream.concat(ofPaths, UnsignedRelayCheck.findings(facts).stream()).toList();
     }
 
     private boolean isLasting(Ends ends) {

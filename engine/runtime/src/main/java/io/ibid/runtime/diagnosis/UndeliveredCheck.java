@@ -26,8 +26,8 @@ final class UndeliveredCheck {
         }
         SortedMap<String, List<Undelivered>> byCollection = new TreeMap<>();
         for (Undelivered work : database.sync().status().undelivered().list(snapshot)) {
-            if (work.reason().equals(Undelivered.CONTENT_TOO_BIG)
-                    || work.reason().equals(Undelivered.CONTENT_DAMAGED)
+            if (work.reason().equals(Undelivered.BLOB_TOO_BIG)
+                    || work.reason().equals(Undelivered.BLOB_DAMAGED)
                     || (work.isHidden() && !work.reason().equals(Undelivered.WAITING))) {
                 byCollection
                         .computeIfAbsent(work.document().collection(), first -> new ArrayList<>())
@@ -45,12 +45,12 @@ final class UndeliveredCheck {
             case Undelivered.OTHER_USER ->
                 "was left by "
                         + (first.userId() == null ? "another user" : "the user " + Sentences.quoted(first.userId()));
-            case Undelivered.CONTENT_TOO_BIG -> "is too large for a cluster without --object-store";
-            case Undelivered.CONTENT_DAMAGED -> "is damaged on this device";
+            case Undelivered.BLOB_TOO_BIG -> "is too large for a cluster without --object-store";
+            case Undelivered.BLOB_DAMAGED -> "is damaged on this device";
             default -> "was refused (" + first.reason() + ")";
         };
-        boolean isTooBig = first.reason().equals(Undelivered.CONTENT_TOO_BIG);
-        boolean isDamaged = first.reason().equals(Undelivered.CONTENT_DAMAGED);
+        boolean isTooBig = first.reason().equals(Undelivered.BLOB_TOO_BIG);
+        boolean isDamaged = first.reason().equals(Undelivered.BLOB_DAMAGED);
         String what = isTooBig || isDamaged ? "An attachment of" : "Hidden work on";
         Finding finding = new Finding(
                         Cause.UNDELIVERED_WORK,

@@ -10,14 +10,14 @@ public interface ResourceShare {
     /** The share of a caller that has the process to itself. */
     ResourceShare ALL = new ResourceShare() {};
 
-    /** Returns the time slice of a read that begins now. */
-    default Turn beginRead() {
-        return Turn.FREE;
+    /** Returns the permit of a read that begins now. */
+    default Permit beginRead() {
+        return Permit.FREE;
     }
 
-    /** Returns the time slice of a write. The write queues for the write lock once that slice lets it proceed. */
-    default Turn beginWrite() {
-        return Turn.FREE;
+    /** Returns the permit of a write. The write queues for the write lock once the permit lets it proceed. */
+    default Permit beginWrite() {
+        return Permit.FREE;
     }
 
     /**
@@ -36,9 +36,9 @@ public interface ResourceShare {
         return true;
     }
 
-    /** The time slice of one statement or transaction. One thread at a time may use it. */
-    interface Turn extends AutoCloseable {
-        Turn FREE = () -> true;
+    /** A scheduler's permit for one statement or transaction to run. One thread at a time may use it. */
+    interface Permit extends AutoCloseable {
+        Permit FREE = () -> true;
 
         /**
          * Returns whether the statement may run now. The statement asks before its work, and after every few rows.

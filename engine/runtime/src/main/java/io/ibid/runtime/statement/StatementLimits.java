@@ -24,7 +24,7 @@ public final class StatementLimits implements Limits {
     private final BooleanSupplier cancelled;
     private final Supplier<Origin> origin;
     private final @Nullable Request request;
-    private ResourceShare.Turn turn = ResourceShare.Turn.FREE;
+    private ResourceShare.Permit permit = ResourceShare.Permit.FREE;
     private long reserved;
     private long resultBytes;
     private int checks;
@@ -58,21 +58,21 @@ public final class StatementLimits implements Limits {
     @Override
     public void check() {
         if (++checks % CHECKS_PER_CLOCK == 0) {
-            awaitTurn();
+            awaitPermit();
         }
     }
 
-    /** Makes the statement run only while the time slice lets it. Returns that slice, which the caller closes. */
-    public ResourceShare.Turn follow(ResourceShare.Turn next) {
-        turn = next;
+    /** Makes the statement run only while the permit allows it. Returns that permit, which the caller closes. */
+    public ResourceShare.Permit follow(ResourceShare.Permit next) {
+        permit = next;
         return next;
     }
 
-    public void awaitTurn() {
+    public void awaitPermit() {
         do {
             requireNotCancelled();
             requireInTime();
-        } while (!turn.tryProceed());
+        } while (!permit.tryProceed());
     }
 
     public void requireNotCancelled() {

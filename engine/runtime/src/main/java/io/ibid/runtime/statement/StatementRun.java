@@ -59,9 +59,9 @@ public final class StatementRun {
     public Execution read() {
         StatementLimits limited = limits();
         runner.host().beginRead();
-        ResourceShare.Turn turn = limited.follow(how.share().beginRead());
+        ResourceShare.Permit permit = limited.follow(how.share().beginRead());
         Runnable leave = () -> {
-            turn.close();
+            permit.close();
             runner.host().endRead();
         };
         try {

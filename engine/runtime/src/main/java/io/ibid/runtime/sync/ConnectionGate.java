@@ -30,7 +30,7 @@ public final class ConnectionGate implements Links {
     private final Links links;
     private final Timers timers;
     private final Executor loop;
-    private volatile @Nullable ConnectionApprover question;
+    private volatile @Nullable ConnectionApprover approver;
 
     public ConnectionGate(Links links, Timers timers, Executor loop) {
         this.links = links;
@@ -39,8 +39,8 @@ public final class ConnectionGate implements Links {
     }
 
     /** Sets the handler that approves future connections. Null allows all. Any thread. */
-    public void ask(@Nullable ConnectionApprover question) {
-        this.question = question;
+    public void ask(@Nullable ConnectionApprover approver) {
+        this.approver = approver;
     }
 
     @Override
@@ -69,8 +69,8 @@ public final class ConnectionGate implements Links {
      */
     public Link.Handler admit(Link link, Function<Link, Link.Handler> handler) {
         Link.Handler session = handler.apply(link);
-        ConnectionApprover asked = question;
-        return asked == null ? session : new Held(link, session, asked);
+        ConnectionApprover current = approver;
+        return current == null ? session : new Held(link, session, current);
     }
 
     /** The identity that a remote peer gives in its first frame. */
@@ -102,16 +102,16 @@ public final class ConnectionGate implements Links {
     private final class Held implements Link.Handler {
         private final Link link;
         private final Link.Handler session;
-        private final ConnectionApprover question;
+        private final ConnectionApprover approver;
         private final List<byte[]> frames = new ArrayList<>();
         private Timers.@Nullable Timer patience;
         private String peerKey = "";
         private boolean answered;
 
-        Held(Link link, Link.Handler session, ConnectionApprover question) {
+        Held(Link link, Link.Handler session, ConnectionApprover approver) {
             this.link = link;
             this.session = session;
-            this.question = question;
+            this.approver = approver;
         }
 
         @Override
@@ -138,7 +138,7 @@ public final class ConnectionGate implements Links {
                 CONNECTION_APPROVAL_MS.expired();
                 answer(false, "the connection request handler did not respond");
             });
-            question.ask(
+            approver.ask(
                     peerKey,
                     link.transport(),
                     hello.metadata(),

@@ -44,11 +44,11 @@ final class Catalog {
         // An interrupted creation has touched only the first copy.
         isDamaged = !a.isWhole() && !b.isWhole() && (wasUsed || b.file.length() > 0);
         if (isDamaged) {
-            CatalogRemains remains = new CatalogRemains();
-            a.salvage(remains, path);
-            b.salvage(remains, path);
-            sequence = remains.lastSequence();
-            return remains.contents();
+            CatalogRecovery recovery = new CatalogRecovery();
+            a.salvage(recovery, path);
+            b.salvage(recovery, path);
+            sequence = recovery.lastSequence();
+            return recovery.contents();
         }
         return a.sequence() >= b.sequence() ? ofA : ofB;
     }

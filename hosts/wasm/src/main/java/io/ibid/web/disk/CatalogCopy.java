@@ -77,7 +77,7 @@ final class CatalogCopy {
     }
 
     /** Adds every intact frame, wherever it lies. */
-    void salvage(CatalogRemains remains, String path) throws IOException {
+    void salvage(CatalogRecovery recovery, String path) throws IOException {
         byte[] bytes = readAll();
         for (int at = 0; at < bytes.length; ) {
             ByteReader frame = frameAt(bytes, at);
@@ -87,7 +87,7 @@ final class CatalogCopy {
                 if (at == 0) {
                     recordedCapacity(frame, path);
                 }
-                remains.add(number, frame, at == 0);
+                recovery.add(number, frame, at == 0);
             }
             at = next;
         }

@@ -3,7 +3,7 @@ package io.ibid.server.admin;
 import static io.ibid.server.threshold.ServerThreshold.BACKUP_STALL_MS;
 
 import io.ibid.peer.runtime.backup.BackupSource;
-import io.ibid.runtime.statement.ResourceShare.Turn;
+import io.ibid.runtime.statement.ResourceShare.Permit;
 import io.ibid.server.admission.ClientShare;
 import io.ibid.server.backup.BackupWriter;
 import io.ibid.server.backup.Manifest;
@@ -27,7 +27,7 @@ final class BackupOutput extends OutputStream {
      * The backup's share of a processor. Null while the backup waits for its client, so that it does not keep a
      * processor from other requests.
      */
-    private @Nullable Turn turn;
+    private @Nullable Permit permit;
 
     BackupOutput(OutputStream body, Principal principal, ClientShare share) {
         this.body = new TimedOutput(body, BACKUP_STALL_MS);
@@ -45,18 +45,18 @@ final class BackupOutput extends OutputStream {
     }
 
     private void awaitTimeSlice() {
-        if (turn == null) {
-            turn = share.beginLongRead();
+        if (permit == null) {
+            permit = share.beginLongRead();
         }
-        while (!turn.tryProceed()) {
+        while (!permit.tryProceed()) {
             // Each attempt blocks for a while.
         }
     }
 
     private void endTimeSlice() {
-        if (turn != null) {
-            turn.close();
-            turn = null;
+        if (permit != null) {
+            permit.close();
+            permit = null;
         }
     }
 

@@ -300,20 +300,20 @@ public final class ClientShare implements ResourceShare {
     // ---- statements
 
     @Override
-    public Turn beginRead() {
+    public Permit beginRead() {
         return admission.processors.beginRead(client);
     }
 
     /** Works like {@link #beginRead}, but queues with the long reads from the start. */
-    public Turn beginLongRead() {
+    public Permit beginLongRead() {
         return admission.processors.beginLongRead(client);
     }
 
     @Override
-    public Turn beginWrite() {
+    public Permit beginWrite() {
         admission.processors.onWrite(client);
         return database == null || client.kind() != Client.Kind.RESTRICTED
-                ? Turn.FREE
+                ? Permit.FREE
                 : database.writeScheduler.begin(
                         client.credential(), database.limits().writeLockMs());
     }

@@ -76,12 +76,12 @@ final class ReadScheduler {
         lastShortStatement = new Activity(client, onActivity(client));
     }
 
-    ResourceShare.Turn beginRead(Client client) {
+    ResourceShare.Permit beginRead(Client client) {
         return new Read(client, onActivity(client));
     }
 
     /** Begins work that is known to be long, and therefore gets no free slice. */
-    ResourceShare.Turn beginLongRead(Client client) {
+    ResourceShare.Permit beginLongRead(Client client) {
         Read read = new Read(client, System.nanoTime());
         read.yieldProcessor();
         return read;
@@ -130,7 +130,7 @@ final class ReadScheduler {
         ENDED
     }
 
-    private final class Read implements ResourceShare.Turn {
+    private final class Read implements ResourceShare.Permit {
         private final Client client;
         private volatile Phase phase = Phase.BEGUN;
         private long sliceBeganNs;

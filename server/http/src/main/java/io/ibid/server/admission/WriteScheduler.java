@@ -57,7 +57,7 @@ final class WriteScheduler {
         this.isContended = isContended;
     }
 
-    synchronized ResourceShare.Turn begin(String credential, Limit limitMs) {
+    synchronized ResourceShare.Permit begin(String credential, Limit limitMs) {
         Gate gate = gates.computeIfAbsent(credential, name -> new Gate());
         gate.writes++;
         return new Write(credential, gate, limitMs);
@@ -80,7 +80,7 @@ final class WriteScheduler {
         ENDED
     }
 
-    private final class Write implements ResourceShare.Turn {
+    private final class Write implements ResourceShare.Permit {
         private final String credential;
         private final Gate gate;
         private final Limit limitMs;

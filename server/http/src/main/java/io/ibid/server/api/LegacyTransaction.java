@@ -48,15 +48,15 @@ record LegacyTransaction(TransactionScope scope, Job job) {
 
     /** Runs the commands in one transaction. Admission control counts the whole transaction as one write. */
     private static Committed<List<Value.Struct>> commit(List<LegacyCommand> commands, OpenDatabase database, Job job) {
-        try (ResourceShare.Turn turn = job.share().beginWrite()) {
+        try (ResourceShare.Permit permit = job.share().beginWrite()) {
             do {
                 job.check();
-            } while (!turn.tryProceed());
+            } while (!permit.tryProceed());
             Job scheduled = job.until(
-                    job.deadline(), () -> !turn.tryProceed() || job.cancelled().getAsBoolean());
+                    job.deadline(), () -> !permit.tryProceed() || job.cancelled().getAsBoolean());
             return database.transaction(OPTIONS, scope -> {
-                try (turn) {
-                    turn.onWriteLockAcquired();
+                try (permit) {
+                    permit.onWriteLockAcquired();
                     LegacyTransaction transaction = new LegacyTransaction(scope, scheduled);
                     List<Value.Struct> results =
                             commands.stream().map(transaction::run).toList();

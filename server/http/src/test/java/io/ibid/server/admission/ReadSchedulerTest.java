@@ -5,7 +5,7 @@ import static io.ibid.server.threshold.ServerThreshold.TIME_SLICE_MS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.threshold.Tuning;
-import io.ibid.runtime.statement.ResourceShare.Turn;
+import io.ibid.runtime.statement.ResourceShare.Permit;
 import io.ibid.testkit.Wait;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,15 +27,15 @@ final class ReadSchedulerTest {
     void a_long_read_waits_for_a_processor_and_takes_that_of_a_blocked_one() {
         ReadScheduler processors = new ReadScheduler(1);
         try (Tuning.Scope scope = slices(0);
-                Turn blocked = processors.beginRead(A);
-                Turn next = processors.beginRead(B)) {
+                Permit blocked = processors.beginRead(A);
+                Permit next = processors.beginRead(B)) {
             assertThat(blocked.tryProceed()).isTrue();
             long startNs = System.nanoTime();
             while (!next.tryProceed()) {
                 assertThat(System.nanoTime() - startNs).isLessThan(60_000_000_000L);
             }
             try (Tuning.Scope longer = slices(60_000);
-                    Turn lookup = processors.beginRead(A)) {
+                    Permit lookup = processors.beginRead(A)) {
                 assertThat(lookup.tryProceed()).isTrue();
             }
         }

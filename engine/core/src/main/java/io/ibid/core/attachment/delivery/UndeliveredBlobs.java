@@ -81,7 +81,7 @@ final class UndeliveredBlobs {
                     return head.addLosses(
                             losses.isEmpty()
                                     ? List.of(new Loss(Loss.DAMAGED, detail)
-                                            .withContent(id)
+                                            .withBlob(id)
                                             .withUndelivered(false))
                                     : losses);
                 },

@@ -93,7 +93,7 @@ public final class BlobSalvage {
                     Keys.attachment(Keys.UNDELIVERED_BY_CONTENT, id), (entryKey, entry) -> waiting.add(entry(entry)));
             waiting.forEach(entry -> giveUp(entry, detail));
             if (waiting.isEmpty()) {
-                tables.lose(new Loss(Loss.DAMAGED, detail).withContent(id).withUndelivered(false));
+                tables.lose(new Loss(Loss.DAMAGED, detail).withBlob(id).withUndelivered(false));
             }
         }
     }

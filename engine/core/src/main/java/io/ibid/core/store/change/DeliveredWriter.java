@@ -95,7 +95,7 @@ final class DeliveredWriter {
             boolean isConfirmed =
                     versions.stream().anyMatch(version -> References.of(version).contains(id))
                             ? !ReferenceTrust.isUnconfirmed(base, id, key)
-                            : earlier != null && earlier.copy().contents().contains(id);
+                            : earlier != null && earlier.copy().blobs().contains(id);
             if (isConfirmed) {
                 contents.add(id);
             }
@@ -136,7 +136,7 @@ final class DeliveredWriter {
         document.merge(copyOf(key), Arrivals.PENDING);
         Set<AttachmentId> known = RetainedDocuments.references(retained.copies(key));
         known.addAll(References.of(base.record(key)));
-        known.addAll(entry.copy().contents());
+        known.addAll(entry.copy().blobs());
         for (AttachmentId id : References.of(Record.of(key, document))) {
             if (!known.contains(id)) {
                 ReferenceTrust.mark(id, key).writeTo(batch, commit);
@@ -163,7 +163,7 @@ final class DeliveredWriter {
             if (entry != null) {
                 Copy copy = entry.copy();
                 editor.replace(
-                        key, entry, entry.with(describe(key, copy.version(), copy.documentBytes(), copy.contents())));
+                        key, entry, entry.with(describe(key, copy.version(), copy.documentBytes(), copy.blobs())));
             }
         }
         editor.finish();

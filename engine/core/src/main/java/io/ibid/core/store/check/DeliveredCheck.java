@@ -39,7 +39,7 @@ final class DeliveredCheck {
                 expectEntry(
                         key,
                         2 + AttachmentId.LENGTH,
-                        entry -> entry.copy().contents().contains(BlobTable.idOf(key)));
+                        entry -> entry.copy().blobs().contains(BlobTable.idOf(key)));
             case DeliveredKeys.SERVER -> evictions.storeOf(Arrays.copyOfRange(key, 2, key.length));
             default -> {} // the totals are compared in finish
         }
@@ -54,7 +54,7 @@ final class DeliveredCheck {
                 entry.copy().version().equals(copy == null ? VersionVector.EMPTY : copy.vv()),
                 key,
                 "its copy has another version");
-        for (AttachmentId id : entry.copy().contents()) {
+        for (AttachmentId id : entry.copy().blobs()) {
             byte[] reference = DeliveredKeys.reference(id, image.collection(document.collection()), document.id());
             expect(image.snapshot().get(reference) != null, key, "its token for " + id + " is not recorded");
         }

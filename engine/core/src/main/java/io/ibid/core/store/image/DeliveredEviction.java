@@ -20,12 +20,12 @@ import java.util.List;
  */
 public record DeliveredEviction(DocumentKey key, long evictedAtMs, long commit, VersionVector uncopied, Copy copy) {
 
-    /** @param contents the attachments that are kept with the copy */
-    public record Copy(VersionVector version, long documentBytes, List<AttachmentId> contents, long contentBytes) {
+    /** @param blobs the attachments that are kept with the copy */
+    public record Copy(VersionVector version, long documentBytes, List<AttachmentId> blobs, long blobBytes) {
         public static final Copy NONE = new Copy(VersionVector.EMPTY, 0, List.of(), 0);
 
         public long bytes() {
-            return documentBytes + contentBytes;
+            return documentBytes + blobBytes;
         }
     }
 
@@ -42,7 +42,7 @@ public record DeliveredEviction(DocumentKey key, long evictedAtMs, long commit, 
         return new DeliveredEviction(key, evictedAtMs, commit, uncopied, other);
     }
 
-    public DeliveredEviction withoutContents() {
+    public DeliveredEviction withoutBlobs() {
         return with(new Copy(copy.version, copy.documentBytes, List.of(), 0));
     }
 
@@ -55,8 +55,8 @@ public record DeliveredEviction(DocumentKey key, long evictedAtMs, long commit, 
         ByteWriter out = new ByteWriter(64).zigzag(evictedAtMs).varint(commit);
         uncopied.write(out);
         copy.version.write(out);
-        out.varint(copy.documentBytes).varint(copy.contentBytes).varint(copy.contents.size());
-        copy.contents.forEach(id -> out.bytes(id.bytes()));
+        out.varint(copy.documentBytes).varint(copy.blobBytes).varint(copy.blobs.size());
+        copy.blobs.forEach(id -> out.bytes(id.bytes()));
         return out.toByteArray();
     }
 
@@ -66,12 +66,12 @@ public record DeliveredEviction(DocumentKey key, long evictedAtMs, long commit, 
         VersionVector uncopied = VersionVector.read(in);
         VersionVector copied = VersionVector.read(in);
         long documentBytes = in.varint();
-        long contentBytes = in.varint();
-        List<AttachmentId> contents = new ArrayList<>();
+        long blobBytes = in.varint();
+        List<AttachmentId> blobs = new ArrayList<>();
         for (int left = in.count(AttachmentId.LENGTH); left > 0; left--) {
-            contents.add(AttachmentId.of(in.bytes(AttachmentId.LENGTH)));
+            blobs.add(AttachmentId.of(in.bytes(AttachmentId.LENGTH)));
         }
         return new DeliveredEviction(
-                key, evictedAtMs, commit, uncopied, new Copy(copied, documentBytes, contents, contentBytes));
+                key, evictedAtMs, commit, uncopied, new Copy(copied, documentBytes, blobs, blobBytes));
     }
 }

@@ -168,8 +168,8 @@ public final class DeliveredEvictions {
                 DeliveredEviction.Copy copy,
                 DeliveredEviction.Copy other,
                 byte @Nullable [] value) {
-            copy.contents().stream()
-                    .filter(id -> !other.contents().contains(id))
+            copy.blobs().stream()
+                    .filter(id -> !other.blobs().contains(id))
                     .forEach(id -> output.accept(
                             new SidePut(DeliveredKeys.reference(id, number(document), document.id()), value)));
         }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param reason a stable code, such as {@link #DAMAGED}. docs/reference/system-collections.md lists the codes
  * @param detail one sentence or clause for people
  * @param document null if the loss concerns no single document, or if that is unknown
- * @param content the attachment, if its blob was lost
+ * @param blob the attachment, if its blob was lost
  * @param wasUndelivered whether the loss includes work that no remote peer had; null if that is unknown
  * @param userId the login of that work's author; null stands for the present user
  */
@@ -18,7 +18,7 @@ public record Loss(
         String reason,
         String detail,
         @Nullable DocumentKey document,
-        @Nullable AttachmentId content,
+        @Nullable AttachmentId blob,
         @Nullable Boolean wasUndelivered,
         @Nullable String userId) {
 
@@ -44,18 +44,18 @@ public record Loss(
     }
 
     public Loss withDocument(DocumentKey lost) {
-        return new Loss(reason, detail, lost, content, wasUndelivered, userId);
+        return new Loss(reason, detail, lost, blob, wasUndelivered, userId);
     }
 
-    public Loss withContent(AttachmentId lost) {
+    public Loss withBlob(AttachmentId lost) {
         return new Loss(reason, detail, document, lost, wasUndelivered, userId);
     }
 
     public Loss withUndelivered(@Nullable Boolean undelivered) {
-        return new Loss(reason, detail, document, content, undelivered, userId);
+        return new Loss(reason, detail, document, blob, undelivered, userId);
     }
 
     public Loss withUser(@Nullable String author) {
-        return new Loss(reason, detail, document, content, wasUndelivered, author);
+        return new Loss(reason, detail, document, blob, wasUndelivered, author);
     }
 }

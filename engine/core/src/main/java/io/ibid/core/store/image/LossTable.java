@@ -97,7 +97,7 @@ public final class LossTable {
 
     private static Value.Struct row(Loss loss, long nowMs) {
         DocumentKey document = loss.document();
-        AttachmentId content = loss.content();
+        AttachmentId blob = loss.blob();
         Boolean wasUndelivered = loss.wasUndelivered();
         Value detail = Value.of(shortened(asSentence(loss.detail())));
         Value.Struct names = Value.Struct.builder()
@@ -106,7 +106,7 @@ public final class LossTable {
                 .put(
                         "document_id",
                         document == null ? Value.NULL : document.id().value())
-                .put("attachment_id", textOrNull(content))
+                .put("attachment_id", textOrNull(blob))
                 .put("user_id", textOrNull(loss.reason().equals(Loss.OMITTED) ? null : loss.userId()))
                 .build();
         byte[] hash = Sha256.digest().digest(Cbor.encode(document == null ? names.with("detail", detail) : names));

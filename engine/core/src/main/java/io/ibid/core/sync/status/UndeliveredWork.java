@@ -53,13 +53,13 @@ public final class UndeliveredWork implements UndeliveredSource {
      * can be.
      */
     static Value.Struct row(Undelivered work) {
-        AttachmentId content = work.content();
+        AttachmentId blob = work.blob();
         Value.Struct.Builder row = Value.Struct.builder()
                 .put("collection", Value.of(work.document().collection()))
                 .put("document_id", work.document().id().value())
                 .put("user_id", work.userId() == null ? Value.NULL : Value.of(work.userId()));
-        if (content != null) {
-            row.put("attachment_id", Value.of(content.toString()));
+        if (blob != null) {
+            row.put("attachment_id", Value.of(blob.toString()));
         }
         Value.Struct names = row.build();
         Value.Struct.Builder all = Value.Struct.builder();
@@ -80,29 +80,29 @@ public final class UndeliveredWork implements UndeliveredSource {
      */
     List<Value.Struct> hiddenByCollection(Published now) {
         SortedMap<String, Size> copies = now.retained().sizes();
-        SortedMap<String, Size> contents = new TreeMap<>();
+        SortedMap<String, Size> blobs = new TreeMap<>();
         sources.stream()
                 .filter(source -> !(source instanceof UndeliveredDocuments))
                 .flatMap(source -> source.list(now).stream())
                 .filter(Undelivered::isHidden)
-                .forEach(work -> contents.merge(work.document().collection(), new Size(1, work.bytes()), Size::plus));
-        return Stream.concat(copies.keySet().stream(), contents.keySet().stream())
+                .forEach(work -> blobs.merge(work.document().collection(), new Size(1, work.bytes()), Size::plus));
+        return Stream.concat(copies.keySet().stream(), blobs.keySet().stream())
                 .distinct()
                 .sorted()
                 .map(collection -> hiddenRow(
                         collection,
                         copies.getOrDefault(collection, Size.NONE),
-                        contents.getOrDefault(collection, Size.NONE)))
+                        blobs.getOrDefault(collection, Size.NONE)))
                 .toList();
     }
 
-    private static Value.Struct hiddenRow(String collection, Size copies, Size contents) {
+    private static Value.Struct hiddenRow(String collection, Size copies, Size blobs) {
         return Value.Struct.builder()
                 .put("_id", Value.of(collection))
                 .put("documents", Value.of(copies.documents()))
                 .put("bytes", Value.of(copies.bytes()))
-                .put("contents", Value.of(contents.documents()))
-                .put("content_bytes", Value.of(contents.bytes()))
+                .put("contents", Value.of(blobs.documents()))
+                .put("content_bytes", Value.of(blobs.bytes()))
                 .build();
     }
 }

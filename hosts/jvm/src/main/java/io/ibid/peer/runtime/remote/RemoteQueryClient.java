@@ -56,7 +56,7 @@ public final class RemoteQueryClient {
         }
         long timeoutMs = TimeUnit.SECONDS.toMillis(
                 database.parameters().current().get(Catalogue.REMOTE_QUERY_REQUEST_TIMEOUT_SECS));
-        RemoteRequest request = new RemoteRequest(query.question().text(), strict, arguments);
+        RemoteRequest request = new RemoteRequest(query.remoteStatement().text(), strict, arguments);
         return new RemoteQueryCall(loop, sender(), devices, request, timeoutMs, isTooLarge);
     }
 

@@ -224,11 +224,11 @@ public final class Statements {
         ExecuteOptions how = run.options();
         StatementLimits limits = run.limits();
         Result[] result = new Result[1];
-        try (ResourceShare.Turn turn = limits.follow(how.share().beginWrite())) {
-            limits.awaitTurn();
+        try (ResourceShare.Permit permit = limits.follow(how.share().beginWrite())) {
+            limits.awaitPermit();
             long commitId = write(decision -> writer.write("A statement", decision, delegate), transaction -> {
-                try (turn) { // the turn ends before the fsync, which the client's next write can then share
-                    turn.onWriteLockAcquired();
+                try (permit) { // the permit closes before the fsync, which the client's next write can then share
+                    permit.onWriteLockAcquired();
                     limits.requireNotCancelled();
                     result[0] = run.runIn(transaction);
                     limits.requireNotCancelled();

@@ -245,8 +245,8 @@ public final class SyncControl implements SyncState {
     }
 
     /** Sets the handler that must approve each later connection; null allows all. */
-    public void askBeforeConnecting(@Nullable ConnectionApprover question) {
-        gate.ask(question);
+    public void askBeforeConnecting(@Nullable ConnectionApprover approver) {
+        gate.ask(approver);
     }
 
     /**

@@ -72,7 +72,7 @@ public final class LoopTimers implements Timers, AutoCloseable {
     private void schedule(Pending pending, long delayMs) {
         pending.scheduled = WAITING.schedule(() -> onDue(pending, delayMs), delayMs, TimeUnit.MILLISECONDS);
         if (closed) { // by now, and whoever closed may not have seen this one
-            pending.forget();
+            pending.unschedule();
         }
     }
 
@@ -92,7 +92,7 @@ public final class LoopTimers implements Timers, AutoCloseable {
     @Override
     public void close() {
         closed = true;
-        open.forEach(Pending::forget);
+        open.forEach(Pending::unschedule);
     }
 
     /** One timer. Only the loop cancels it, so a cancelled task does not run even if it was already posted. */
@@ -115,10 +115,10 @@ public final class LoopTimers implements Timers, AutoCloseable {
         @Override
         public void cancel() {
             cancelled = true;
-            forget();
+            unschedule();
         }
 
-        private void forget() {
+        private void unschedule() {
             open.remove(this);
             ScheduledFuture<?> future = scheduled;
             if (future != null) {

@@ -11,8 +11,8 @@ import java.util.List;
  * Finds the documents that this peer may only read and cannot pass on, to a read-only neighbour that has no other
  * source for them.
  */
-final class HandoverCheck {
-    private HandoverCheck() {}
+final class UnsignedRelayCheck {
+    private UnsignedRelayCheck() {}
 
     static List<Finding> findings(Facts facts) {
         return facts.sync().neighbours().stream()

@@ -9,7 +9,7 @@ import java.util.TreeMap;
  * The intact frames of a {@link Catalog} whose copies are both damaged. A change states the whole page list of each
  * file that it names, so it is of use even if earlier ones are lost.
  */
-final class CatalogRemains {
+final class CatalogRecovery {
     private final TreeMap<Long, ByteReader> bySequence = new TreeMap<>();
     private long snapshotSequence;
 
