@@ -1,11 +1,9 @@
-package io.ibid.peer.runtime.statement;
+package io.ibid.runtime.statement;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ibid.core.memory.MemoryAccounts;
-import io.ibid.runtime.statement.MemoryContention;
-import io.ibid.runtime.statement.StatementMemory;
 import org.junit.jupiter.api.Test;
 
 class StatementMemoryTest {
