@@ -116,7 +116,7 @@ public final class DittoFactory {
     private static OpenDatabase openHere(DittoConfig config) {
         try {
             if (config.getConnect() instanceof DittoConfig.Connect.Server(String url)) {
-                ServerAddress.parse(url); // a bad one is refused before anything is open
+                ServerAddress.parse(url); // rejects an invalid URL before anything is open
             }
             SharedKey sharedKey =
                     config.getConnect() instanceof DittoConfig.Connect.SmallPeersOnly(String key) && key != null

@@ -112,7 +112,7 @@ public final class DittoLogger {
         Runnable export = () -> {
             try {
                 stage.complete(exportToFileBlocking(path));
-            } catch (Throwable e) { // the stage carries it
+            } catch (Throwable e) { // the failure completes the stage
                 stage.completeExceptionally(e);
             }
         };

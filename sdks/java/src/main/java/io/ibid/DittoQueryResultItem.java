@@ -26,7 +26,7 @@ public final class DittoQueryResultItem implements Closeable {
      */
     public DittoCborSerializable.Dictionary getValue() {
         DittoCborSerializable.Dictionary read = value;
-        if (read == null) { // two threads may both read it; they read the same
+        if (read == null) { // two threads may both decode the value, with equal results
             value = read = Values.dictionary(content());
         }
         return read;

@@ -14,7 +14,10 @@ public final class DittoStoreObserver implements DittoObserver {
     private final Consumer<DittoStoreObserver> unregister;
 
     DittoStoreObserver(
-            String query, Value.@Nullable Struct arguments, Observer observer, Consumer<DittoStoreObserver> unregister) {
+            String query,
+            Value.@Nullable Struct arguments,
+            Observer observer,
+            Consumer<DittoStoreObserver> unregister) {
         this.query = query;
         this.arguments = arguments;
         this.observer = observer;

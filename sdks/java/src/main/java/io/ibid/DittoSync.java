@@ -169,8 +169,8 @@ public final class DittoSync {
     }
 
     /**
-     * {@link #whenSynced} for any server: completes when a server has the commit, and the contents of the attachments
-     * that it added.
+     * {@link #whenSynced} for any server: completes when a server has the commit, and the data of the attachments
+     * that the commit added.
      */
     public CompletionStage<Void> whenSyncedToServer(long commitId) {
         return arrivals.when(commitId, null);

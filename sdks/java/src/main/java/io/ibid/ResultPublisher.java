@@ -112,7 +112,7 @@ final class ResultPublisher<R> implements Flow.Publisher<R> {
             }
             try {
                 subscriber.onNext(transform.onResult(result));
-            } catch (Throwable e) { // the application's code: its stream ends with it
+            } catch (Throwable e) { // the application's code has thrown, so the stream ends with that failure
                 fail(e);
                 return;
             }

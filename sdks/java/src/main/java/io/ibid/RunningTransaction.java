@@ -187,7 +187,7 @@ final class RunningTransaction {
                 callback(() -> complete(result));
             } catch (IbidException e) {
                 callback(() -> stage.completeExceptionally(DittoException.of(e)));
-            } catch (Throwable e) { // the stage carries it
+            } catch (Throwable e) { // the failure completes the stage
                 callback(() -> stage.completeExceptionally(e));
             }
         }
@@ -195,7 +195,7 @@ final class RunningTransaction {
         private void complete(DittoQueryResult result) {
             try {
                 stage.complete(then.apply(result));
-            } catch (Throwable e) { // the stage carries it
+            } catch (Throwable e) { // the failure completes the stage
                 stage.completeExceptionally(e);
             }
         }

@@ -90,7 +90,7 @@ final class StoreAttachments {
         }
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // what ends the wait does not fail
+    @SuppressWarnings("FutureReturnValueIgnored") // the callback that ends the wait cannot fail
     CompletableFuture<DittoAttachmentFetchResult> fetch(
             DittoAttachmentToken token, @Nullable DittoAttachmentFetchProgressHandler progress) {
         CompletableFuture<DittoAttachmentFetchResult> stage = new CompletableFuture<>();

@@ -70,7 +70,7 @@ final class StoreTransactions {
             throw RunningTransaction.unwrapped(e);
         } finally {
             holders.remove(Thread.currentThread());
-            Thread.interrupted(); // it was this transaction that was to end
+            Thread.interrupted(); // clears an interrupt that was meant to end only this transaction
         }
     }
 

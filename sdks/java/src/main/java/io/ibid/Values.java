@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 final class Values {
 
     static {
-        DittoCborSerializable.nullValue(); // initializes the class, which opens the door
+        DittoCborSerializable.nullValue(); // initializes the class, which installs the ValueAccessor
     }
 
     private Values() {}

@@ -150,7 +150,7 @@ public final class FailoverRun {
         SimulatedServer chosen = faults.end();
         int before = clients.acknowledgedWrites();
         await("a write is acknowledged", () -> {
-            chosen.lead(); // placement insists, because a straggling CLAIM may depose its choice
+            chosen.lead(); // repeated, as in placement, because a late CLAIM may depose the chosen leader
             clients.request();
             return clients.acknowledgedWrites() > before;
         });

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The methods that {@code ibid.c} calls through JNI, from any thread. Each array that they return is a {@link Message}.
- * An exception means that the heap has no room for an error, and C then reports that itself.
+ * An exception means that the heap is too full to build an error message. The C code then reports the full heap.
  */
 public final class Bridge {
     private static final Mode[] MODES = Mode.values();

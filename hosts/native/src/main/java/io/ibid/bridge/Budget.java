@@ -26,12 +26,15 @@ final class Budget {
         return new Charge();
     }
 
-    /** The part of the budget that one call holds. Once it is closed, nothing is counted. */
+    /** The part of the budget that one call holds. A closed charge counts no bytes. */
     final class Charge implements AutoCloseable, ParseBudget.Pool {
         private long countedBytes;
         private boolean isClosed;
 
-        /** Sets all that the call holds. If the budget lacks that much, throws and changes nothing. */
+        /**
+         * Sets the total bytes that the call holds. If the budget is too small for them, this method throws and changes
+         * nothing.
+         */
         synchronized void set(long bytes) {
             long change = Math.max(0, bytes - freeBytes) - countedBytes;
             if (change == 0 || isClosed) {
@@ -49,7 +52,7 @@ final class Budget {
             return new ParseBudget(subject, limitBytes, freeBytes, this);
         }
 
-        /** Throws in place of returning false, because the budget's own error names the remedy. */
+        /** Reserves the bytes, or throws. It never returns false, because the budget's own error names the remedy. */
         @Override
         public synchronized boolean tryReserve(long bytes) {
             set(freeBytes + countedBytes + bytes);

@@ -34,7 +34,7 @@ final class CallQueue {
 
     private record Attached(SharedDatabase database) implements Phase {}
 
-    /** @param database the one from which the queue must still detach */
+    /** @param database the database from which the queue must still detach */
     private record Closing(@Nullable SharedDatabase database) implements Phase {}
 
     private record Closed() implements Phase {}
@@ -46,7 +46,7 @@ final class CallQueue {
     private final Map<Long, OpenCall> calls = new HashMap<>();
     private Phase phase = new Detached(false);
 
-    /** The id of the last blocking call. These count down, so that they differ from the client's. */
+    /** The id of the last blocking call. These ids count down, so that they differ from the client's ids. */
     private long lastOwnId;
 
     private long callBytes;
@@ -120,7 +120,7 @@ final class CallQueue {
     }
 
     /**
-     * A full queue rejects statements first. It has as much room again for other calls, such as those that end a
+     * A full queue rejects statements first. It has the same capacity again for other calls, such as those that end a
      * transaction or ask for an observer's next result. Blocking calls and watches have budgets of their own.
      */
     private synchronized void checkAdmission(Mode mode, long id, String method, long addedBytes) {
@@ -149,7 +149,10 @@ final class CallQueue {
         return exceeds(shareOfLimit, mailbox.heldBytes(), addedBytes);
     }
 
-    /** All queues together may hold one limit more than a single one. Beyond that, only small amounts are accepted. */
+    /**
+     * Returns whether this queue holds more than the given share of its limit, or all queues together hold more than
+     * that share plus one whole limit. The second rule spares a queue that holds only a small amount.
+     */
     private boolean exceeds(double shareOfLimit, long ownBytes, long addedBytes) {
         long limit = limits().queueBytes();
         return ownBytes > shareOfLimit * limit
@@ -164,7 +167,8 @@ final class CallQueue {
     // ---- statements on the caller's thread
 
     /**
-     * Returns null unless the short request is a read by id that need not wait. The mode must take an answer at once.
+     * Runs a short request and returns its response, if the request is a read by id that need not wait. Otherwise
+     * returns null. The mode must accept an immediate response.
      */
     byte @Nullable [] tryRead(Mode mode, long id, byte[] bytes, Encoding encoding) {
         checkAdmission(mode, id, Methods.EXECUTE, 0);
@@ -172,7 +176,7 @@ final class CallQueue {
         return request.access() == Request.Access.READ ? tryRead(id, request, true) : null;
     }
 
-    /** Returns null if the statement must take its turn on the loop. */
+    /** Returns null if the statement must be queued on the loop. */
     private byte @Nullable [] tryOnThisThread(Mode mode, long id, Request request) {
         if (!request.method().equals(Methods.EXECUTE) || (mode != Mode.CALL && mode != Mode.SEND)) {
             return null;
@@ -213,7 +217,10 @@ final class CallQueue {
         count(call, 1);
     }
 
-    /** Called once by each call that ends. A closed queue stays known to the library until its writes have ended. */
+    /**
+     * Removes a call, which invokes this method once when it ends. A closed queue stays known to the library until its
+     * writes have ended.
+     */
     synchronized void unregister(OpenCall call) {
         if (!calls.remove(call.id, call)) {
             throw new AssertionError("the call " + call.id + " of the queue " + name + " has ended twice");
@@ -241,7 +248,7 @@ final class CallQueue {
         return calls.get(id);
     }
 
-    /** Takes a message of the engine. */
+    /** Receives a message from the engine. */
     void receive(long id, Calls.Kind kind, byte[] cbor) {
         OpenCall call = callOf(id);
         if (call != null) {
@@ -264,7 +271,7 @@ final class CallQueue {
         chosen.forEach(call -> call.fail(cause));
     }
 
-    /** Fails the calls on this loop, and rolls back the transactions. The writes go on, and get their outcome. */
+    /** Fails the calls on this loop, and rolls back the transactions. The writes continue, and get their outcome. */
     void disconnectFrom(CallLoop loop, Throwable cause) {
         fail(call -> loop.equals(call.loop()) && !call.outlivesClosing, cause);
         loop.execute(open -> open.disconnect(name, id -> callOf(id) != null));
@@ -387,14 +394,14 @@ final class CallQueue {
         }
     }
 
-    /** Lets go of a database that has closed. */
+    /** Detaches this queue from a database that has closed. */
     synchronized void onClosed(SharedDatabase database) {
         if (phase.equals(new Attached(database))) {
             phase = new Detached(true);
         }
     }
 
-    /** Idempotent. If the full heap interrupts this, the next call goes on. */
+    /** Closes the queue. Idempotent: if a full heap interrupts the closing, the next call resumes it. */
     void close() {
         mailbox.close();
         SharedDatabase database;

@@ -15,7 +15,7 @@ import java.util.function.LongSupplier;
 
 /** The databases that have not finished closing. Thread-safe. */
 final class Databases {
-    /** Openings of one folder take turns under one of these locks. Two folders seldom share one. */
+    /** The number of lock stripes that serialize the openings of a folder. Two folders seldom share a lock. */
     private static final int OPENING_LOCKS = 64;
 
     private final LongSupplier handles;

@@ -54,7 +54,7 @@ enum Encoding {
             Cbor.write(out, fields);
             Cbor.write(out, Value.of("rows"));
             byte[] head = out.u8(BYTES_WITH_32_BIT_LENGTH).toByteArray();
-            head[0]++; // the map has one more entry, and so few that its first byte holds their number
+            head[0]++; // counts one more entry; the first byte of so small a map holds its size
             long length = lengthOf(chunks);
             ByteBuffer body = Message.allocate(head.length + Integer.BYTES + length)
                     .put(head)

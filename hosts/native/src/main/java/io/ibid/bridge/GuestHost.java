@@ -7,7 +7,7 @@ import io.ibid.peer.platform.Host;
  * statements, and is not an amount that caches should fill: they stay resident, and lengthen each full collection.
  */
 final class GuestHost extends Host {
-    /** Up to this limit, the caches have their usual shares. */
+    /** Up to this heap limit, the caches have their usual shares. */
     private static final long SMALL_HEAP_BYTES = 96 << 20;
 
     @Override

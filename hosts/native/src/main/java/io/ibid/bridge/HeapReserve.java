@@ -3,8 +3,8 @@ package io.ibid.bridge;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Memory that is kept for closing a queue and cancelling a call. Both free memory, but need some to begin with, so a
- * full heap could otherwise stay full. Thread-safe.
+ * Memory that is kept for closing a queue and cancelling a call. Both operations free memory, but must allocate some
+ * first, so a full heap could otherwise stay full. Thread-safe.
  */
 final class HeapReserve {
     private static final int BYTES = 512 << 10;
@@ -15,7 +15,7 @@ final class HeapReserve {
         reserve = null;
     }
 
-    /** Takes the memory, unless it is taken or the heap is nearly full. */
+    /** Allocates the reserve, unless it exists already or the heap is nearly full. */
     void refill() {
         if (reserve == null) {
             Runtime runtime = Runtime.getRuntime();

@@ -30,7 +30,7 @@ final class Library {
         this.process = new ProcessLoop(this::post, databases::awaitClosed);
     }
 
-    /** C reports an exception as a full heap. */
+    /** Opens a queue and returns its handle. The C code reports any exception as a full heap. */
     long openQueue() {
         if (queues.size() >= limits.queues()) {
             throw new IllegalStateException("The heap has no room for another queue");
@@ -47,7 +47,7 @@ final class Library {
                 queue.close();
             }
         } catch (OutOfMemoryError e) {
-            reserve.release(); // C tries again
+            reserve.release(); // the C code retries
             throw e;
         }
     }
@@ -94,7 +94,7 @@ final class Library {
         return queue == null ? Message.CLOSED : queue.mailbox().take(timeoutMs);
     }
 
-    /** Takes a message of the engine. */
+    /** Receives a message from the engine. */
     void post(String client, long id, Calls.Kind kind, byte[] cbor) {
         CallQueue queue = queues.get(Long.valueOf(client));
         if (queue != null) {

@@ -49,7 +49,10 @@ final class Mailbox {
         }
     }
 
-    /** Returns the next message, {@link Message#PENDING} or {@link Message#CLOSED}. A negative timeout is endless. */
+    /**
+     * Returns the next message, {@link Message#PENDING} or {@link Message#CLOSED}. A negative timeout means no time
+     * limit.
+     */
     synchronized byte[] take(int timeoutMs) {
         long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
         try {
@@ -91,7 +94,7 @@ final class Mailbox {
         return heldBytes;
     }
 
-    /** Discards the messages and all later ones. */
+    /** Discards the queued messages, and all messages that arrive later. */
     synchronized void close() {
         isClosed = true;
         while (first != null) {

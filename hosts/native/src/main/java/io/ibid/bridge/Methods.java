@@ -2,7 +2,7 @@ package io.ibid.bridge;
 
 import java.util.Set;
 
-/** What a queue must know about the calls that it carries. */
+/** Classifies the methods of calls by how a queue must treat them. */
 final class Methods {
     static final String OPEN = "database.open";
     static final String ATTACH = "database.attach";
@@ -16,7 +16,7 @@ final class Methods {
     static final String READ_ATTACHMENT = "attachments.read";
     static final String OBSERVE_LOG = "log.observe";
 
-    /** The watches each of whose events describes the whole state. A queue keeps only the latest event. */
+    /** The watches in which every event describes the whole state. A queue keeps only the latest event. */
     static final Set<String> STATES = Set.of(
             "auth.observe", "disk.observe", "discovery.serve", "presence.observe", "sync.arrival", "sync.connection");
 
@@ -32,8 +32,8 @@ final class Methods {
             "transports.observe");
 
     /**
-     * The watches whose events are questions that expire. A full queue drops the event and keeps the watch, without
-     * which no login would be renewed, and every peer could connect.
+     * The watches whose events are requests that need a response and expire. A full queue drops the event and keeps the
+     * watch. Without the watch no login would be renewed, and every peer could connect.
      */
     static final Set<String> EXPIRING_REQUESTS = Set.of("auth.handler", "presence.connectionRequests");
 

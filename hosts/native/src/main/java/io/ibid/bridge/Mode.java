@@ -1,6 +1,6 @@
 package io.ibid.bridge;
 
-/** The function of {@code ibid.h} through which a call has come. C knows the ordinals. */
+/** The function of {@code ibid.h} through which a call has come. The C code depends on the ordinals. */
 enum Mode {
     CALL,
     SEND,

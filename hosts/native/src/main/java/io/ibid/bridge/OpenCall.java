@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
  * A call that has not ended. It carries the engine's messages to the thread that waits for them, or to the mailbox. It
  * ends exactly once. Thread-safe.
  *
- * <p>A client that takes no messages cannot fill the heap. A state keeps only its latest event. Lines of the log are
- * dropped when the mailbox is half full, a large answer to a read becomes an error when it is full, and at twice that
- * size an expiring request is dropped, and any other watch fails. The reply to a write is always kept.
+ * <p>A client that takes no messages cannot fill the heap. A watch of a state keeps only its latest event. Lines of the
+ * log are dropped when the mailbox is half full, a large answer to a read becomes an error when it is full, and at
+ * twice that size an expiring request is dropped, and any other watch fails. The reply to a write is always kept.
  */
 final class OpenCall {
     /** The memory of a call without its arguments. An answer up to this size is always kept. */
@@ -24,7 +24,7 @@ final class OpenCall {
     /** The memory of a watch in the engine, without its query and its arguments. */
     private static final int WATCH_BYTES = 2_048;
 
-    /** Negative if the client has chosen none. */
+    /** The call's id, which is negative if the client has chosen none. */
     final long id;
 
     final Mode mode;
@@ -33,7 +33,10 @@ final class OpenCall {
     /** The memory that counts against the limit of the queue. */
     final long queuedBytes;
 
-    /** A write gets its outcome. So does a statement of a transaction, because a commit may follow it. */
+    /**
+     * Whether the call still gets its outcome when the database closes. A write does, and so does a statement of a
+     * transaction, because a commit may follow that statement.
+     */
     final boolean outlivesClosing;
 
     private final CallQueue queue;
@@ -46,10 +49,13 @@ final class OpenCall {
 
     private final Budget.Charge charge;
 
-    /** A write runs although it is cancelled, so later reads must still wait for it. */
+    /** Whether the call runs even if it is cancelled. A write does, so later reads must still wait for it. */
     private final boolean outlivesCancel;
 
-    /** Receives what the function of {@code ibid.h} returns. It is complete from the start if that does not block. */
+    /**
+     * Receives what the function of {@code ibid.h} returns. The future is complete from the start if that function does
+     * not block.
+     */
     private final CompletableFuture<byte[]> returned = new CompletableFuture<>();
 
     private final Mailbox.Slot latestState = new Mailbox.Slot();
@@ -86,7 +92,7 @@ final class OpenCall {
         }
     }
 
-    /** Throws if this is a watch, and the watches hold too much already. */
+    /** Throws if this is a watch, and the watches hold too much memory already. */
     void chargeWatch() {
         charge.set(watchBytes);
     }
@@ -125,7 +131,7 @@ final class OpenCall {
         return returned.join();
     }
 
-    /** Takes a message of the engine. */
+    /** Receives a message from the engine. */
     void receive(Calls.Kind kind, byte[] cbor) {
         try {
             switch (kind) {
@@ -224,7 +230,7 @@ final class OpenCall {
         }
     }
 
-    /** The message comes last, so that a client which has it may use the id again. */
+    /** Ends the call. The message is delivered last, so that a client which has received it may reuse the id. */
     private void end(byte[] message, Ending how) {
         if (!hasEnded.compareAndSet(false, true)) {
             return;

@@ -42,10 +42,10 @@ final class SharedDatabase {
     private final ExecuteOptions stoppedByClosing = new ExecuteOptions(null, 0, this::isClosing, Caller.SDK);
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
-    /** The writes on the loop. The database itself waits for those on their callers' threads. */
+    /** The writes on the loop. The database itself waits for the writes that run on their callers' threads. */
     private final InFlight writes = new InFlight();
 
-    /** Those of the whole process. A queue that has left may still wait for a write. */
+    /** The queues of the whole process. A queue that has left may still wait for a write. */
     private final Collection<CallQueue> allQueues;
 
     private volatile boolean isClosing;
@@ -76,7 +76,7 @@ final class SharedDatabase {
         return database.directory();
     }
 
-    /** The task that the full heap has ended may have been the one to answer a call. */
+    /** Fails the calls on this loop after a task ran out of memory, because that task may have owed a response. */
     private void onTaskFailed(Throwable cause) {
         if (cause instanceof OutOfMemoryError) {
             allQueues.forEach(queue -> queue.failCallsOn(host, cause));
@@ -85,7 +85,10 @@ final class SharedDatabase {
 
     // ---- statements on the caller's thread
 
-    /** Returns false also for an invalid statement, whose error then takes the usual way. */
+    /**
+     * Returns whether the statement is a read by id. An invalid statement gives false, so that the normal path reports
+     * its error.
+     */
     boolean isReadById(Request request) {
         try {
             return database.engine()
@@ -97,7 +100,10 @@ final class SharedDatabase {
         }
     }
 
-    /** Runs a statement, and returns its reply. Returns null if it has met damage, and must run again on the loop. */
+    /**
+     * Runs a statement, and returns its reply. Returns null if the statement has met damage, and must run again on the
+     * loop.
+     */
     byte @Nullable [] execute(long id, Request request, Budget transit) {
         String query = request.text("query");
         boolean isRead = request.access() == Request.Access.READ;
@@ -118,7 +124,10 @@ final class SharedDatabase {
         }
     }
 
-    /** The rows of a mutation are not charged, because it is durable already, and must not be reported as failed. */
+    /**
+     * The rows of a mutation are not charged, because the mutation is durable already, and must not be reported as
+     * failed.
+     */
     private static byte[] replyOf(Execution execution, long id, Encoding encoding, Budget.Charge charge) {
         boolean isMutation = execution.kind().isMutation();
         List<byte[]> chunks = new ArrayList<>();
@@ -142,7 +151,7 @@ final class SharedDatabase {
 
     // ---- calls on the loop
 
-    /** Assigns a call to this database, unless that is closing. */
+    /** Assigns a call to this database, unless the database is closing. */
     boolean admit(OpenCall call) {
         boolean isWrite = call.access == Request.Access.WRITE;
         if (isClosing || (isWrite && !writes.tryEnter())) {

@@ -33,7 +33,7 @@ public final class DittoDocument {
     /** Returns all fields, including {@code _id}, as plain objects. Unmodifiable. */
     public Map<String, @Nullable Object> getValue() {
         Map<String, @Nullable Object> plain = value;
-        if (plain == null) { // two threads may both make it; they make the same
+        if (plain == null) { // two threads may both build the map, with equal results
             value = plain = PlainValues.map(content());
         }
         return plain;

@@ -33,7 +33,7 @@ abstract sealed class DictionaryMap extends DittoCborSerializable implements Map
     @Override
     Map<String, @Nullable Object> plain() {
         Map<String, @Nullable Object> made = plain;
-        if (made == null) { // two threads may both make it; they make the same
+        if (made == null) { // two threads may both build the map, with equal results
             Value.Struct struct = struct();
             plain = made = struct == null ? plain(fields()) : PlainValues.map(struct);
         }

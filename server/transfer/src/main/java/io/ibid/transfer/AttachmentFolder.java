@@ -15,8 +15,8 @@ import java.util.Arrays;
 import java.util.function.Consumer;
 
 /**
- * The folder of {@code --attachments}, which has each content in a file named by the id in its token. Ditto does not
- * document the hash of that id, so only a content's length is verified, and the token gets a new id.
+ * The folder of {@code --attachments}, which has each blob in a file named by the id in its token. Ditto does not
+ * document the hash of that id, so only a blob's length is verified, and the token gets a new id.
  */
 record AttachmentFolder(Path folder) {
 

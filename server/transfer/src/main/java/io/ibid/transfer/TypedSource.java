@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Gives the documents of a table or JSON file what these formats cannot hold: the field types of {@code --declare}, and
- * the contents of {@code --attachments}. As in an archive, each content precedes its document.
+ * the blobs of {@code --attachments}. As in an archive, each blob precedes its document.
  */
 final class TypedSource implements EntrySource {
     private final EntrySource source;

@@ -203,7 +203,7 @@ public final class ShopOracle {
     }
 
     /**
-     * Once a device lists a loss, it need not deliver a content whose rows are destroyed. If it can no longer tell a
+     * Once a device lists a loss, it need not deliver a blob whose rows are destroyed. If it can no longer tell a
      * write's author, it must still hide and deliver the write, but any login may send it. Until the device lists the
      * loss, the damage may be corrected, or not met yet.
      */

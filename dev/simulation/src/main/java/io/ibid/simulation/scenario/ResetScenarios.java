@@ -26,7 +26,8 @@ public final class ResetScenarios {
     }
 
     /**
-     * A folder is restored without a sign. Before its next write, it meets peers that have seen more of its history.
+     * A device's folder is restored, and the opening cannot detect the restore. Before its next write, the device meets
+     * peers that have seen more of its history.
      */
     private static void ahead(ScenarioDriver driver) {
         driver.start(0, 1, 2);

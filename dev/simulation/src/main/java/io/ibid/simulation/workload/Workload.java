@@ -58,7 +58,7 @@ public final class Workload {
     /** Runs the statements of one random transaction. */
     public void write(int peer, Rights rights, Transaction transaction) {
         if (!mayWrite(peer)) {
-            return; // it has cancelled its last subscription while this write waited for the lock
+            return; // the peer has cancelled its last subscription while this write waited for the lock
         }
         if (random.nextInt(100) < traffic.evictPercent()) {
             DocumentKey key = key(peer, rights);

@@ -58,7 +58,7 @@ public final class Entry {
         return value.length == 0 ? 0 : value[0];
     }
 
-    /** Returns whether the entry has only known flags, and whether they agree with its key. */
+    /** Returns whether all flags of the entry are known and agree with its key. */
     public boolean isSound() {
         return (flags() & ~ALL) == 0 && ((flags() & TRUNCATED) != 0) == (truncatedAt > 0);
     }

@@ -55,8 +55,8 @@ public final class Index {
     /**
      * The index may no longer be used, and its remaining entries are being removed.
      *
-     * @param cleared the last removed key, or empty. It is not stored, and only spares the next step a scan of the
-     *     storage's tombstones
+     * @param cleared the last removed key, or empty. This position is not stored, and only spares the next step a scan
+     *     of the storage's tombstones
      */
     @SuppressWarnings("ArrayRecordComponent")
     public record Dropped(byte[] cleared) implements State {
@@ -92,7 +92,7 @@ public final class Index {
         return state instanceof Dropped;
     }
 
-    /** Returns whether the index covers this document, so that a visible version of it has entries. */
+    /** Returns whether the index covers this document, so that a visible version of the document has entries. */
     public boolean reaches(DocumentId id) {
         return switch (state) {
             case Ready ready -> true;

@@ -132,7 +132,7 @@ public final class ConnectionChooser {
         resetBackoff();
     }
 
-    /** Forgets the failures of earlier dials, because their cause may be gone. */
+    /** Resets the backoff of earlier failed dials, because their cause may be gone. */
     public void resetBackoff() {
         peers.forEach(peer -> peer.resetBackoff(clock.monotonicMs()));
         meshChanged();
@@ -143,7 +143,7 @@ public final class ConnectionChooser {
         meshChanged();
     }
 
-    /** Applies this peer's new login, and forgets the failures of earlier dials, because their cause may be gone. */
+    /** Applies this peer's new login, and resets the backoff of failed dials, because their cause may be gone. */
     public void setLogin(Grant grant) {
         own = new Flow.End(own.subscriptions(), KnownRights.own(Rights.ofLogin(grant)));
         resetBackoff();

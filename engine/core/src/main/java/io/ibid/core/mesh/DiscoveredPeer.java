@@ -142,7 +142,7 @@ final class DiscoveredPeer {
                 : TransportThreshold.SHORT_BACKOFF_MS.cap(doubledMs);
     }
 
-    /** Forgets the failures, because their cause may be gone. */
+    /** Resets the backoff and clears the failed dials, because their cause may be gone. */
     void resetBackoff(long nowMs) {
         failures = 0;
         lastFailure = null;

@@ -91,7 +91,7 @@ final class HeardDevice {
 
     void onDialFailed(String dialed) {
         if (failedHandles.contains(dialed)) {
-            failedHandles.clear(); // all have had their turn
+            failedHandles.clear(); // every handle has been tried
         } else if (TransportThreshold.FAILED_HANDLES.isReachedBy(failedHandles.size())) {
             failedHandles.remove();
         }

@@ -50,7 +50,8 @@ public record RemoteQuery(Statement peers, Statement remoteStatement) {
                 null,
                 null,
                 Command.Range.ALL);
-        return new RemoteQuery(Statement.of(text, StatementOptions.FLEXIBLE, peers), remoteStatement(text, options, remote));
+        return new RemoteQuery(
+                Statement.of(text, StatementOptions.FLEXIBLE, peers), remoteStatement(text, options, remote));
     }
 
     private static Statement remoteStatement(String text, StatementOptions options, Command.RemoteQuery remote) {

@@ -7,23 +7,26 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Splits a search query into terms and parentheses. The {@link Tokenizer} finds the words, and the punctuation between
- * them decides which of them form a phrase. Every opening parenthesis is followed by a term before it closes, and every
- * closing one has an opening one.
+ * them decides which of them form a phrase. In the output, every pair of parentheses holds a term, and every closing
+ * parenthesis has an opening one.
  */
 final class SearchLexer {
     private static final String QUOTES = "\"“”„‟«»＂";
     private static final String STARS = "*＊";
-    /** One of these between two words makes them a phrase, as in t-shirt, o'clock and 3.5. */
+    /** One of these characters between two words makes the words a phrase, as in t-shirt, o'clock and 3.5. */
     private static final String JOINERS = "-‐‑–'‘’ʼ._/:@&・";
 
     /** Deeper parentheses are ignored, which bounds the recursion. */
     private static final int DEPTH_MAX = 8;
-    /** So many tokens have more terms than the parser keeps, even with AND NOT and all parentheses around each. */
+    /**
+     * This many tokens hold more terms than the parser keeps, even if each term has AND NOT and the deepest
+     * parentheses.
+     */
     private static final int TOKENS_MAX = (SearchQuery.TERMS_MAX + 2) * (3 + 2 * DEPTH_MAX);
 
     /** A term or a parenthesis. */
     static final class Token {
-        /** The parenthesis, or the term as typed if it is one bare word, which may be an operator. Otherwise empty. */
+        /** The token as typed, if it is a parenthesis or one bare word (which may be an operator); otherwise empty. */
         String symbol;
 
         final List<byte[]> words = new ArrayList<>();

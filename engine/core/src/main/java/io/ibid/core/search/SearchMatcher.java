@@ -19,10 +19,10 @@ public final class SearchMatcher {
     private final Term[] terms;
     private final Runnable check;
     private final Tokenizer tokenizer = new Tokenizer();
-    /** For each term, bit n tells that the last n words of the string are the first n words of the term. */
+    /** One mask for each term. Bit n is set if the last n words read from the string are the term's first n words. */
     private final long[] partialMatches;
 
-    /** Has the bit of each term that occurs in the document. */
+    /** A mask with one bit set for each term that occurs in the document. */
     private int found;
     /** How often the ranked terms occur in the current field. */
     private int occurrences;
@@ -38,8 +38,8 @@ public final class SearchMatcher {
     }
 
     /**
-     * Returns the elements of an array, and any other value alone. Applied to the first argument of MATCH it gives the
-     * fields, and applied to a field it gives the values that have words if they are strings.
+     * Returns the elements of an array, or a list of just the value if it is no array. For the first argument of MATCH,
+     * the result is the fields. For a field, the result is its values, of which only the strings have words.
      */
     public static List<Value> elements(Value value) {
         return value instanceof Value.Array array ? array.elements() : List.of(value);
@@ -121,7 +121,7 @@ public final class SearchMatcher {
         }
     }
 
-    /** Extends the term's partial matches, and the empty one, by the current word. */
+    /** Extends the term's partial matches by the current word, which may also begin a new match. */
     private void advance(Term term) {
         int lastWord = term.words().size() - 1;
         long extended = 0;

@@ -31,7 +31,7 @@ final class SearchParser {
         return new SearchQuery(root == null ? new SearchQuery.Or(List.of()) : root, terms, truncated);
     }
 
-    /** Like the other rules, returns null if all its terms are beyond the limit. */
+    /** Parses the rule {@code any}. Each rule returns null if all its terms are beyond the limit. */
     private @Nullable Node any(boolean ranked) {
         List<Node> operands = new ArrayList<>();
         do {

@@ -3,7 +3,7 @@ package io.ibid.core.search;
 import java.util.List;
 
 /**
- * What a user has typed into a search box, parsed. Immutable.
+ * The parsed form of the text that a user has typed into a search box. Immutable.
  *
  * @param root the condition; an {@link Or} without operands if the text has no words
  * @param terms the leaves of the condition, in the order of the text
@@ -19,7 +19,7 @@ public record SearchQuery(Node root, List<Term> terms, boolean truncated) {
         return new SearchParser(text).query();
     }
 
-    /** A condition on a document's words. None holds for a document that has none of its terms. */
+    /** A condition on a document's words. A condition is always false for a document that has none of its terms. */
     public sealed interface Node {}
 
     /** Holds if all of its two or more operands hold. */

@@ -13,7 +13,10 @@ import java.nio.charset.StandardCharsets;
  * }</pre>
  */
 public final class Tokenizer {
-    /** Identifies the table and the rules. Stored indexes depend on both, so any change of a word needs a new one. */
+    /**
+     * The version of the table and the rules. Stored indexes depend on both, so a change that alters any word needs a
+     * new version.
+     */
     public static final int VERSION = 1;
 
     /** A longer word is cut after the last whole character that fits. */
@@ -37,9 +40,9 @@ public final class Tokenizer {
 
     private int start;
     private int length;
-    /** The bytes that the word may have. It drops to the word's length once a character has not fitted. */
+    /** The word's greatest length in bytes. This limit drops to the word's length once a character does not fit. */
     private int capacity;
-    /** Whether the word is a letter of a script without spaces, which only marks continue. */
+    /** Whether the word is one letter of a script without spaces. Only combining marks can extend such a word. */
     private boolean unspaced;
     /** The word's last code point beyond ASCII, and the word's length after it. */
     private int last;

@@ -3,14 +3,14 @@ package io.ibid.core.search;
 import java.util.Arrays;
 
 /**
- * Tells for each code point what it is to a word. The table is decoded when this class is initialized, which is at the
+ * Maps each code point to its role in a word. The table is decoded when this class is initialized, which is at the
  * first character beyond ASCII.
  *
  * <p>{@link WordTableData} lists consecutive ranges, each as its length and its kind. The kind {@code FOLDED + n} is
- * followed by the n + 1 code points that replace the range's first one. Each is a zigzag-encoded difference from the
- * previous code point in that place of a replacement. The rest of the range continues the count: if A folds to a, then
- * B folds to b. A number is written as digits of base 34 from {@code ]} on, and a last digit of base 57 from {@code #}
- * on.
+ * followed by the n + 1 code points that replace the range's first one. Each of those code points is stored as a
+ * zigzag-encoded difference from the previous code point in the same place of a replacement. The rest of the range
+ * continues the count: if A folds to a, then B folds to b. A number is written as digits of base 34 from {@code ]} on,
+ * and a last digit of base 57 from {@code #} on.
  */
 final class WordTable {
     /** Ends a word. */

@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * An inner node of a {@link Tree}, with its subtrees in key order.
  *
- * @param bounds one between each two children. It is greater than all keys before it, and at most the least key after
- *     it
+ * @param bounds one separator between each two children. A separator is greater than all keys of the children before
+ *     it, and at most the least key of the child after it
  * @param sizes the number of entries in each child, so that counting need not visit them
  */
 @SuppressWarnings("ArrayRecordComponent")

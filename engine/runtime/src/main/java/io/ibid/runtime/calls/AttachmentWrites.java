@@ -42,7 +42,7 @@ final class AttachmentWrites implements Writer {
 
     void onBegin(Transaction transaction, TransactionSteps steps) {
         open = new OpenTransaction(database.store().written().acquire(), steps);
-        // The source is made on first use, from the head of that moment.
+        // The source is created on first use from the current head, so this call fixes the state that it reads.
         transaction.source();
         loop.execute(this::overtakeTransaction);
     }

@@ -8,9 +8,9 @@ import java.util.Queue;
 import java.util.concurrent.Executor;
 
 /**
- * Makes the statements of one client take effect in the order of their calls, although the application awaits none.
- * Consecutive reads run together. So do consecutive writes, because the write lock keeps their order, and they can then
- * share an fsync. Any other call waits until the calls before it have finished. Loop only.
+ * Makes the statements of one client take effect in the order of their calls, even if the application awaits none of
+ * them. Consecutive reads run together. So do consecutive writes, because the write lock keeps their order, and they
+ * can then share an fsync. Any other call waits until the calls before it have finished. Loop only.
  */
 final class CallOrder {
     enum Access {
@@ -55,8 +55,9 @@ final class CallOrder {
     }
 
     /**
-     * Submits a read. One from the callback of a transaction starts at once, because earlier writes may wait for that
-     * transaction. So does an awaited one: the client's unfinished writes then belong to other threads.
+     * Submits a read. A read from the callback of a transaction starts at once, because earlier writes may wait for
+     * that transaction. An awaited read starts at once too: the client's unfinished writes then belong to other
+     * threads.
      */
     void read(Call call, Work work) {
         if (call.flag("isNested") || call.flag("isAwaited")) {

@@ -24,7 +24,7 @@ import org.slf4j.Logger;
 /** Routes the calls of clients to their handlers, and tracks the calls that have not ended. Loop only. */
 public final class Calls {
     /**
-     * The version of the calls. It changes when an existing call does, and not when a call or an optional field is
+     * The version of the calls. It changes when an existing call changes, and not when a call or an optional field is
      * added.
      */
     public static final int VERSION = 1;
@@ -143,7 +143,7 @@ public final class Calls {
         disconnect(client, id -> false);
     }
 
-    /** As {@link #disconnect(String)}, but the calls with certain ids go on, and get their answers. */
+    /** As {@link #disconnect(String)}, but the calls whose ids match {@code isSpared} continue and get responses. */
     public void disconnect(String client, Predicate<Long> isSpared) {
         for (OpenCall call : List.copyOf(open.values())) {
             if (call.client().equals(client) && !isSpared.test(call.id())) {

@@ -54,7 +54,7 @@ final class ConnectionRequests {
     }
 
     private void ask(String peerKey, String transport, String metadata, Consumer<Boolean> decision) {
-        if (handlers.isEmpty()) { // removed between the dial and the HELLO
+        if (handlers.isEmpty()) { // the last handler was removed between the dial and the HELLO
             decision.accept(true);
             return;
         }

@@ -157,7 +157,10 @@ final class StoreCalls {
                 });
     }
 
-    /** A salvage waits for the client's transaction, which may wait for the statement, or would overtake it. */
+    /**
+     * Returns whether the statement may wait for a salvage. A salvage waits for the client's transaction, and that
+     * transaction may wait for the statement, or would overtake it.
+     */
     private boolean mayAwaitSalvage(Call call, Throwable failure) {
         return engine.salvageRetry().appliesTo(failure)
                 && !call.flag("isNested")

@@ -44,7 +44,10 @@ final class TransactionCalls {
     /** A callback that is idle for this long may be waiting for a call that waits for its transaction. */
     private static final long DEADLOCK_MS = 3_000;
 
-    /** The memory of an open read-only transaction. All of them may take as much as the running statements. */
+    /**
+     * The memory of an open read-only transaction. All such transactions together may take as much memory as the
+     * running statements.
+     */
     private static final int READER_BYTES = 1_024;
 
     private sealed interface Phase {}
@@ -134,7 +137,10 @@ final class TransactionCalls {
         call.reply(Value.of(key.token()));
     }
 
-    /** Returns whether the callback of a transaction blocks until this write, which would wait for it, has run. */
+    /**
+     * Returns whether this write would deadlock: it would wait for a transaction whose callback blocks until the write
+     * has run.
+     */
     boolean awaitsItself(Call call) {
         return call.flag("isNested") && call.flag("isAwaited") && lockOf(call.client()) != null;
     }
@@ -208,7 +214,7 @@ final class TransactionCalls {
                 });
     }
 
-    /** Commits a read-write transaction. One that is not open may have committed in an earlier engine. */
+    /** Commits a read-write transaction. A transaction that is not open may have committed in an earlier engine. */
     void commit(Call call) {
         Key key = Key.of(call);
         Phase phase = open.get(key);

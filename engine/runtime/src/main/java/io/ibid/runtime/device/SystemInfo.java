@@ -23,8 +23,8 @@ import org.slf4j.Logger;
 
 /**
  * {@code system:system_info}: one row per figure, as it was at the latest sample. A sample scans the database's files,
- * so one is taken when a reader reads the rows and the last one is older than {@code system_info_sample_interval_secs}.
- * Any thread.
+ * so a new sample is taken only when the rows are read and the last sample is older than {@code
+ * system_info_sample_interval_secs}. Any thread.
  */
 public final class SystemInfo implements SystemCollection {
     private static final Logger LOG = Logs.of("io.ibid");

@@ -39,7 +39,7 @@ final class ConnectionCheck {
     private static final ConnectionFailure NO_ROOM =
             new ConnectionFailure(Kind.AT_CAPACITY, "this peer has as many discovered links as it may");
 
-    /** @param detail replaces the text of the failure, if that says too little */
+    /** @param detail replaces the text of the failure, if that text is too vague */
     private record Explanation(
             Cause cause, String because, @Nullable String detail) {
         Explanation(Cause cause, String because) {
@@ -166,7 +166,7 @@ final class ConnectionCheck {
 
     private void add(String subject, String address, @Nullable PeerKey peer, ConnectionFailure failure) {
         if (failure.kind() == Kind.NO_CREDENTIAL && facts.login() != Facts.OwnLogin.NO_DEFECT) {
-            return; // the finding about the login says more
+            return; // the finding about the login is more specific
         }
         Explanation explanation = explainAt(address, failure);
         String message = subject + ", because " + explanation.because() + ".";

@@ -38,7 +38,7 @@ final class DiscoveryCheck {
         };
     }
 
-    /** Names the peers that come closest to being neighbours. */
+    /** Returns a finding that names the peers that come closest to being neighbours. */
     private static Finding whyNobodyIsFound(Facts facts) {
         if (facts.isFirstSearch()) {
             return new Finding(Cause.CONNECTING, "This peer has only just begun to search the LAN.");

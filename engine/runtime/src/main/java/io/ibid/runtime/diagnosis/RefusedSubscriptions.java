@@ -9,8 +9,8 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * The latest subscriptions that this peer has refused to register. An app may never look at such an error, and then
- * only lacks documents. Thread-safe.
+ * The latest subscriptions that this peer has refused to register. An app may ignore such an error, and its only
+ * symptom is then missing documents. Thread-safe.
  */
 public final class RefusedSubscriptions {
     private final AtomicReference<List<Refusal>> refusals = new AtomicReference<>(List.of());

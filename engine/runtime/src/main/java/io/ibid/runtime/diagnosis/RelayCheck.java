@@ -40,7 +40,8 @@ final class RelayCheck {
         RelayCheck check = new RelayCheck(facts, history);
         Stream<Finding> ofPaths = gaps.stream()
                 .map(gap -> check.isLasting(gap.ends()) ? check.blocked(gap) : check.connecting(gap.ends()));
-        return Stream.concat(ofPaths, UnsignedRelayCheck.findings(facts).stream()).toList();
+        return Stream.concat(ofPaths, UnsignedRelayCheck.findings(facts).stream())
+                .toList();
     }
 
     private boolean isLasting(Ends ends) {

@@ -153,7 +153,7 @@ public final class SyncDiagnosis implements SystemCollection {
                 peer -> Sentences.peer(peer, deviceName(peer, graph, snapshot)));
     }
 
-    /** A grant that was never issued belongs to a peer without a login. */
+    /** Returns the state of this peer's login. A grant that was never issued means that the peer has no login. */
     private Facts.OwnLogin ownLogin(SyncFacts state) {
         if (state.grant().issuedAtMs() == 0 || sync.get().hasCredential()) {
             return Facts.OwnLogin.NO_DEFECT;

@@ -13,7 +13,7 @@ import java.util.function.Predicate;
  * both keys open the folder, until one of them has been used to open it.
  */
 public final class KeyCopies {
-    /** Release 0.3.0 knows only the first. */
+    /** The names of the two files. Release 0.3.0 knows only the first file. */
     public static final List<String> FILES = List.of("ibid_encryption", "ibid_encryption.copy");
 
     /** @param wrapped the content that both files must have */
@@ -25,7 +25,7 @@ public final class KeyCopies {
     /**
      * @param first the content of the first file; empty if it is missing
      * @param isRight whether a data key opens the folder's other files. It is called only if the copies differ, as when
-     *     one is from before a re-encryption
+     *     one copy predates a re-encryption
      * @throws IbidException as {@link EncryptionKey#unwrap}; {@code encryption/metadata-corrupt} only if both copies
      *     are damaged
      */

@@ -52,10 +52,10 @@ final class Account {
     /** Why the last attempt failed; null after a success. */
     private @Nullable ConnectionFailure failure;
 
-    /** The failure that a dial has last been told of. */
+    /** The last failure that was reported to a dial. */
     private @Nullable ConnectionFailure reported;
 
-    /** @param onChanged must tell the database of the present login, and then call {@link #resume} */
+    /** @param onChanged must pass the present login to the database, and then call {@link #resume} */
     Account(
             LoginContext context,
             KeptLogins kept,
@@ -132,7 +132,7 @@ final class Account {
         }
     }
 
-    /** Lets the waiting dials and the renewal react to a change, of which the database has been told. */
+    /** Lets the waiting dials and the renewal react to a change of the login, once the database is notified. */
     void resume() {
         List.copyOf(requests).forEach(TokenRequest::resume);
         renewal.onLoginChanged();
@@ -283,7 +283,7 @@ final class Account {
         private enum Phase {
             /** The application has time to begin a login. */
             WAITING,
-            /** That time is over, and only a first attempt in flight is still awaited. */
+            /** The time to begin a login is over, and the dial waits only for a first attempt that is in flight. */
             LATE,
             /** The account's secret is being read or used. */
             LOGGING_IN
@@ -327,7 +327,10 @@ final class Account {
             return phase == Phase.WAITING || (!attempts.isEmpty() && failure == null);
         }
 
-        /** A saved login that was made with another secret serves only as long as the present secret gets none. */
+        /**
+         * Logs in if necessary. A saved login that was made with another secret is used only while the present secret
+         * yields no login.
+         */
         private void logInIfNeeded(Secret with) {
             ServerLogin login = current();
             if (login != null && login.secretHash().equals(context.protocol().hash(with))) {

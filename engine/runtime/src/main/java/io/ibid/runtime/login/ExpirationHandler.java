@@ -17,8 +17,7 @@ public interface ExpirationHandler {
     String name();
 
     /**
-     * Returns the name, such as "promise", that the handler's language has for the result that the handler must
-     * complete.
+     * Returns what the handler's language calls the result that the handler must complete, such as "promise".
      */
     String resultName();
 

@@ -157,7 +157,7 @@ final class LoginAttempt {
             return;
         } catch (IbidException failure) {
             if (hasEnded) {
-                throw failure; // it comes from the receiver of the outcome
+                throw failure; // the callback that received the outcome has thrown this failure
             }
             outcome = LoginOutcome.Failed.of(failure);
         } catch (IOException failure) {

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Every change takes the same steps, in one task of the loop:
  *
  * <ol>
- *   <li>The database is told of the login that identifies the device, and begins to hide what that login may not see.
+ *   <li>The database receives the login that identifies the device, and begins to hide what that login may not see.
  *   <li>The new {@link #view} becomes visible to other threads.
  *   <li>The listeners run, so that open links show the new login or close.
  *   <li>Waiting dials and renewals continue.
@@ -243,7 +243,7 @@ public final class Logins {
 
     /**
      * Spares the battery: the requests for a first login at the server back off to this interval, and the login's age
-     * is checked that rarely. An interval of 0 ends that.
+     * is checked that rarely. An interval of 0 restores the normal intervals.
      */
     public void stretchInterval(ServerAddress server, long intervalMs) {
         accountAt(server, false).renewal().stretchInterval(intervalMs);

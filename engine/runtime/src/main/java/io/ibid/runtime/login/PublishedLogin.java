@@ -80,7 +80,10 @@ final class PublishedLogin {
         }
     }
 
-    /** Returns the user whom statements serve: the given one once this login is applied, else the former or nobody. */
+    /**
+     * Returns the user whom statements serve: the given user once this login is applied, and until then the former user
+     * or nobody.
+     */
     @Nullable
     String userInEffect(@Nullable String loggedIn) {
         return switch (phase) {

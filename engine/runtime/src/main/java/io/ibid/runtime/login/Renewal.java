@@ -9,9 +9,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Requests logins at one server, one at a time: at once when there is none, and at half the lifetime when there is one.
- * A renewal that does not succeed is repeated with exponential backoff, but always before half of the remaining time
- * has passed. Loop only.
+ * Requests logins at one server, one at a time: at once if there is no login, and otherwise at half of the login's
+ * lifetime. A renewal that does not succeed is repeated with exponential backoff, but always before half of the
+ * remaining time has passed. Loop only.
  */
 final class Renewal {
     private static final long MIN_DELAY_MS = 250;
@@ -118,7 +118,7 @@ final class Renewal {
         });
     }
 
-    /** Returns the pause after a request, in case it has not replaced this login, and doubles the next one. */
+    /** Returns the pause that follows a request which has not replaced this login, and doubles the next pause. */
     private long backOff(@Nullable ServerLogin login) {
         if (login == null) {
             long delayMs = loggedOutMs;

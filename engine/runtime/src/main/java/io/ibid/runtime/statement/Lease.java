@@ -15,8 +15,8 @@ public final class Lease {
     private static final int OVER = -2;
 
     /**
-     * The number of running statements, or one of the two constants. The wait for the lock counts as a statement, until
-     * {@link #start}.
+     * The number of running statements, or one of the two constants for an ended lease. The wait for the lock counts as
+     * a statement, until {@link #start}.
      */
     private final AtomicInteger running = new AtomicInteger(1);
 

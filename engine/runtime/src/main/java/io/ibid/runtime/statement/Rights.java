@@ -59,7 +59,7 @@ public record Rights(boolean server, boolean inMemory) {
 
     /**
      * Returns the kind that decides the rights. The statement inside PROFILE, EXPLAIN or ADVISE needs the same rights
-     * as alone.
+     * as it would on its own.
      */
     private static StatementKind decisiveKind(Statement statement) {
         return AccessRules.of(statement.kind()) == AccessRule.READ ? statement.innerKind() : statement.kind();
@@ -68,7 +68,7 @@ public record Rights(boolean server, boolean inMemory) {
     private static void requireRules(Statement statement, ExecuteOptions how) {
         StatementKind kind = decisiveKind(statement);
         if (lacksAdmin(AccessRules.of(kind), how.caller())) {
-            // For such a key, the API lacks this kind of statement, whatever it names.
+            // For a key without the admin role, this kind of statement is unsupported, whatever the statement names.
             throw statement.refusal(kind.text() + NEEDS_ADMIN);
         }
         requireRole(AccessRules.of(kind), kind::text, how.caller());

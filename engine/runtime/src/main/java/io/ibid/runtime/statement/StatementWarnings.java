@@ -11,8 +11,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 
 /**
- * Logs the warnings of each distinct statement once, because a program repeats its statements. When it has remembered
- * too many statements, it discards them all. Thread-safe.
+ * Logs the warnings of each distinct statement once, because a program repeats its statements. When the set of known
+ * statements grows too large, it is cleared. Thread-safe.
  */
 public final class StatementWarnings {
     private static final Logger LOG = Logs.of("io.ibid.statements");

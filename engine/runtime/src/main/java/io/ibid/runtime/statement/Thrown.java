@@ -12,7 +12,7 @@ public final class Thrown {
         return Thrown.<RuntimeException>undeclared(thrown);
     }
 
-    @SuppressWarnings("unchecked") // that it is no such exception is the point
+    @SuppressWarnings("unchecked") // the cast is wrong on purpose: it hides a checked exception from the compiler
     private static <E extends Throwable> RuntimeException undeclared(Throwable thrown) throws E {
         throw (E) thrown;
     }

@@ -24,8 +24,8 @@ public final class Acknowledgements {
     }
 
     /**
-     * Returns whether a remote peer has a commit. A server's acknowledged commit id also passes the commits of other
-     * users that it has not received, so for a server the commit must be delivered too.
+     * Returns whether a remote peer has a commit. A server's acknowledged commit id also advances past other users'
+     * commits that the server has not received, so for a server the commit must be delivered too.
      *
      * @param peerKey null for any server
      */

@@ -3,8 +3,8 @@ package io.ibid.runtime.sync;
 import java.util.function.Consumer;
 
 /**
- * Decides about each connection, and must not block. Any thread may report the decision. A connection without one is
- * denied after 10 seconds.
+ * Decides about each connection, and must not block. Any thread may report the decision. A connection without a
+ * decision is denied after 10 seconds.
  */
 @FunctionalInterface
 public interface ConnectionApprover {

@@ -128,7 +128,7 @@ public final class ConnectionGate implements Links {
 
         private void ask(byte[] frame) {
             Hello hello = Hello.of(frame, link);
-            if (hello == null) { // the session has the words for whatever this is
+            if (hello == null) { // an invalid HELLO or a rejected credential, which the session reports
                 answer(true, "");
                 return;
             }

@@ -47,8 +47,8 @@ public final class Dialling {
     }
 
     /**
-     * Starts sync unless it is active, and dials exactly these addresses. The connections to those that were already
-     * dialled are not disturbed.
+     * Starts sync unless it is active, and dials exactly these addresses. The connections to addresses that were
+     * already dialled are not disturbed.
      */
     public void dial(Collection<String> wanted) {
         for (String address : List.copyOf(addresses)) {

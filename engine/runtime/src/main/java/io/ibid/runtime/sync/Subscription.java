@@ -9,8 +9,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 
 /**
- * A registered subscription. Remote peers send the matching documents while it is open, and closing it keeps those that
- * have arrived. Any thread.
+ * A registered subscription. Remote peers send the matching documents while it is open, and closing it keeps the
+ * documents that have arrived. Any thread.
  */
 public final class Subscription implements AutoCloseable {
     private static final Logger LOG = Logs.of(Subscription.class);

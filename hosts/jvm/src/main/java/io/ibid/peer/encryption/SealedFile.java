@@ -12,7 +12,7 @@ import java.nio.file.Path;
 public record SealedFile(Path path, DataCipher cipher) {
     private static final String STREAM = "a temporary file";
 
-    /** Its key, if it has one, exists only in this object. The caller deletes the file. */
+    /** Returns a temporary file, whose key (if any) exists only in the returned object. The caller deletes the file. */
     public static SealedFile temporary(Path path, boolean isEncrypted) {
         return new SealedFile(path, isEncrypted ? DataCipher.random(JcaProvider.INSTANCE) : DataCipher.NONE);
     }

@@ -99,7 +99,7 @@ public final class LogRouter implements Logs.Sink {
             Iterator<SLF4JServiceProvider> providers =
                     ServiceLoader.load(SLF4JServiceProvider.class).iterator();
             return providers.hasNext();
-        } catch (ServiceConfigurationError broken) { // SLF4J itself has more to say about it
+        } catch (ServiceConfigurationError broken) { // SLF4J itself reports the broken provider
             return true;
         }
     }

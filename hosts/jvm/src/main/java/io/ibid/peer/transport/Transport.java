@@ -380,7 +380,7 @@ public final class Transport implements Links, AutoCloseable {
                 } else {
                     dialTcp(address, dialler);
                 }
-            } catch (IOException | RuntimeException failed) { // the dialer retries only when it hears of the failure
+            } catch (IOException | RuntimeException failed) { // the dialer retries only after a reported failure
                 CONNECT_TIMEOUT_MS.observe(failed instanceof SocketTimeoutException);
                 ConnectionFailure failure = NetworkErrors.classify(failed);
                 links.onLoop(() -> dialler.failed(failure));

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class AppRadio implements Radio {
     static final int STREAMS_MAX = 64;
 
-    /** Numbers the dials of all radios, so that a late answer cannot complete a dial of the next one. */
+    /** Numbers the dials of all radios, so that a late answer cannot complete a dial of the next radio. */
     private static final AtomicLong LAST_DIAL = new AtomicLong();
 
     private final Call watch;

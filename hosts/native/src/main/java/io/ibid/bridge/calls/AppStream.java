@@ -23,7 +23,7 @@ final class AppStream {
 
     /**
      * The unread bytes up to which a chunk is acknowledged. Both ends write before they read, so they would wait for
-     * each other without this room.
+     * each other without this window.
      */
     static final int WINDOW_BYTES = 16 << 10;
 
@@ -61,7 +61,7 @@ final class AppStream {
     }
 
     /**
-     * @param done receives true once there is room for another chunk, or false if the stream ends. It must not block
+     * @param done receives true once another chunk fits the window, or false if the stream ends. It must not block
      */
     synchronized void onReceived(byte[] bytes, Consumer<Boolean> done) {
         if (acknowledgement != null) {
@@ -136,7 +136,10 @@ final class AppStream {
         return count;
     }
 
-    /** Sends a chunk, and returns once it has left, because an edit could not overtake buffered bytes. */
+    /**
+     * Sends a chunk, and blocks until the client has written it. Nothing is buffered, because an edit could not
+     * overtake buffered bytes.
+     */
     private synchronized void write(byte[] chunk) throws IOException {
         if (phase == Phase.OPEN) {
             isWriteInFlight = true;
@@ -151,7 +154,7 @@ final class AppStream {
         throw new IOException("the link has ended");
     }
 
-    @SuppressWarnings("WaitNotInLoop") // both callers loop
+    @SuppressWarnings("WaitNotInLoop") // both callers wait in a loop
     private synchronized void awaitChange() throws InterruptedIOException {
         try {
             wait();

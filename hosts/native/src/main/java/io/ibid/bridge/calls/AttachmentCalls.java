@@ -27,13 +27,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The calls {@code attachments.*}. A handle keeps a blob on the device. The client chooses its number, and so can
- * release it although it has abandoned the call that fills it. Loop only.
+ * The calls {@code attachments.*}. A handle keeps a blob on the device. The client chooses the handle's number, and so
+ * can release the handle even after abandoning the call that fills it. Loop only.
  */
 final class AttachmentCalls {
     static final int READ_BYTES_MAX = 64 << 20;
 
-    /** The handles then take about an eighth of the heap. */
+    /** One handle is allowed per this many bytes of heap, so all handles take about an eighth of the heap. */
     private static final int HEAP_BYTES_PER_HANDLE = 4_096;
 
     private final AttachmentStore store;

@@ -22,7 +22,7 @@ final class AuthCalls {
     private final BlockingLogins logins;
     private final Workers workers;
 
-    /** Null if the database has none. */
+    /** The server at which the application logs in; null if the database has none. */
     private final @Nullable Server server;
 
     AuthCalls(OpenDatabase database, @Nullable ServerAddress address, Workers workers) {
@@ -63,7 +63,7 @@ final class AuthCalls {
         return server != null && server.calls().hasHandler();
     }
 
-    /** A login begins after the earlier setters, such as a logout. The later ones do not wait for the server. */
+    /** A login begins after the earlier setters, such as a logout. Later setters do not wait for the server. */
     private void logIn(Server at, Call request) {
         Logins.Secret secret = LoginCalls.secretOf(request);
         workers.setThen(request, () -> {}, () -> at.calls().logIn(request.client(), secret, null, request::reply));

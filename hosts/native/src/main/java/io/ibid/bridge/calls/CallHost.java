@@ -63,8 +63,8 @@ public final class CallHost implements CallLoop {
     private boolean hasEnded;
 
     /**
-     * Opens or creates a database, and salvages it if it is damaged. Installs the log of the process, unless it is
-     * installed.
+     * Opens or creates a database, and salvages it if it is damaged. Also installs the log of the process, if that has
+     * not happened yet.
      *
      * @param optionsCbor see {@link OpenOptions}
      * @param callback receives all replies, errors and events. It runs on the engine's threads, possibly on several at
@@ -130,7 +130,7 @@ public final class CallHost implements CallLoop {
         this.database = database;
         this.callback = callback;
         this.loop = database.loop();
-        // A pause of the collector looks like a blocked listener, and each further thread would fill the heap more.
+        // A garbage collection pause looks like a blocked listener, and each further thread would fill the heap more.
         database.limitObserverThreads(
                 (int) Math.max(2, Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_OBSERVER_THREAD));
         this.databaseCalls = new DatabaseCalls(database, options.server());

@@ -76,7 +76,7 @@ final class DeviceCalls {
         workers.set(request, () -> name = next);
     }
 
-    /** Lets other peers see the latest name, because sync starts. Runs as a setter. */
+    /** Announces the latest name to other peers when sync starts. Runs as a setter. */
     void announceName() {
         announcedName = name;
         introduce();

@@ -25,7 +25,7 @@ final class DiscoveryCalls {
     private final SyncControl sync;
     private final Workers workers;
 
-    /** Null unless a client serves. */
+    /** The discovery that a client runs; null if no client runs one. */
     private @Nullable AppDiscovery served;
 
     DiscoveryCalls(SyncControl sync, Workers workers) {
@@ -77,7 +77,7 @@ final class DiscoveryCalls {
                 addresses.stream().map(DiscoveryCalls::literal).toList());
     }
 
-    /** Parses an IP address without its scope. The JDK looks up neither a dotted quad nor a text in brackets. */
+    /** Parses an IP address without its scope. The JDK looks up neither a dotted quad nor a string in brackets. */
     private static InetAddress literal(String text) {
         try {
             return InetAddress.getByName(

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Places the directories of this process's databases. Thread-safe. */
 public final class Folders {
-    /** Null until the application has set it. */
+    /** The root directory that the application has set; null until then. */
     private static volatile @Nullable File chosenRoot;
 
     private Folders() {}

@@ -62,7 +62,7 @@ public final class ProcessCalls {
         request.reply(Value.NULL);
     }
 
-    /** Only a collection returns the emptied caches to the operating system. */
+    /** Only a garbage collection returns the emptied caches to the operating system. */
     private static void trimMemory() {
         ProcessMemory.BUDGET.emptyCaches();
         System.gc();

@@ -28,7 +28,7 @@ import org.slf4j.Logger;
 final class SystemAuthorities {
     private static final Logger log = Logs.of(SystemAuthorities.class);
 
-    /** Those of Debian and Arch, Fedora and its successor, SUSE, and Alpine. */
+    /** The CA bundles of Debian and Arch, Fedora and its successor, SUSE, and Alpine. */
     private static final List<String> BUNDLES = List.of(
             "etc/ssl/certs/ca-certificates.crt",
             "etc/pki/tls/certs/ca-bundle.crt",
@@ -96,7 +96,7 @@ final class SystemAuthorities {
         return files == null ? Stream.empty() : Stream.of(files).sorted();
     }
 
-    /** A certificate that Java rejects does not take the others of its bundle with it. */
+    /** Adds the certificates of a bundle. If Java rejects one certificate, the others are still added. */
     private static void addFrom(File file, Set<X509Certificate> authorities) {
         String text;
         try (InputStream in = Files.newInputStream(file.toPath())) {

@@ -24,7 +24,7 @@ import org.teavm.backend.wasm.optimization.WasmUsageCounter;
  * functions are neighbours, and if variables are numbered in the order of their first use.
  */
 final class IndexOrder {
-    /** This many indexes take one byte, so they go to what is used most often. */
+    /** This many indexes take one byte, so the most frequently used items get them. */
     private static final int SHORT_INDEXES = 128;
 
     /** The parts of a name that mark a generated function, a constructor, or a method of a record or a lambda. */

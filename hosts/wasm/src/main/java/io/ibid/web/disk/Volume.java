@@ -72,7 +72,7 @@ final class Volume {
             noteDamage(fault);
             adoptOrphans(used);
         }
-        flush(); // what a killed process has overwritten
+        flush(); // makes durable the pages that a killed process has overwritten
         catalog.repair();
         commit();
         if (!pages.extendTo(used.length())) {

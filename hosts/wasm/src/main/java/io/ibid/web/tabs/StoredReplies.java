@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A client numbers its requests ({@code sequence}), and reports below which number it has all replies
  * ({@code settled}). A reply is stored in the batch of its write. A write that fails or changes nothing has no batch,
- * and may run again until its client commits another. So its reply is stored with that one.
+ * and may run again until its client commits another write. So its reply is stored in that later write's batch.
  *
  * <p>A page that dies settles nothing, and cannot be told from a frozen one. So old stored replies expire, and leave a
  * <i>horizon</i>: the latest {@code sentAt} of their requests. A retry without a stored reply runs only if it is beyond

@@ -215,7 +215,7 @@ final class JournalledWrites implements Writes, Journal.Owner {
             byte[] stored = database.get(onlyFiles, Reserved.POSITION);
             long position = stored == null ? 0 : ByteBuffer.wrap(stored).getLong();
             if (position > marked) {
-                lengths.recordManifest(); // before the journal lets go of it
+                lengths.recordManifest(); // before the journal drops the entries up to this position
                 marked = position;
             }
             return position;

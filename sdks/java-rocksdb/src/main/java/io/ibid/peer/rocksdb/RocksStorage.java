@@ -169,7 +169,7 @@ public final class RocksStorage implements Storage {
                     ErrorCode.STORE_BACKEND, "cannot open the store " + directory + ": it is not a directory");
         }
         try {
-            DurableDirectory.create(directory); // RocksDB cares for what is in it, but not for the way to it
+            DurableDirectory.create(directory); // RocksDB fsyncs this directory, but not its parents
         } catch (IOException cause) {
             throw new IbidException(
                     ErrorCode.STORE_BACKEND,

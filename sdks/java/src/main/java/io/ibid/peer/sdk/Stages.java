@@ -111,7 +111,7 @@ public final class Stages implements AutoCloseable {
                 }
                 try {
                     work.begin((result, failure) -> endAhead(result, failure, then, stage));
-                } catch (Throwable e) { // the stage carries it
+                } catch (Throwable e) { // the failure completes the stage
                     endAhead(null, e, then, stage);
                 }
             });
@@ -197,7 +197,7 @@ public final class Stages implements AutoCloseable {
         callbacks.execute(() -> {
             try {
                 stage.complete(work.call());
-            } catch (Throwable e) { // the stage carries it
+            } catch (Throwable e) { // the failure completes the stage
                 stage.completeExceptionally(e);
             }
         });
@@ -208,7 +208,7 @@ public final class Stages implements AutoCloseable {
         try {
             T result = work.call();
             completions.add(() -> complete(result, then, stage));
-        } catch (Throwable e) { // the stage carries it
+        } catch (Throwable e) { // the failure completes the stage
             completions.add(() -> stage.completeExceptionally(e));
         } finally {
             exit();
@@ -219,7 +219,7 @@ public final class Stages implements AutoCloseable {
             T result, Continuation<? super T, ? extends R> then, CompletableFuture<R> stage) {
         try {
             stage.complete(then.apply(result));
-        } catch (Throwable e) { // the stage carries it
+        } catch (Throwable e) { // the failure completes the stage
             stage.completeExceptionally(e);
         }
     }

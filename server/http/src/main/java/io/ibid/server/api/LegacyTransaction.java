@@ -53,7 +53,8 @@ record LegacyTransaction(TransactionScope scope, Job job) {
                 job.check();
             } while (!permit.tryProceed());
             Job scheduled = job.until(
-                    job.deadline(), () -> !permit.tryProceed() || job.cancelled().getAsBoolean());
+                    job.deadline(),
+                    () -> !permit.tryProceed() || job.cancelled().getAsBoolean());
             return database.transaction(OPTIONS, scope -> {
                 try (permit) {
                     permit.onWriteLockAcquired();

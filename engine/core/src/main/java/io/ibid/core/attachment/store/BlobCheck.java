@@ -92,7 +92,7 @@ public final class BlobCheck {
             }
         } catch (IbidException e) {
             if (e.code() == ErrorCode.STORE_BACKEND) {
-                throw e; // it tells nothing about this blob
+                throw e; // a storage failure does not show that this blob is damaged
             }
             return String.valueOf(e.getMessage());
         }

@@ -67,7 +67,7 @@ public final class DamagedBlobs {
         }
     }
 
-    /** Forgets the damage, because the blob's file was replaced or deleted. */
+    /** Stops listing a blob as damaged, because the blob's file was replaced or deleted. */
     public void remove(AttachmentId id) {
         generation.incrementAndGet();
         ids.remove(id);

@@ -15,7 +15,7 @@ import org.slf4j.Logger;
  * warning only once for each address, until a handshake from there succeeds. Loop only.
  */
 final class DisconnectLog {
-    /** What remote peers are told when sync stops. In this peer's log it would read as if they had stopped. */
+    /** The reason sent to remote peers when sync stops. In this peer's log it would suggest that they had stopped. */
     static final String STOPPING = "the peer is stopping";
 
     private static final Logger log = Logs.of(DisconnectLog.class);

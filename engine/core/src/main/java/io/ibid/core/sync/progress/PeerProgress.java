@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 public final class PeerProgress {
     private static final long UNKNOWN_OFFSET = Long.MIN_VALUE;
 
-    /** More than a list of set-aside documents holds. */
+    /** This limit exceeds the capacity of a list of set-aside documents. */
     private static final int SKIPPED_VERSIONS_MAX = 10_000;
 
     /**

@@ -22,10 +22,10 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>Each priority gets its own SUBS, and so its own lane ({@link #admit}).
  *   <li>A lane that is held back gets no RECON OPEN and no credit. The sender still knows its queries, and so reports
- *       them as undelivered and keeps what we have named in STAGED.
+ *       them as undelivered and remembers the content that our STAGED has named.
  *   <li>A lane that has only just begun has much credit left, and the sender would let it share the link. Its queries
- *       are cancelled and added again ({@link #takeRestarts}). A lane that has come further keeps its changes, and the
- *       sender prefers the new lane by itself, as the one that has sent less.
+ *       are cancelled and added again ({@link #takeRestarts}). A lane with more progress keeps its changes, and the
+ *       sender prefers the new lane anyway, because that lane has sent less.
  * </ul>
  *
  * A priority whose backfill has stalled holds back nothing until its changes flow again. Loop only.
@@ -60,7 +60,7 @@ final class BackfillScheduler {
         return !incomplete.isEmpty();
     }
 
-    /** Decides anew which lanes are held back. The caller must then resume the lanes that no longer are. */
+    /** Recomputes which lanes are held back. The caller must then resume the released lanes. */
     void update() {
         findIncomplete();
         findLeader();
@@ -152,8 +152,8 @@ final class BackfillScheduler {
      * Returns those of the wanted queries that SUBS may name now. A query that is held back follows once all more urgent
      * ones have their lanes, and a further lane is free.
      *
-     * @param interrupted the backfills that RESUME is about to offer. Only RESUME can continue a backfill, so
-     *     one that has staged too much to start over is admitted at once
+     * @param interrupted the backfills that RESUME is about to offer. Only RESUME can continue a backfill, so a
+     *     backfill that has staged too much to start over is admitted at once
      */
     List<SubscriptionQuery> admit(List<SubscriptionQuery> wanted, List<InterruptedLane> interrupted) {
         if (leader == null) {

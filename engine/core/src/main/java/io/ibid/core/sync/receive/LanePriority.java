@@ -15,7 +15,7 @@ final class LanePriority {
         /** The lane has been held back since it opened, so its reconciliation has not begun. */
         WAITING,
         RUNNING,
-        /** The lane is held back after it has run. The sender may still use the credit that it has. */
+        /** The lane is held back after it has run. The sender may still use its remaining credit. */
         PAUSED
     }
 
@@ -49,8 +49,8 @@ final class LanePriority {
     }
 
     /**
-     * Returns how far the sender may be ahead. Credit cannot be revoked, so a lane that expects to be overtaken starts
-     * with a small window.
+     * Returns the largest credit window that the sender may get. Credit cannot be revoked, so a lane that expects to be
+     * overtaken starts with a small window.
      */
     long windowBytesMax() {
         if (isHeld()) {

@@ -31,8 +31,8 @@ final class ReceivedPriorities {
 
     /**
      * Returns the priorities of the subscriptions that select a changed document, before or after the commit. To
-     * bound the loop's work, a larger commit than {@link #EXAMINED_DOCUMENTS_MAX} counts for all subscriptions to its
-     * collections.
+     * bound the loop's work, a commit of more than {@link #EXAMINED_DOCUMENTS_MAX} documents counts for all
+     * subscriptions to its collections.
      */
     static Set<Priority> of(Commit commit, Subscriptions subscriptions) {
         Set<Priority> received = new TreeSet<>();

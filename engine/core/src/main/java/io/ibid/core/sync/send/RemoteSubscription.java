@@ -27,7 +27,8 @@ final class RemoteSubscription {
         /** The subscription is on no lane yet. */
         NEW,
         /**
-         * Its lane opened while our store was empty. It is reconciled only if the lane is opened again before its CUT.
+         * The subscription's lane opened while our store was empty. The subscription is reconciled only if the lane is
+         * opened again before its CUT.
          */
         UNRECONCILED,
         /** The subscription waits for {@link SendReconciliation}. Its lane does not scan, and gets no CUT. */

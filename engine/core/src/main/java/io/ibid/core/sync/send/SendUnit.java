@@ -78,9 +78,7 @@ final class SendUnit {
     /** The sequence number of the live lane's last CHUNK before the last CUT. */
     private long lastCutSequence;
 
-    // What the unit in flight completes. Until its ACK the remote peer lacks documents that are older than its last
-    // ACK.
-    /** What the CUTs of the unit in flight have closed. */
+    /** The extent that the CUTs of the unit in flight have closed. */
     private Extent extent = Extent.LIVE_LANE;
 
     /** How often NEED has named each document of the unit in flight, and the sum. */

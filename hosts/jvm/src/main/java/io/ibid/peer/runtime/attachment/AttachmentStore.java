@@ -181,7 +181,7 @@ public final class AttachmentStore {
         }
     }
 
-    @SuppressWarnings("CollectionUndefinedEquality") // the futures are told apart by what they are
+    @SuppressWarnings("CollectionUndefinedEquality") // the futures are compared by identity
     private <T> T await(Consumer<CompletableFuture<T>> task) {
         CompletableFuture<T> done = new CompletableFuture<>();
         waiting.add(done);

@@ -71,7 +71,7 @@ public final class LoopTimers implements Timers, AutoCloseable {
 
     private void schedule(Pending pending, long delayMs) {
         pending.scheduled = WAITING.schedule(() -> onDue(pending, delayMs), delayMs, TimeUnit.MILLISECONDS);
-        if (closed) { // by now, and whoever closed may not have seen this one
+        if (closed) { // a concurrent close may have missed this timer
             pending.unschedule();
         }
     }

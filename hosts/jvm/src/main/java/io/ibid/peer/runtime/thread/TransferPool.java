@@ -60,7 +60,7 @@ public final class TransferPool implements Offload, AutoCloseable {
         try {
             work.run();
             return null;
-        } catch (Throwable e) { // handed to whoever asked for the work
+        } catch (Throwable e) { // the submitter of the work receives the failure
             return e;
         }
     }

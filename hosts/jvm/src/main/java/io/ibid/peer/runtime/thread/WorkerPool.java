@@ -77,7 +77,7 @@ public final class WorkerPool implements Offload, AutoCloseable {
                 Throwable failure = null;
                 try {
                     work.run();
-                } catch (Throwable e) { // handed to whoever asked for the work
+                } catch (Throwable e) { // the submitter of the work receives the failure
                     failure = e;
                 }
                 Throwable outcome = failure;
