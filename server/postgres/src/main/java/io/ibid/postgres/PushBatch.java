@@ -20,6 +20,7 @@ import java.util.SequencedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.postgresql.util.ServerErrorMessage;
 
 /**
  * Applies events in an open SQL transaction, and finds those that PostgreSQL refuses. All events are tried at once, and
@@ -27,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class PushBatch {
     private static final int PATCHED_ROWS_PER_QUERY = 100;
+
+    /** SQLSTATE {@code successful_completion}. */
+    private static final String SUCCESS = "00000";
 
     private final Connection sql;
     private final Map<PendingChange, Refusal> refusals =
@@ -134,7 +138,7 @@ final class PushBatch {
         } catch (SQLException e) {
             Refusal refusal = Refusal.of(e);
             if (refusal == null) {
-                throw e;
+                refusal = refusalOfSyntax(statements, e);
             }
             execute("ROLLBACK TO SAVEPOINT attempt; RELEASE SAVEPOINT attempt");
             if (statements.size() == 1) {
@@ -145,6 +149,39 @@ final class PushBatch {
         statements.forEach(statement -> refusals.remove(statement.pending()));
         withoutRow.forEach(statement -> refusals.put(statement.pending(), Refusal.NO_ROW));
         return true;
+    }
+
+    /**
+     * Returns a refusal if parsing the values of a statement repeats the attempt's failure, and otherwise throws that
+     * failure. Its SQLSTATE cannot tell a malformed value from an error in the schema or in a trigger.
+     */
+    private Refusal refusalOfSyntax(List<RowStatement> statements, SQLException failure) throws SQLException {
+        ServerErrorMessage error = SqlErrors.ofServer(failure);
+        if (error == null || !Refusal.mayBlameSyntax(error)) {
+            throw failure;
+        }
+        for (RowStatement statement : statements) {
+            RowStatement parsing = statement.parsing();
+            if (parsing != null && Objects.equals(sqlStateOf(parsing), error.getSQLState())) {
+                if (!sqlStateOf(parsing.withNullArguments()).equals(SUCCESS)) {
+                    throw failure;
+                }
+                return Refusal.ofSyntax(error);
+            }
+        }
+        throw failure;
+    }
+
+    /** Runs a query in the state before the failed attempt. */
+    private String sqlStateOf(RowStatement query) throws SQLException {
+        execute("ROLLBACK TO SAVEPOINT attempt");
+        try (PreparedStatement prepared = sql.prepareStatement(query.text())) {
+            query.bind(prepared);
+            prepared.execute();
+            return SUCCESS;
+        } catch (SQLException e) {
+            return String.valueOf(e.getSQLState());
+        }
     }
 
     /** Sends consecutive statements of the same text in one round trip, and returns the index after them. */

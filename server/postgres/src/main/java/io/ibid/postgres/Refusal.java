@@ -36,7 +36,18 @@ record Refusal(@Nullable String sqlState, @Nullable String constraint, String me
                         || Set.of("23502", "23514", "02000", "25006").contains(sqlState));
     }
 
-    /** Returns the refusal that an error is, or null if the same change may succeed later. */
+    /** Whether an error may come from a type's input function, as 42601 does for a malformed {@code tsquery}. */
+    static boolean mayBlameSyntax(ServerErrorMessage error) {
+        String state = error.getSQLState();
+        return state != null && !TRANSIENT_CLASSES.contains(state.substring(0, 2));
+    }
+
+    /** Returns the refusal of a value that its type cannot parse, with the SQLSTATE that most types report for that. */
+    static Refusal ofSyntax(ServerErrorMessage error) {
+        return new Refusal("22P02", null, String.valueOf(error.getMessage()));
+    }
+
+    /** Returns the refusal that an error is, or null if the error alone does not blame the change. */
     static @Nullable Refusal of(SQLException failure) {
         ServerErrorMessage error = SqlErrors.ofServer(failure);
         String state = error == null ? null : error.getSQLState();

@@ -8,6 +8,7 @@ import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.Types;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -51,6 +52,25 @@ record RowStatement(PendingChange pending, String text, List<@Nullable String> a
         } catch (UnfitValue e) {
             throw new AssertionError("the event and the row fit their columns, but not together", e);
         }
+    }
+
+    /** Returns a query that only parses this statement's values of opaque types, or null if it has none. */
+    @Nullable
+    RowStatement parsing() {
+        RowChange change = pending.change();
+        List<Column> written = change.event().after() == null ? List.of() : change.writtenColumns();
+        int first = change.event().before() == null ? change.table().key().size() : 0;
+        List<Column> opaque = written.stream().filter(Column::isOpaque).toList();
+        List<@Nullable String> values = new ArrayList<>();
+        opaque.forEach(column -> values.add(arguments.get(first + written.indexOf(column))));
+        // COALESCE gives each argument the type of its column, whose schema the role may not be allowed to name.
+        String query = "SELECT " + join(opaque, ", ", column -> "COALESCE(" + column.sqlName() + ", ?)") + " FROM "
+                + change.table().sqlName() + " LIMIT 0";
+        return opaque.isEmpty() ? null : new RowStatement(pending, query, values, false);
+    }
+
+    RowStatement withNullArguments() {
+        return new RowStatement(pending, text, Collections.nCopies(arguments.size(), null), needsRow);
     }
 
     Value id() {

@@ -152,6 +152,37 @@ class ConnectorTest {
     }
 
     @Test
+    void a_string_that_its_type_cannot_parse_is_rejected_whatever_the_sqlstate() throws Exception {
+        sql("""
+                CREATE DOMAIN search AS tsquery NOT NULL DEFAULT 'a';
+                CREATE TABLE things (id int PRIMARY KEY, n int, words search, paths jsonpath[], kind regtype)""");
+        connect("things");
+        dql("INSERT INTO things DOCUMENTS ({'_id': 1, 'words': 'b'}), ({'_id': 2, 'n': 1, 'words': 'b & &'})");
+        dql("UPDATE things SET n = 1, paths = ['$.a', '$ $'] WHERE _id = 1");
+        dql("INSERT INTO things DOCUMENTS ({'_id': 3, 'kind': 'unheard_of'}), ({'_id': 4, 'kind': 'text'})");
+        awaitConfirmation();
+
+        assertThat(sql("SELECT id FROM things WHERE n IS NULL ORDER BY id")).containsExactly("1", "4");
+        awaitDocuments(
+                "SELECT _id.id AS id, sqlState FROM connector_rejections ORDER BY _id.id",
+                "{'id':1,'sqlState':'22P02'}",
+                "{'id':2,'sqlState':'22P02'}",
+                "{'id':3,'sqlState':'22P02'}");
+    }
+
+    @Test
+    void a_syntax_error_in_a_trigger_rejects_nothing() throws Exception {
+        sql("CREATE TABLE things (id int PRIMARY KEY, words tsquery);" + trigger("things", "EXECUTE 'SELEC 1'"));
+        connect("things");
+        dql("INSERT INTO things DOCUMENTS ({'_id': 1, 'words': 'b'})");
+        awaitState(Connector.State.FAILING);
+
+        sql("DROP FUNCTION obstacle CASCADE");
+        awaitConfirmation();
+        assertThat(sql("SELECT id FROM things")).containsExactly("1");
+    }
+
+    @Test
     void references_hold_within_a_commit_in_any_order() throws Exception {
         sql("""
                 CREATE TABLE staff (id int PRIMARY KEY, boss int REFERENCES staff);
@@ -532,6 +563,13 @@ class ConnectorTest {
                 .build();
         connectors.create(request, Role.ADMIN);
         awaitState(Connector.State.STREAMING);
+    }
+
+    /** Returns the SQL for the function {@code obstacle}, which runs a statement before each insert. */
+    private static String trigger(String table, String statement) {
+        return """
+                CREATE FUNCTION obstacle() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN %s; RETURN NEW; END $$;
+                CREATE TRIGGER obstacle BEFORE INSERT ON %s FOR EACH ROW EXECUTE FUNCTION obstacle()""".formatted(statement, table);
     }
 
     private Connector.Progress progress() {

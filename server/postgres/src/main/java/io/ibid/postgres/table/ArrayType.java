@@ -16,6 +16,11 @@ record ArrayType(ColumnType element, char delimiter) implements ColumnType {
         return staysText(text) ? Value.of(text) : new Parser(text).array();
     }
 
+    @Override
+    public boolean isOpaque() {
+        return element.isOpaque();
+    }
+
     private boolean staysText(String text) {
         return text.startsWith("[") || (elementMayBeArray() && text.startsWith("{{"));
     }

@@ -52,6 +52,11 @@ public final class Column {
         return role == Role.GENERATED;
     }
 
+    /** Returns whether only PostgreSQL knows the syntax of the column's values. */
+    public boolean isOpaque() {
+        return type.conversion().isOpaque();
+    }
+
     boolean isKey() {
         return role == Role.KEY;
     }

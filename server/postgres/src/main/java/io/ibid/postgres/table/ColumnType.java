@@ -19,6 +19,11 @@ sealed interface ColumnType permits ScalarType, CharacterType, NumericType, Time
      */
     String toSql(Value value) throws UnfitValue;
 
+    /** Whether only PostgreSQL knows the syntax of the values, so that a malformed one may cause any SQLSTATE. */
+    default boolean isOpaque() {
+        return false;
+    }
+
     /**
      * Returns the conversion for a key column, or null if the type cannot be one. Keys that PostgreSQL regards as equal
      * must have the same id, so {@code fromSql(toSql(id))} must be the id with which the row comes back.

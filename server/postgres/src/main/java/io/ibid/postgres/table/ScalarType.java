@@ -56,6 +56,11 @@ enum ScalarType implements ColumnType {
     }
 
     @Override
+    public boolean isOpaque() {
+        return this == OTHER;
+    }
+
+    @Override
     public @Nullable ColumnType asKey() {
         return this == REAL || this == DOUBLE || this == OTHER ? null : this;
     }
