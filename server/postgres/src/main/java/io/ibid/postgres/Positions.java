@@ -8,8 +8,11 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Savepoint;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 
 /** The connector's own rows in PostgreSQL's schema {@code ibid}, and its claim on the slot. Immutable. */
 record Positions(String slot) {
@@ -109,8 +112,54 @@ record Positions(String slot) {
         number(sql, "SELECT count(*) FROM (SELECT FROM ibid.positions WHERE connector = ? FOR SHARE) AS locked", slot);
     }
 
-    /** Records rejections in the transaction of their push. */
+    /** Records rejections in the transaction of their push. One that the database's encoding cannot hold is escaped. */
     void reject(Connection sql, String generation, Map<PendingChange, Refusal> refusals) throws SQLException {
+        if (tryInsert(sql, generation, refusals)) {
+            return;
+        }
+        for (Map.Entry<PendingChange, Refusal> entry : refusals.entrySet()) {
+            Map<PendingChange, Refusal> one = Map.of(entry.getKey(), entry.getValue());
+            if (!tryInsert(sql, generation, one)) {
+                insert(sql, generation, one, Positions::toAscii);
+            }
+        }
+    }
+
+    /** Returns false, and inserts nothing, if PostgreSQL cannot store one of the strings. */
+    private boolean tryInsert(Connection sql, String generation, Map<PendingChange, Refusal> refusals)
+            throws SQLException {
+        Savepoint savepoint = sql.setSavepoint();
+        boolean isInserted = true;
+        try {
+            insert(sql, generation, refusals, UnaryOperator.identity());
+        } catch (SQLException e) {
+            if (!String.valueOf(e.getSQLState()).startsWith("22")) {
+                throw e;
+            }
+            sql.rollback(savepoint);
+            isInserted = false;
+        }
+        sql.releaseSavepoint(savepoint);
+        return isInserted;
+    }
+
+    /** Escapes as JSON does, so an id keeps its value. Every encoding of a database includes ASCII. */
+    private static String toAscii(String text) {
+        StringBuilder ascii = new StringBuilder();
+        for (int i = 0; i < text.length(); i++) {
+            char unit = text.charAt(i);
+            if (unit > 0 && unit < 0x80) {
+                ascii.append(unit);
+            } else {
+                ascii.append("\\u").append(HexFormat.of().toHexDigits(unit));
+            }
+        }
+        return ascii.toString();
+    }
+
+    private void insert(
+            Connection sql, String generation, Map<PendingChange, Refusal> refusals, UnaryOperator<String> escape)
+            throws SQLException {
         try (PreparedStatement insert = sql.prepareStatement("""
                 INSERT INTO ibid.rejections (connector, generation, sequence, collection, id, sql_state, constraint_name, message)
                 VALUES (?, ?, ?, ?, ?, ?, ?, ?)""")) {
@@ -120,10 +169,10 @@ record Positions(String slot) {
                 insert.setString(2, generation);
                 insert.setLong(3, entry.getKey().sequence());
                 insert.setString(4, key.collection());
-                insert.setString(5, Json.write(key.id().value()));
+                insert.setString(5, escape.apply(Json.write(key.id().value())));
                 insert.setString(6, entry.getValue().sqlState());
                 insert.setString(7, entry.getValue().constraint());
-                insert.setString(8, entry.getValue().message());
+                insert.setString(8, escape.apply(entry.getValue().message()));
                 insert.addBatch();
             }
             insert.executeBatch();

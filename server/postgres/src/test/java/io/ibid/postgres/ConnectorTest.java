@@ -183,6 +183,28 @@ class ConnectorTest {
     }
 
     @Test
+    void a_rejection_is_listed_even_if_the_encoding_of_the_database_cannot_hold_it() throws Exception {
+        sql("CREATE DATABASE latin ENCODING 'LATIN1' TEMPLATE template0");
+        sql.close();
+        sql = DriverManager.getConnection(postgres.jdbcUrl("latin"), LocalPostgres.USER, postgres.password());
+        sql("CREATE TABLE notes (id text PRIMARY KEY, n int CONSTRAINT größe CHECK (n > 0))");
+        connect("notes");
+        dql(
+                "INSERT INTO notes DOCUMENTS ({'_id': '日本'}), ({'_id': 'a\\u0000'}), ({'_id': 'ä', 'n': 0}), ({'_id': 'ö'})");
+        awaitConfirmation();
+
+        awaitDocuments("SELECT _id FROM notes", "{'_id':'ö'}");
+        awaitDocuments(
+                "SELECT _id.id AS id, sqlState FROM connector_rejections ORDER BY _id.id",
+                "{'id':'a\\u0000','sqlState':'22021'}",
+                "{'id':'ä','sqlState':'23514'}",
+                "{'id':'日本','sqlState':'22P05'}");
+        assertThat(sql("SELECT id FROM ibid.rejections"))
+                .containsExactlyInAnyOrder("\"a\\u0000\"", "\"ä\"", "\"\\u65e5\\u672c\"");
+        assertThat(sql("SELECT message FROM ibid.rejections")).anyMatch(message -> message.contains("größe"));
+    }
+
+    @Test
     void references_hold_within_a_commit_in_any_order() throws Exception {
         sql("""
                 CREATE TABLE staff (id int PRIMARY KEY, boss int REFERENCES staff);
@@ -555,7 +577,7 @@ class ConnectorTest {
         sql(SetupSql.of("shop", LocalPostgres.USER, tables, readOnly));
         Value.Struct request = Value.Struct.builder()
                 .put("name", Value.of("shop"))
-                .put("postgres", Value.of(postgres.url("postgres")))
+                .put("postgres", Value.of(postgres.url(sql.getCatalog())))
                 .put("password", Value.of(postgres.password()))
                 .put("tables", texts(tables))
                 .put("readOnly", texts(readOnly))
