@@ -2,7 +2,6 @@ package io.ibid.postgres;
 
 import io.ibid.core.store.image.ConnectorEvent;
 import io.ibid.core.store.image.Outbox;
-import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.value.Value;
 import io.ibid.postgres.table.RowImage;
 import io.ibid.postgres.table.Table;
@@ -12,8 +11,8 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -31,18 +30,22 @@ final class Confirmation {
     private final Outbox.Position start;
     private final Outbox.Position end;
 
-    /** The ids of the events' documents whose row has not come back, by collection. */
-    private final Map<String, Set<Value>> unechoed = new HashMap<>();
+    /**
+     * By collection, the ids of the events' documents whose row has not come back, each with whether the events leave
+     * it deleted. Only the deletion of its row is the echo of such a document.
+     */
+    private final Map<String, Map<Value, Boolean>> unechoed = new HashMap<>();
 
     private final Map<Long, Refusal> refusals = new HashMap<>();
 
     Confirmation(ConnectorFeed feed, Outbox.Position confirmed, long sequence) {
         this.feed = feed;
         this.start = confirmed;
-        this.end = feed.readUpTo(confirmed, sequence, event -> {
-            DocumentKey key = ConnectorEvent.keyOf(event);
-            unechoed.computeIfAbsent(key.collection(), any -> new HashSet<>())
-                    .add(key.id().value());
+        this.end = feed.readUpTo(confirmed, sequence, stored -> {
+            ConnectorEvent event = ConnectorEvent.decode(stored);
+            Map<Value, Boolean> ids = unechoed.computeIfAbsent(event.key().collection(), any -> new HashMap<>());
+            Value id = event.key().id().value();
+            ids.put(id, event.isHusk() ? ids.getOrDefault(id, false) : event.after() == null);
         });
     }
 
@@ -51,8 +54,8 @@ final class Confirmation {
     }
 
     void onRow(Table table, RowImage row) {
-        Set<Value> ids = unechoed.get(table.collection());
-        if (ids != null) {
+        Map<Value, Boolean> ids = unechoed.get(table.collection());
+        if (ids != null && (row.fields() == null || !ids.getOrDefault(row.id(), false))) {
             ids.remove(row.id());
         }
     }
@@ -64,10 +67,10 @@ final class Confirmation {
     /** Adds the rows that have not come back, and returns the rejections. */
     List<Rejection> finish(Session session, Connection sql, PulledRows rows) throws SQLException {
         List<Rejection> rejections = new ArrayList<>();
-        if (refusals.isEmpty() && unechoed.values().stream().allMatch(Set::isEmpty)) {
+        if (refusals.isEmpty() && unechoed.values().stream().allMatch(Map::isEmpty)) {
             return rejections;
         }
-        Map<Table, Map<Value, Value.Struct>> stale = new LinkedHashMap<>();
+        Map<Table, Set<Value>> stale = new LinkedHashMap<>();
         Map<String, Table> tables = session.tables();
         AtomicLong lastSequence = new AtomicLong(start.sequence());
         feed.readUpTo(start, end.sequence(), stored -> {
@@ -82,15 +85,18 @@ final class Confirmation {
                         new Rejection(collection, id, sequence, change.operation(), change.attemptedValues(), refusal));
             }
             if ((refusal != null || change.concernsRow())
-                    && unechoed.getOrDefault(collection, Set.of()).contains(id)) {
-                stale.computeIfAbsent(change.table(), any -> new LinkedHashMap<>())
-                        .put(id, deletedFields(event));
+                    && unechoed.getOrDefault(collection, Map.of()).containsKey(id)) {
+                stale.computeIfAbsent(change.table(), any -> new LinkedHashSet<>())
+                        .add(id);
+                if (event.after() == null && event.before() != null) {
+                    rows.restoreFields(change.table(), id, event.before());
+                }
             }
         });
         if (!stale.isEmpty()) {
             session.positions().awaitVisible(sql);
             Map<String, Table> current = session.reloadTables(sql);
-            for (Map.Entry<Table, Map<Value, Value.Struct>> entry : stale.entrySet()) {
+            for (Map.Entry<Table, Set<Value>> entry : stale.entrySet()) {
                 readAfresh(
                         sql, Objects.requireNonNull(current.get(entry.getKey().collection())), entry.getValue(), rows);
             }
@@ -98,26 +104,11 @@ final class Confirmation {
         return rejections;
     }
 
-    private static Value.Struct deletedFields(ConnectorEvent event) {
-        return event.after() == null && event.before() != null ? event.before() : Value.Struct.EMPTY;
-    }
-
-    /** A document whose deletion is undone also gets back its fields without a column. */
-    private static void readAfresh(Connection sql, Table table, Map<Value, Value.Struct> deletedFields, PulledRows rows)
-            throws SQLException {
-        List<Value> ids = List.copyOf(deletedFields.keySet());
+    private static void readAfresh(Connection sql, Table table, Set<Value> stale, PulledRows rows) throws SQLException {
+        List<Value> ids = List.copyOf(stale);
         for (int from = 0; from < ids.size(); from += ROWS_PER_QUERY) {
-            for (RowImage row :
-                    TableReader.find(sql, table, ids.subList(from, Math.min(ids.size(), from + ROWS_PER_QUERY)))) {
-                Value.Struct fields = row.fields();
-                Value.Struct deleted = deletedFields.getOrDefault(row.id(), Value.Struct.EMPTY);
-                for (int i = 0; fields != null && i < deleted.size(); i++) {
-                    if (fields.indexOf(deleted.name(i)) < 0) {
-                        fields = fields.with(deleted.name(i), deleted.value(i));
-                    }
-                }
-                rows.add(table, new RowImage(row.id(), fields));
-            }
+            TableReader.find(sql, table, ids.subList(from, Math.min(ids.size(), from + ROWS_PER_QUERY)))
+                    .forEach(row -> rows.add(table, row));
         }
     }
 }

@@ -36,6 +36,7 @@ final class PulledRows implements AutoCloseable {
     private final OpenDatabase database;
     private final Map<String, Table> tables = new HashMap<>();
     private final Map<Key, RowImage> inMemory = new LinkedHashMap<>();
+    private final Map<Key, Value.Struct> deletedDocuments = new HashMap<>();
     private long memoryBytes;
     private @Nullable Spool spool;
     private long spooled;
@@ -64,6 +65,28 @@ final class PulledRows implements AutoCloseable {
         }
     }
 
+    /**
+     * Gives a document whose deletion is undone its fields without a column back. Each version of the row gets them,
+     * since the first one creates the document.
+     */
+    void restoreFields(Table table, Value id, Value.Struct deleted) {
+        deletedDocuments.put(new Key(table.collection(), id), deleted);
+    }
+
+    private RowImage withRestoredFields(Table table, RowImage row) {
+        Value.Struct deleted = deletedDocuments.get(new Key(table.collection(), row.id()));
+        Value.Struct fields = row.fields();
+        if (deleted == null || fields == null) {
+            return row;
+        }
+        for (int i = 0; i < deleted.size(); i++) {
+            if (fields.indexOf(deleted.name(i)) < 0) {
+                fields = fields.with(deleted.name(i), deleted.value(i));
+            }
+        }
+        return new RowImage(row.id(), fields);
+    }
+
     private void spill() {
         if (spool == null) {
             spool = new Spool(
@@ -83,7 +106,8 @@ final class PulledRows implements AutoCloseable {
     }
 
     /** Passes on the rows, each document's in their order. */
-    void forEach(BiConsumer<Table, RowImage> reader) {
+    void forEach(BiConsumer<Table, RowImage> action) {
+        BiConsumer<Table, RowImage> reader = (table, row) -> action.accept(table, withRestoredFields(table, row));
         if (spool != null) {
             Decoder decoder = new Decoder(reader);
             try {

@@ -51,6 +51,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs a connector between a store and a real PostgreSQL. The acceptance tests add devices, kills and failovers. */
 @Tag("slow")
@@ -202,6 +204,28 @@ class ConnectorTest {
         assertThat(sql("SELECT id FROM ibid.rejections"))
                 .containsExactlyInAnyOrder("\"a\\u0000\"", "\"ä\"", "\"\\u65e5\\u672c\"");
         assertThat(sql("SELECT message FROM ibid.rejections")).anyMatch(message -> message.contains("größe"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 1 << 20})
+    void an_undone_deletion_restores_the_fields_without_a_column_although_the_row_has_changed(int memoryBytes)
+            throws Exception {
+        try (Tuning.Scope scope = Tuning.production()
+                .with(CONNECTOR_PULL_MEMORY_BYTES, memoryBytes)
+                .install()) {
+            sql(STOCK + """
+                    CREATE TABLE holds (id int PRIMARY KEY, item int REFERENCES stock);
+                    INSERT INTO stock VALUES (1, 1), (2, 2); INSERT INTO holds VALUES (1, 1)""");
+            connect("stock");
+            connectors.close();
+            dql("UPDATE stock SET note = 'window', extra = 'kept'");
+            dql("DELETE FROM stock");
+            connectors = new Connectors(database, () -> allowed);
+            awaitConfirmation();
+
+            assertThat(dql("SELECT * FROM stock"))
+                    .containsExactly(json("{'_id':1,'shelf':1,'note':'window','extra':'kept'}"));
+        }
     }
 
     @Test
