@@ -126,11 +126,11 @@ final class Pusher {
                 boolean isFull = batch.size() >= eventsMax || StoreThreshold.FEED_BATCH_BYTES.isReachedBy(bytes);
                 if (CONNECTOR_PUSH_BYTES.isReachedBy(bytes)) {
                     // A commit that does not fit begins a batch of its own.
-                    return event.commit() == batch.getFirst().commit()
-                            ? batch
-                            : batch.stream()
-                                    .takeWhile(earlier -> earlier.commit() != event.commit())
-                                    .toList();
+                    int start = batch.size();
+                    while (start > 0 && batch.get(start - 1).commit() == event.commit()) {
+                        start--;
+                    }
+                    return start == 0 ? batch : batch.subList(0, start);
                 }
                 if (isFull && (event.commit() != batch.getLast().commit() || event.commit() == dividedCommit)) {
                     return batch;

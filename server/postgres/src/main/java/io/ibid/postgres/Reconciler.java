@@ -23,6 +23,12 @@ import org.jspecify.annotations.Nullable;
  * document wins, an event is added to the feed, and the push delivers it like any other. Used for one attempt.
  */
 final class Reconciler implements Copy.Documents {
+    /**
+     * The commit number of all events of a copy, which no write has. So the push treats them as one commit, and retries
+     * a refused one after the others: the deletion of a row comes before those of the rows that reference it.
+     */
+    private static final long COMMIT = 0;
+
     private final Session session;
     private final ConnectorStore store;
     private final CopyPlan plan;
@@ -148,7 +154,7 @@ final class Reconciler implements Copy.Documents {
         if (document == null && (expected == null || !isKnown(head, key))) {
             return null;
         }
-        ConnectorEvent event = new ConnectorEvent(head.head().commit(), key, expected, document, false);
+        ConnectorEvent event = new ConnectorEvent(COMMIT, key, expected, document, false);
         return new RowChange(table, event).concernsRow() ? event : null;
     }
 

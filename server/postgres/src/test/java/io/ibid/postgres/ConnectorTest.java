@@ -513,6 +513,30 @@ class ConnectorTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 1 << 20})
+    void keeping_ibid_deletes_a_referenced_row_and_reuses_its_unique_value(int pushBytes) throws Exception {
+        try (Tuning.Scope scope =
+                Tuning.production().with(CONNECTOR_PUSH_BYTES, pushBytes).install()) {
+            sql("""
+                    CREATE TABLE orders (id int PRIMARY KEY, code text UNIQUE);
+                    CREATE TABLE lines (id int PRIMARY KEY, parent int REFERENCES orders);
+                    INSERT INTO orders VALUES (1, 'a'); INSERT INTO lines VALUES (1, 1), (2, 1)""");
+            connect("orders", "lines");
+            allowed = new FeedHosts(List.of());
+            dql("DELETE FROM lines");
+            dql("DELETE FROM orders");
+            dql("INSERT INTO orders DOCUMENTS ({'_id': 2, 'code': 'a'})");
+            connectors.resync("shop", Connector.Keep.IBID);
+            allowed = new FeedHosts(List.of("*"));
+            awaitState(Connector.State.STREAMING);
+            awaitConfirmation();
+
+            assertThat(sql("SELECT id FROM orders; SELECT id FROM lines")).containsExactly("2");
+            assertThat(dql("SELECT _id FROM orders")).containsExactly(json("{'_id':2}"));
+        }
+    }
+
     @Test
     void keeping_ibid_deletes_only_the_rows_of_deleted_documents() throws Exception {
         sql(STOCK + "INSERT INTO stock VALUES (1, 5), (2, 6)");
