@@ -78,6 +78,7 @@ final class Pusher {
         Checkpoint from = session.awaitStreaming();
         boolean isAcknowledgementDue = StoreThreshold.FEED_ACKNOWLEDGE_MS.isReachedBy(millisSince(acknowledgedAtNs));
         if (isAcknowledgementDue && feed.acknowledge(from.confirmed())) {
+            session.store().configuration().shrinkRetention();
             acknowledgedAtNs = System.nanoTime();
         }
         List<ConnectorEvent> events = nextBatch(from.confirmed());

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -76,16 +77,20 @@ final class Reconciler implements Copy.Documents {
         session.requireAllowed();
         unconfirmed.catchUp();
         Map<DocumentKey, RowImage> losingRows = new LinkedHashMap<>();
+        AtomicLong eventBytes = new AtomicLong();
         stored = store.commit(stored, stored, (head, documents) -> {
             unconfirmed.catchUp(head);
             for (RowImage row : rows) {
                 DocumentKey key = documents.keyOf(table, row);
-                if (key != null && settle(head, documents, table, key, row)) {
-                    losingRows.put(key, row);
+                ConnectorEvent event = key == null ? null : settle(head, documents, table, key, row);
+                if (event != null) {
+                    losingRows.put(event.key(), row);
+                    eventBytes.addAndGet(event.encode(plan.startedMs()).sizeBytes());
                 }
             }
         });
         if (!losingRows.isEmpty()) {
+            store.configuration().extendRetention(eventBytes.get());
             store.append(stored, head -> eventsFor(head, table, losingRows));
         }
         session.activity()
@@ -93,8 +98,9 @@ final class Reconciler implements Copy.Documents {
         worker.onSuccess();
     }
 
-    /** Lists the losing values, and writes the document if the row wins. Returns whether the row must change. */
-    private boolean settle(Image head, DocumentWriter documents, Table table, DocumentKey key, RowImage row) {
+    /** Lists the losing values, and writes the document if the row wins. Returns the event that the row needs, if any. */
+    private @Nullable ConnectorEvent settle(
+            Image head, DocumentWriter documents, Table table, DocumentKey key, RowImage row) {
         Value.Struct expected = unconfirmed.replay(head, table, key, row.fields());
         boolean documentWins = plan.documentWins(table, row.fields() != null) && isKnown(head, key);
         if (plan.listsLosses()) {
@@ -115,7 +121,7 @@ final class Reconciler implements Copy.Documents {
         if (!documentWins) {
             documents.write(table, key, expected);
         }
-        return documentWins && eventFor(head, table, key, expected) != null;
+        return documentWins ? eventFor(head, table, key, expected) : null;
     }
 
     /** Returns the values that only the loser has, or null if it loses none. */

@@ -9,11 +9,15 @@ import io.ibid.postgres.table.Table;
 import io.ibid.server.http.Fields;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.UnaryOperator;
 
 /** A connector's settings in the definition of its feed, with what it has learned about PostgreSQL. Thread-safe. */
 final class StoredConfiguration {
     private static final String SHAPES = "shapes";
     private static final String HAS_LEDGER = "hasLedger";
+
+    /** The part of the feed's retention that is added for the events of copies. */
+    private static final String EXTRA_RETENTION = "extraRetentionBytes";
 
     private final FeedStore feeds;
     private final int feed;
@@ -56,12 +60,40 @@ final class StoredConfiguration {
         }
     }
 
+    /** Adds capacity for the events of a copy, which would otherwise make the next write overflow the feed. */
+    void extendRetention(long bytes) throws InterruptedException {
+        update(stored -> withExtraRetention(stored, extraRetention(stored.sink()) + bytes));
+    }
+
+    /** Removes the added capacity that the pending events no longer need. No copy may be running. */
+    void shrinkRetention() throws InterruptedException {
+        long pendingBytes = feeds.feeds().outbox(feed).pendingBytes();
+        if (fields().get(EXTRA_RETENTION) instanceof Value.Int(long extra) && extra > pendingBytes) {
+            update(stored -> withExtraRetention(stored, pendingBytes));
+        }
+    }
+
+    private static long extraRetention(Value.Struct sink) {
+        return sink.get(EXTRA_RETENTION) instanceof Value.Int(long bytes) ? bytes : 0;
+    }
+
+    private static FeedDefinition withExtraRetention(FeedDefinition stored, long bytes) {
+        return new FeedDefinition(
+                stored.name(),
+                stored.source(),
+                stored.retentionBytes() - extraRetention(stored.sink()) + bytes,
+                stored.createdMs(),
+                stored.sink().with(EXTRA_RETENTION, Value.of(bytes)));
+    }
+
     private void store(String name, Value value) throws InterruptedException {
+        update(stored -> stored.withSink(stored.sink().with(name, value)));
+    }
+
+    private void update(UnaryOperator<FeedDefinition> change) throws InterruptedException {
         feeds.write(head -> {
             FeedDefinition stored = head.newest().image().feeds().definitions().get(feed);
-            return stored == null
-                    ? Change.NOTHING
-                    : FeedWork.update(head, feed, stored.withSink(stored.sink().with(name, value)));
+            return stored == null ? Change.NOTHING : FeedWork.update(head, feed, change.apply(stored));
         });
     }
 }

@@ -592,6 +592,28 @@ class ConnectorTest {
     }
 
     @Test
+    void a_copy_that_exceeds_the_retention_survives_the_next_write() throws Exception {
+        sql(STOCK + trigger("stock", "RAISE object_in_use"));
+        dql(IntStream.rangeClosed(1, 100)
+                .mapToObj("({'_id': %d})"::formatted)
+                .collect(Collectors.joining(", ", "INSERT INTO stock DOCUMENTS ", "")));
+        sql(SetupSql.of("shop", LocalPostgres.USER, List.of("stock"), List.of()));
+        String request = "{'name':'shop','postgres':'%s','password':'%s','tables':['stock'],'retentionBytes':1024}"
+                .formatted(postgres.url("postgres"), postgres.password());
+        connectors.create(json(request), Role.ADMIN);
+        awaitState(Connector.State.FAILING);
+        assertThat(connectors.show("shop").pendingBytes()).isGreaterThan(1024);
+
+        dql("INSERT INTO stock DOCUMENTS ({'_id': 101})");
+        assertThat(connectors.show("shop").pendingEvents()).isEqualTo(101);
+        sql("DROP FUNCTION obstacle CASCADE");
+        awaitConfirmation();
+
+        assertThat(sql("SELECT count(*) FROM stock")).containsExactly("101");
+        waiting().untilValue(() -> connectors.show("shop").settings().get("retentionBytes"), Value.of(1024)::equals);
+    }
+
+    @Test
     void a_dropped_database_leaves_no_slot() throws Exception {
         sql(STOCK);
         connect("stock");
