@@ -7,14 +7,18 @@ import io.ibid.core.store.image.ConnectorEvent;
 import io.ibid.core.store.image.FeedEvent;
 import io.ibid.core.store.image.Outbox;
 import io.ibid.core.threshold.StoreThreshold;
+import io.ibid.postgres.table.Catalog;
 import io.ibid.postgres.table.Sql;
 import io.ibid.postgres.table.Table;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -146,7 +150,7 @@ final class Pusher {
     /** Returns the sequence number that PostgreSQL has afterwards. */
     private long push(Checkpoint from, List<ConnectorEvent> events) throws SQLException, InterruptedException {
         List<PendingChange> changes = changes(from, events, session.tables());
-        if (changes.stream().anyMatch(pending -> pending.change().changesOtherFields())) {
+        if (changesAddedColumn(changes)) {
             changes = changes(from, events, session.reloadTables(sql));
         }
         changes = session.ledger().withoutRepeats(sql, changes);
@@ -196,6 +200,24 @@ final class Pusher {
         }
         sql.setAutoCommit(true);
         return end;
+    }
+
+    /** Costs one query for each table with a changed field that has no known column, unlike a reload of the catalog. */
+    private boolean changesAddedColumn(List<PendingChange> changes) throws SQLException {
+        Map<Table, Set<String>> otherFields = new HashMap<>();
+        for (PendingChange pending : changes) {
+            RowChange change = pending.change();
+            change.changedOtherFields()
+                    .forEach(field -> otherFields
+                            .computeIfAbsent(change.table(), any -> new HashSet<>())
+                            .add(field));
+        }
+        for (Map.Entry<Table, Set<String>> entry : otherFields.entrySet()) {
+            if (Catalog.columnNames(sql, entry.getKey()).stream().anyMatch(entry.getValue()::contains)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static List<PendingChange> changes(

@@ -21,11 +21,11 @@ record RowChange(Table table, ConnectorEvent event) {
                 || table.columns().stream().anyMatch(column -> isChanged(column.name()));
     }
 
-    /** Whether the event changes a field without a column, which may have been added since the catalog was read. */
-    boolean changesOtherFields() {
+    /** Returns the changed fields without a column, which may have been added since the catalog was read. */
+    Stream<String> changedOtherFields() {
         return Stream.of(orEmpty(event.before()), orEmpty(event.after()))
                 .flatMap(document -> Values.names(document).stream())
-                .anyMatch(name -> !name.equals(Values.ID) && table.column(name) == null && isChanged(name));
+                .filter(name -> !name.equals(Values.ID) && table.column(name) == null && isChanged(name));
     }
 
     /** Returns the columns that an insert gives or an update changes. Generated columns are never written. */

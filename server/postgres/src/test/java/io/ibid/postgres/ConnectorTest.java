@@ -245,6 +245,19 @@ class ConnectorTest {
     }
 
     @Test
+    void a_field_reaches_a_column_that_was_added_just_before() throws Exception {
+        sql(STOCK + "INSERT INTO stock VALUES (1)");
+        connect("stock");
+        dql("UPDATE stock SET extra = 1");
+        awaitConfirmation();
+        sql("ALTER TABLE stock ADD tax int");
+        dql("UPDATE stock SET extra = 2, tax = 7");
+        awaitConfirmation();
+
+        assertThat(sql("SELECT tax FROM stock")).containsExactly("7");
+    }
+
+    @Test
     void names_and_values_are_data_and_keep_their_types() throws Exception {
         sql("CREATE TABLE things (id int PRIMARY KEY, \"a\"\"; DROP --?\" text, raw bytea, doc jsonb);"
                 + "INSERT INTO things VALUES (1, '', '\\x00ff', '{\"a\": {\"b\": 1, \"c\": 2}, \"d\": 1}')");

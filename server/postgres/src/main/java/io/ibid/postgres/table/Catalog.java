@@ -32,6 +32,10 @@ public final class Catalog {
             SELECT coalesce(pg_catalog.pg_get_partition_constraintdef(oid), 'true') FROM pg_catalog.pg_class
             WHERE relispartition AND relfilenode = ANY (?::text[]::oid[])""";
 
+    private static final String COLUMN_NAMES = """
+            SELECT attname FROM pg_catalog.pg_attribute
+            WHERE attrelid = pg_catalog.to_regclass(?) AND attnum > 0 AND NOT attisdropped""";
+
     private Catalog() {}
 
     /**
@@ -76,6 +80,11 @@ public final class Catalog {
             }
             ordered.add(table);
         }
+    }
+
+    /** Returns the names of the columns that a table has now. */
+    public static List<String> columnNames(Connection connection, Table table) throws SQLException {
+        return Sql.strings(connection, COLUMN_NAMES, table.sqlName());
     }
 
     /** Returns one table as it is now; see {@link #read}. */
