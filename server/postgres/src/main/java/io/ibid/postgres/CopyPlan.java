@@ -6,7 +6,8 @@ import io.ibid.server.http.Fields;
 import java.util.List;
 
 /**
- * Who wins in a copy. The plan is stored, so a copy that is interrupted starts again with the same one.
+ * Decides whether the row or the document wins in a copy. The plan is stored, so an interrupted copy starts again with
+ * the same plan.
  *
  * @param uploads in a first copy, the collections whose documents become rows
  * @param startedMs tells the rejections of this resync from those of others

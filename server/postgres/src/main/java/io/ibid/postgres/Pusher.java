@@ -157,7 +157,7 @@ final class Pusher {
         PushBatch batch = new PushBatch(sql, changes); // before the transaction, which must not be idle for long
         sql.setAutoCommit(false);
         if (events.size() == 1 && contendedAttempts > 0) {
-            // One event holds no other's row, so it can keep its place in the queue of its own.
+            // A single event locks no other event's row, so it may keep its place in the lock queue of its own row.
             Sql.execute(sql, "SET LOCAL lock_timeout = " + CONNECTOR_PATIENCE_MS.value());
         }
         long end = from.confirmed().sequence() + events.size();

@@ -10,7 +10,7 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
-/** How far a restore of one database would reach, and who waits for more. Thread-safe. */
+/** Tracks the position that a restore of one database would reach, and the waiters for later ones. Thread-safe. */
 final class Progress {
     /** Beyond this many futures, callers share the last one, which then waits for the newest write. */
     private static final int WAITERS = 1_024;
