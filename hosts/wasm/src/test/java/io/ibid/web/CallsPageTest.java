@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Keeps {@code docs/internals/calls.md} equal to the calls of the Wasm host. */
+/** Keeps {@code docs/reference/calls.md} equal to the calls of the Wasm host. */
 @Tag("slow")
 class CallsPageTest {
     private static final Pattern ROW =
@@ -30,7 +30,7 @@ class CallsPageTest {
     private static final Value.Struct OPTIONS = (Value.Struct) Json.parse("""
             {"callsVersion": %d, "databaseID": "shop", "connect": {"mode": "server", "url": "https://server.invalid"}}""".formatted(Calls.VERSION));
 
-    private static String page() throws IOException {
+    private static String hostsPage() throws IOException {
         return Files.readString(Checkout.ROOT.resolve("docs/internals/calls.md"));
     }
 
@@ -38,10 +38,12 @@ class CallsPageTest {
         return Files.readString(Checkout.ROOT.resolve("docs/reference/calls.md"));
     }
 
-    /** Returns the calls of the tables, and those that both hosts have. */
+    /** Returns the calls of the Wasm's tables, and those that both hosts have. */
     private static List<String> callsIn(String page) {
-        String shared = page.substring(page.indexOf("Both hosts have"), page.indexOf("`io.ibid.runtime.calls`"));
-        return Stream.concat(ROW.matcher(page).results(), NAME.matcher(shared).results())
+        String section = page.substring(page.indexOf("\n## The Wasm\n"));
+        String shared = section.substring(section.indexOf("Both hosts have"), section.indexOf("as specified above"));
+        return Stream.concat(
+                        ROW.matcher(section).results(), NAME.matcher(shared).results())
                 .map(found -> found.group(1))
                 .toList();
     }
@@ -49,7 +51,7 @@ class CallsPageTest {
     @Test
     void theWasmHostHasAllCallsOfThePage() throws IOException {
         try (TestEngine engine = new TestEngine(OPTIONS)) {
-            assertThat(callsIn(page()))
+            assertThat(callsIn(reference()))
                     .containsExactlyInAnyOrderElementsOf(engine.page.calls().names());
         }
     }
@@ -67,7 +69,7 @@ class CallsPageTest {
                 }
             }
         }
-        String page = page() + reference();
+        String page = hostsPage() + reference();
         assertThat(fields).hasSizeGreaterThan(50);
         assertThat(fields)
                 .filteredOn(field -> !page.contains("`" + field + "`"))

@@ -27,7 +27,9 @@ class CallsReferenceTest {
     private static final Pattern FIELD = Pattern.compile(
             "(?:\\.(?:has|text|optionalText|texts|integer|bytes|flag|struct|get|put|with)\\(\\s*|(?:inArgument|Arguments\\.\\w+)\\(\\w+, )\"(\\w+)\"");
 
-    private final String page = Files.readString(Checkout.ROOT.resolve("docs/reference/calls.md"));
+    /** The page without its last section, which has the calls of the Wasm. */
+    private final String page =
+            Files.readString(Checkout.ROOT.resolve("docs/reference/calls.md")).split("\n## The Wasm\n", 2)[0];
 
     CallsReferenceTest() throws IOException {}
 
