@@ -71,16 +71,6 @@ public final class SystemBackports {
     }
 
     public static long nextLong(Random random, long from, long to) {
-        if (from >= to) {
-            throw new IllegalArgumentException("the range from " + from + " to " + to + " is empty");
-        }
-        long size = to - from; // unsigned
-        // Without the lowest 2^64 mod size numbers, every remainder is equally likely.
-        long rejected = Long.remainderUnsigned(-size, size);
-        long drawn;
-        do {
-            drawn = random.nextLong();
-        } while (Long.compareUnsigned(drawn, rejected) < 0);
-        return from + Long.remainderUnsigned(drawn, size);
+        return random.longs(1, from, to).sum();
     }
 }
