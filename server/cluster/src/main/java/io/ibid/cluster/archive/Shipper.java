@@ -135,8 +135,10 @@ final class Shipper {
     private void resume(Spool.Shipped shipped) {
         claim();
         Generation base = files.baseOf(shipped.generation());
-        if (base == null || (!shipped.segment().isEmpty() && !files.hasFile(shipped.segment()))) {
-            onArchiveLost(); // or it is an older copy, whose missing segments would break every later restore
+        // An older copy of the archive has the base but not the last segment. No restore could pass that hole.
+        boolean lacksLastSegment = !shipped.segment().isEmpty() && !files.hasFile(shipped.segment());
+        if (base == null || lacksLastSegment) {
+            onArchiveLost();
             return;
         }
         begin(shipped.generation(), new Generation.Point(shipped.write(), shipped.timeUs()), base);

@@ -405,6 +405,22 @@ final class ArchiveTest {
     }
 
     @Test
+    void a_damaged_audit_line_does_not_prevent_a_base() throws Exception {
+        key = KEY;
+        try (ArchivedServer server = new ArchivedServer(root.resolve("data"), null, key)) {
+            server.order(MAIN, 1);
+        }
+        Path logs = Files.createDirectories(root.resolve("data/shop/ditto_logs"));
+        Files.writeString(logs.resolve("audit-restored.jsonl"), "not a sealed line.\n");
+        try (ArchivedServer server = serve("data")) {
+            server.flush();
+        }
+        assertThat(restoredOrders(null)).containsExactly(1);
+        assertThat(root.resolve("restored-1/shop/ditto_logs/audit-restored.jsonl"))
+                .isEmptyFile();
+    }
+
+    @Test
     @EnabledOnOs(OS.LINUX)
     void an_attachment_that_cannot_be_read_does_not_hold_up_the_segments() throws Exception {
         try (ArchivedServer server = serve("data")) {
