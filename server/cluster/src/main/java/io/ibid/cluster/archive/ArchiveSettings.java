@@ -48,7 +48,7 @@ public record ArchiveSettings(
         return Math.min(TimeUnit.DAYS.toMicros(1), retentionUs() / 2);
     }
 
-    /** Returns the time between two runs of the retention, and between two checks that the base still exists. */
+    /** Returns the time between two runs of the retention, and between two checks of a database's chain. */
     long upkeepIntervalUs() {
         return Math.min(TimeUnit.HOURS.toMicros(1), retentionUs() / 4);
     }

@@ -40,7 +40,7 @@ final class BaseUpload {
                     Destination.Permit permit = destination.permitBase(isTiny, () -> isCancelled)) {
                 SealedFiles.Output out = files.files().create(files.name(DatabaseFiles.BASES, generation));
                 BackupWriter.write(List.of(source), out, this::requireWanted);
-                out.finish();
+                out.finishWithTrailer();
                 failure = null;
             } catch (IOException | RuntimeException e) {
                 failure = String.valueOf(e.getMessage());

@@ -19,6 +19,7 @@ import java.util.HexFormat;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
@@ -39,8 +40,12 @@ public final class ContinuousArchive implements Archive, StoreRecorder, AutoClos
     /** How long a start waits for a synchronous archive. The creation of a database waits as long as a write. */
     private static final Duration OPENING_PATIENCE = Duration.ofSeconds(1);
 
-    /** What the databases of a server have in common, once the main one is open. */
-    record Shared(ArchiveSettings settings, Destination destination, Marker marker, String timeline) {}
+    /**
+     * What the databases of a server have in common, once the main one is open.
+     *
+     * @param upkeep runs the retention and the checks of chains, one at a time
+     */
+    record Shared(ArchiveSettings settings, Destination destination, Marker marker, String timeline, Executor upkeep) {}
 
     private final ArchiveSettings settings;
     private final Destination destination;
@@ -48,8 +53,8 @@ public final class ContinuousArchive implements Archive, StoreRecorder, AutoClos
     /** The stores that are open and not archived yet, by their database's directory. */
     private final Map<Path, RecordingStorage> opened = new ConcurrentHashMap<>();
 
-    private final ScheduledExecutorService retention = Executors.newSingleThreadScheduledExecutor(
-            Thread.ofPlatform().daemon().name("ibid-archive-retention").factory());
+    private final ScheduledExecutorService upkeep = Executors.newSingleThreadScheduledExecutor(
+            Thread.ofPlatform().daemon().name("ibid-archive-upkeep").factory());
 
     /** The marker at the start; null if the archive was unused or unreachable. */
     private @Nullable Marker found;
@@ -132,10 +137,10 @@ public final class ContinuousArchive implements Archive, StoreRecorder, AutoClos
         }
         String timeline = storage.read(store ->
                 HexFormat.of().formatHex(Metadata.identity(store).storeId().bytes()));
-        Shared started = new Shared(settings, destination, own, timeline);
+        Shared started = new Shared(settings, destination, own, timeline, upkeep);
         LOG.info("Archiving to {}, as the timeline {}", destination.location(), timeline);
         long intervalUs = settings.upkeepIntervalUs();
-        Future<?> unused = retention.scheduleWithFixedDelay(
+        Future<?> unused = upkeep.scheduleWithFixedDelay(
                 () -> deleteExpired(started, storage),
                 Math.min(FIRST_RETENTION_US, intervalUs),
                 intervalUs,
@@ -146,11 +151,11 @@ public final class ContinuousArchive implements Archive, StoreRecorder, AutoClos
     private void deleteExpired(Shared server, RecordingStorage main) {
         String mainId = server.marker().database();
         try {
-            destination.claim(server.marker(), retention::isShutdown);
+            destination.claim(server.marker(), upkeep::isShutdown);
             Map<String, Integer> existing = new HashMap<>(main.read(DatabaseCatalog::generationsIn));
             existing.put(mainId, 0);
             new Retention(server.timeline(), Micros.now(), settings.retentionUs())
-                    .run(destination.files(retention::isShutdown), mainId, existing);
+                    .run(destination.files(upkeep::isShutdown), mainId, existing);
         } catch (RuntimeException e) {
             if (!(e instanceof IbidException known && known.code() == ErrorCode.STORE_CLOSED)) {
                 LOG.warn(
@@ -161,7 +166,7 @@ public final class ContinuousArchive implements Archive, StoreRecorder, AutoClos
 
     @Override
     public void close() {
-        retention.shutdown();
+        upkeep.shutdown();
         destination.close();
     }
 }

@@ -7,6 +7,7 @@ import io.ibid.core.value.MalformedException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.TreeSet;
@@ -54,6 +55,10 @@ record DatabaseFiles(SealedFiles files, String id, int drops) {
 
     boolean hasFile(String name) {
         return !files.list(name + "/").isEmpty();
+    }
+
+    List<String> listWhole(String kind, String generation) {
+        return files.listWhole(name(kind, generation) + "/");
     }
 
     void delete(String kind, String generation) {

@@ -58,8 +58,9 @@ final class Progress {
         served.forEach(waiter -> waiter.complete(null));
     }
 
-    /** Records that the archive has lost what it had. */
-    synchronized void reset() {
+    /** Records that the archive has lost what it had, so that the lag counts from an earlier time. */
+    synchronized void reset(long sinceUs) {
+        completeUs = Math.min(completeUs, sinceUs);
         write = -1;
         commit = 0;
     }

@@ -16,6 +16,7 @@ import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -50,8 +51,17 @@ record Segment(String name, long first, long last, long timeUs) {
 
     /** Returns the finished segments of a generation, by their first write. A repeated upload counts once. */
     static NavigableMap<Long, Segment> list(DatabaseFiles database, String generation) {
+        return byFirstWrite(database.files().list(database.name(DatabaseFiles.SEGMENTS, generation) + "/"));
+    }
+
+    /** Works like {@link #list}, but leaves out the segments that have lost a part. */
+    static NavigableMap<Long, Segment> listWhole(DatabaseFiles database, String generation) {
+        return byFirstWrite(database.listWhole(DatabaseFiles.SEGMENTS, generation));
+    }
+
+    private static NavigableMap<Long, Segment> byFirstWrite(List<String> files) {
         NavigableMap<Long, Segment> segments = new TreeMap<>();
-        for (String file : database.files().list(database.name(DatabaseFiles.SEGMENTS, generation) + "/")) {
+        for (String file : files) {
             Matcher name = NAME.matcher(file);
             if (name.matches()) {
                 long first = Long.parseLong(name.group(1));
@@ -90,7 +100,7 @@ record Segment(String name, long first, long last, long timeUs) {
             deleteParts(database.files(), name);
             throw e;
         }
-        out.finish(); // if this fails, the parts stay, because the last one may still arrive
+        out.finishWithTrailer(); // if this fails, the parts stay, because the last one may still arrive
         return new Spool.Shipped(generation, file.last(), lastUs, name);
     }
 

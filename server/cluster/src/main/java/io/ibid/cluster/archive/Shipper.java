@@ -8,7 +8,9 @@ import io.ibid.runtime.encryption.DataCipher;
 import io.ibid.server.database.HostedDatabase;
 import java.time.Instant;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +20,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Decides what one database uploads: the spool's files as segments, a base after a gap and at intervals, and the
  * descriptor of its generation. A round that fails can be repeated. It needs neither the database's loop nor its write
- * lock, so a writer may wait for it. Confined to the archiver's thread, but for {@link #lastBase}.
+ * lock, so a writer may wait for it. Confined to the archiver's thread, but for {@link #lastBase}
+ * and {@link #findLoss}.
  */
 final class Shipper {
     private static final Logger LOG = LoggerFactory.getLogger(Shipper.class);
@@ -57,6 +60,10 @@ final class Shipper {
             @Nullable
             BaseUpload upload;
 
+            /** The check of the chain from {@link #base}, until its outcome is taken. */
+            @Nullable
+            CompletableFuture<Optional<String>> check;
+
             Shipping(Generation generation, @Nullable Generation base) {
                 this.generation = generation;
                 this.reached = generation.start();
@@ -82,7 +89,9 @@ final class Shipper {
     private long baseFailedUs;
     private long archivedKeysMs;
     private long descriptorCheckedUs;
-    private long baseCheckedUs = Micros.now();
+
+    /** When the chain was last checked; 0 makes a check due, as after a start. */
+    private long chainCheckedUs;
 
     Shipper(
             ContinuousArchive.Shared shared,
@@ -110,6 +119,7 @@ final class Shipper {
      */
     void round(boolean isLast, boolean isRetry) {
         if (isRetry && phase instanceof Phase.Shipping shipping) {
+            chainCheckedUs = 0; // the archive may return from an outage as an older copy
             claim(); // the operator may have chosen to start a new archive
             boolean unused = isStillArchived(shipping);
         }
@@ -121,6 +131,9 @@ final class Shipper {
         }
         if (phase instanceof Phase.Shipping shipping) {
             ship(shipping, isLast);
+        }
+        if (phase instanceof Phase.Shipping shipping && !isLast) {
+            checkChain(shipping);
         }
         if (phase instanceof Phase.NeedsBase && hasPassed(baseFailedUs, backoffUs)) {
             claim(); // before the snapshot, which an outage must not keep open
@@ -135,10 +148,13 @@ final class Shipper {
     private void resume(Spool.Shipped shipped) {
         claim();
         Generation base = files.baseOf(shipped.generation());
+        if (base == null) {
+            onArchiveLost(null, "the base of the generation " + shipped.generation() + " is missing");
+            return;
+        }
         // An older copy of the archive has the base but not the last segment. No restore could pass that hole.
-        boolean lacksLastSegment = !shipped.segment().isEmpty() && !files.hasFile(shipped.segment());
-        if (base == null || lacksLastSegment) {
-            onArchiveLost();
+        if (!shipped.segment().isEmpty() && !files.hasFile(shipped.segment())) {
+            onArchiveLost(base, "the segment " + shipped.segment() + " is missing");
             return;
         }
         begin(shipped.generation(), new Generation.Point(shipped.write(), shipped.timeUs()), base);
@@ -219,6 +235,8 @@ final class Shipper {
             writeDescriptor(shipping, shipping.reached, true);
             shipping.upload = null;
             shipping.base = shipping.generation;
+            shipping.check = null; // a restore no longer needs the chain that it checks
+            chainCheckedUs = Micros.now();
             lastBase = Micros.toInstant(shipping.generation.start().timeUs());
             baseFailure = null;
             backoffUs = FIRST_BACKOFF_US;
@@ -362,27 +380,54 @@ final class Shipper {
         String id = shipping.generation.id();
         boolean isThere = files.exists(DatabaseFiles.DESCRIPTORS, id);
         descriptorCheckedUs = Micros.now();
-        if (isThere
-                && shipping.base != null
-                && hasPassed(baseCheckedUs, shared.settings().upkeepIntervalUs())) {
-            claim();
-            isThere = files.baseOf(id) != null;
-            baseCheckedUs = Micros.now();
-        }
         if (!isThere) {
-            onArchiveLost();
+            onArchiveLost(shipping.base, "the descriptor " + files.name(DatabaseFiles.DESCRIPTORS, id) + " is missing");
         }
         return isThere;
     }
 
-    private void onArchiveLost() {
+    /** Takes the outcome of a check, or starts one that is due. It has another thread, so no write waits for it. */
+    private void checkChain(Phase.Shipping shipping) {
+        CompletableFuture<Optional<String>> check = shipping.check;
+        if (check != null && check.isDone()) {
+            shipping.check = null;
+            if (check.isCompletedExceptionally()) {
+                LOG.warn(
+                        "Checking the archive of the database {} has failed, and will be retried: {}",
+                        files.id(),
+                        check.exceptionNow().getMessage());
+            } else {
+                check.resultNow().ifPresent(cause -> onArchiveLost(shipping.base, cause));
+            }
+        } else if (check == null
+                && shipping.base != null
+                && hasPassed(chainCheckedUs, shared.settings().upkeepIntervalUs())) {
+            claim();
+            String generation = shipping.generation.id();
+            long write = shipping.reached.write();
+            shipping.check = CompletableFuture.supplyAsync(() -> findLoss(generation, write), shared.upkeep());
+            chainCheckedUs = Micros.now();
+        }
+    }
+
+    private Optional<String> findLoss(String generation, long write) {
+        Optional<String> loss = ChainCheck.findLoss(files, generation, write);
+        if (loss.isPresent()) {
+            claim(); // fails if the disk is only unmounted, which loses nothing
+        }
+        return loss;
+    }
+
+    /** @param base the base of the broken chain, from whose time the lag then counts; null if there is none */
+    private void onArchiveLost(@Nullable Generation base, String cause) {
         claim(); // fails if the whole archive is gone, so that the spool is kept for its return
         LOG.warn(
-                "The archive {} lacks the base or the last segment of the database {}, and gets a new base",
+                "The archive {} cannot restore the database {}, and gets a new base: {}",
                 shared.destination().location(),
-                files.id());
+                files.id(),
+                cause);
         lastBase = null;
-        progress.reset();
+        progress.reset(base == null ? Micros.now() : base.start().timeUs());
         needBase();
     }
 

@@ -1,13 +1,16 @@
 package io.ibid.cluster.archive;
 
+import static io.ibid.cluster.objects.store.ObjectThreshold.OBJECT_PART_BYTES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ibid.cluster.objects.store.FolderStore;
 import io.ibid.cluster.objects.store.SealedFiles;
 import io.ibid.core.storage.Batch;
+import io.ibid.core.threshold.Tuning;
 import io.ibid.peer.runtime.folder.FileBlobs;
 import io.ibid.runtime.encryption.DataCipher;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -88,6 +91,56 @@ final class ArchiveObjectsTest {
 
         upload(whole);
         assertThat(segmentParts()).hasSizeGreaterThan(1);
+    }
+
+    @Test
+    void the_check_of_a_chain_notices_the_loss_of_any_one_object() throws Exception {
+        Generation based = archived(0, 100, 3, 200);
+        // As after a restore to a time, this generation continues the other one within a segment.
+        Generation.Point fork = new Generation.Point(2, 150);
+        Generation continued =
+                new Generation(Generation.newId(), "own", based.id(), fork, fork, false, 1_000, new TreeMap<>());
+        database().write(continued);
+        try (Tuning.Scope scope =
+                Tuning.production().with(OBJECT_PART_BYTES, 100).install()) {
+            SealedFiles.Output base = database().files().create(database().name(DatabaseFiles.BASES, based.id()));
+            base.write(new byte[250], 0, 250);
+            base.finishWithTrailer();
+            uploadWrites(based, 1, 1, 10);
+            uploadWrites(based, 2, 3, 10);
+            uploadWrites(continued, 3, 3, 150);
+            uploadWrites(continued, 4, 4, 10);
+        }
+        List<String> objects = segmentParts();
+        folder().list(DatabaseFiles.BASES, objects::add);
+        folder().list(DatabaseFiles.DESCRIPTORS, objects::add);
+        assertThat(objects).hasSize(12);
+
+        for (String object : objects) {
+            assertThat(ChainCheck.findLoss(database(), continued.id(), 4)).isEmpty();
+            Path file = root.resolve("archive").resolve(object);
+            Files.move(file, root.resolve("lost"));
+            assertThat(ChainCheck.findLoss(database(), continued.id(), 4))
+                    .as(object)
+                    .hasValueSatisfying(loss -> assertThat(loss).contains(object.split("/", -1)[2], "missing"));
+            Files.move(root.resolve("lost"), file);
+        }
+    }
+
+    private void uploadWrites(Generation generation, long first, long last, int bytes) throws Exception {
+        Spool spool = new Spool(root.resolve("spool"), DataCipher.NONE, 1 << 30);
+        for (long write = first; write <= last; write++) {
+            Batch batch = new Batch();
+            batch.put(new byte[] {1}, new byte[bytes]);
+            spool.append(write, 0, batch);
+        }
+        spool.cut(last, 0);
+        Segment.upload(
+                Objects.requireNonNull(spool.oldest()),
+                DataCipher.NONE,
+                FileBlobs.inDatabase(root, DataCipher.NONE),
+                database(),
+                generation.id());
     }
 
     private void upload(SpoolFile file) throws SpoolFile.DamagedException {

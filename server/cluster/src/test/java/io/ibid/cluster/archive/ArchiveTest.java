@@ -383,6 +383,85 @@ final class ArchiveTest {
         assertThat(restoredOrders(null)).containsExactly(1, 2, 3);
     }
 
+    /** Archives three orders in a segment each, and returns the segment of the second. */
+    private Path archiveThreeOrders(ArchivedServer server) throws Exception {
+        server.order(MAIN, 1);
+        server.flush();
+        server.order(MAIN, 2);
+        server.flush();
+        Path middle = files("segments").getLast();
+        server.order(MAIN, 3);
+        server.flush();
+        return middle;
+    }
+
+    /** Expects a lag while the bases hang, and a whole restore afterwards. */
+    private void assertReportedAndHealed(ArchivedServer server, Instant beforeLoss) throws Exception {
+        DatabaseArchive archive = server.archive(MAIN);
+        Wait.until(archive::status, status -> status.lastBase() == null && status.lag().isPositive());
+        Duration exposed = Duration.between(beforeLoss, Instant.now());
+        assertThat(archive.status().lag()).isGreaterThanOrEqualTo(exposed);
+        assertThat(archive.flush()).isNotDone();
+        slowBases = null;
+        server.flush();
+        assertThat(archive.status().error()).isNull();
+        assertThat(restoredOrders(null)).containsExactly(1, 2, 3);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"segment", "base"})
+    @Tag("long")
+    void a_running_server_reports_and_heals_the_loss_of_an_object(String kind) throws Exception {
+        retention = Duration.ofSeconds(4);
+        try (ArchivedServer server = serve("data")) {
+            server.flush();
+            slowBases = "";
+            Instant beforeOrders = Instant.now();
+            Path segment = archiveThreeOrders(server);
+            for (Path lost : kind.equals("segment") ? List.of(segment) : files("bases")) {
+                Files.delete(lost);
+            }
+            assertReportedAndHealed(server, beforeOrders);
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void a_restart_finds_a_missing_segment_of_an_earlier_generation() throws Exception {
+        Instant beforeOrders;
+        Path segment;
+        try (ArchivedServer server = serve("data")) {
+            server.flush();
+            beforeOrders = Instant.now();
+            segment = archiveThreeOrders(server);
+        }
+        try (ArchivedServer server = serve("data")) {
+            server.flush();
+        }
+        Files.delete(segment);
+        slowBases = "";
+        try (ArchivedServer server = serve("data")) {
+            Wait.until(() -> files("generations").size() == 4);
+            assertReportedAndHealed(server, beforeOrders);
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void an_archive_that_returns_from_an_outage_without_a_segment_gets_a_new_base() throws Exception {
+        try (ArchivedServer server = serve("data")) {
+            server.flush();
+            Instant beforeOrders = Instant.now();
+            Path segment = archiveThreeOrders(server);
+            isGone = true;
+            Wait.until(server.archive(MAIN)::status, status -> status.error() != null);
+            Files.delete(segment);
+            slowBases = "";
+            isGone = false;
+            assertReportedAndHealed(server, beforeOrders);
+        }
+    }
+
     @Test
     void a_damaged_attachment_does_not_prevent_a_base() throws Exception {
         AttachmentId damaged;

@@ -10,7 +10,9 @@ import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -52,6 +54,30 @@ public final class SealedFiles {
         List<String> names = new ArrayList<>();
         forEach(prefix, names::add);
         return names;
+    }
+
+    /**
+     * Returns the names of the finished files below a prefix that lack no part. It reads only the last part of each file
+     * that has others, whose seal confirms their number. A file of which only the last part is left counts as whole, which
+     * {@link Output#finishWithTrailer} keeps the loss of one object from causing.
+     */
+    public List<String> listWhole(String prefix) {
+        List<String> names = new ArrayList<>();
+        Map<String, Long> numbered = new HashMap<>();
+        forEachPart(prefix, (name, part) -> {
+            if (part.equals(LAST_PART)) {
+                names.add(name);
+            } else if (part.chars().allMatch(Character::isDigit)) {
+                numbered.merge(name, 1L, Long::sum);
+            }
+        });
+        names.removeIf(name -> numbered.containsKey(name) && !endsAfter(name, numbered.get(name)));
+        return names;
+    }
+
+    private boolean endsAfter(String name, long parts) {
+        byte[] sealed = store.get(objectKey(name, parts, true));
+        return sealed != null && key.open(purpose(name, parts, true), sealed).isPresent();
     }
 
     /** Visits the names of the finished files below a prefix, which may be too many for a list. */
@@ -120,6 +146,14 @@ public final class SealedFiles {
         public long finish() {
             putPart(true);
             return length;
+        }
+
+        /** Finishes the file for {@link SealedFiles#listWhole}: if it has several parts, an empty last one follows. */
+        public void finishWithTrailer() {
+            if (parts > 0) {
+                putPart(false);
+            }
+            putPart(true);
         }
 
         private void putPart(boolean isLast) {
