@@ -40,7 +40,7 @@ public final class DatabaseDirectory implements AutoCloseable {
     /** The directory of the device's keys and logins. */
     static final String AUTH = "ditto_auth";
 
-    private static final String STAGING = "ditto_replication";
+    static final String STAGING = "ditto_replication";
 
     private final Deque<Runnable> releases = new ArrayDeque<>();
     private final Path path;

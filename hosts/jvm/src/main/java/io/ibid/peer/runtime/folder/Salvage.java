@@ -92,6 +92,7 @@ public final class Salvage {
             FileTree.delete(kept);
             throw e;
         }
+        FileTree.delete(folder.resolve(DatabaseDirectory.STAGING)); // an archive's spool must not continue the old store
         DurableFile.move(store, kept.resolve(STORE));
         DurableFile.move(work.resolve(STORE), store);
         FileTree.delete(work);
