@@ -25,6 +25,7 @@ final class Archiver implements DatabaseArchive {
     private static final Duration CLOSE_WAIT = Duration.ofSeconds(5);
 
     private final String databaseId;
+    private final @Nullable Archiver main;
     private final Destination destination;
     private final RecordingStorage storage;
     private final Progress progress;
@@ -36,12 +37,14 @@ final class Archiver implements DatabaseArchive {
     private volatile boolean isCancelled;
     private volatile @Nullable String error;
 
-    Archiver(ContinuousArchive.Shared shared, HostedDatabase database, RecordingStorage storage) {
+    /** @param main the archiver of the main database, or null if this is that one */
+    Archiver(ContinuousArchive.Shared shared, HostedDatabase database, RecordingStorage storage, @Nullable Archiver main) {
         this.databaseId = database.id();
+        this.main = main;
         this.destination = shared.destination();
         this.storage = storage;
         SpoolFile oldest = storage.oldestPending();
-        this.progress = new Progress(oldest == null ? Micros.now() : oldest.timeUs());
+        this.progress = new Progress(oldest == null ? Micros.now() : oldest.timeUs(), main == null ? null : main.progress);
         this.shipper = new Shipper(shared, database, storage, progress, () -> isCancelled, this::wake);
         this.thread =
                 Thread.ofPlatform().daemon().name("ibid-archive-" + databaseId).unstarted(this::run);
@@ -128,7 +131,13 @@ final class Archiver implements DatabaseArchive {
                 progress.lag(storage.written()),
                 shipper.lastBase(),
                 storage.pendingBytes(),
-                outage == null ? error : outage);
+                outage == null ? failure() : outage);
+    }
+
+    /** Returns the failure of this database, or that of the main one while this one waits for it. */
+    private @Nullable String failure() {
+        String own = error;
+        return own != null || main == null || main.progress.isRestorable() ? own : main.error;
     }
 
     /** Archives the last writes, unless the archive is unreachable. The spool keeps the others for the next start. */

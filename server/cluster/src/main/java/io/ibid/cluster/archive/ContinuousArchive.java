@@ -60,6 +60,7 @@ public final class ContinuousArchive implements Archive, StoreRecorder, AutoClos
     private @Nullable Marker found;
 
     private @Nullable Shared shared;
+    private @Nullable Archiver mainArchiver;
 
     private ContinuousArchive(ArchiveSettings settings, DatabaseOptions main) {
         this.settings = settings;
@@ -116,7 +117,10 @@ public final class ContinuousArchive implements Archive, StoreRecorder, AutoClos
         if (shared == null) {
             shared = startMain(database, storage);
         }
-        Archiver archiver = new Archiver(shared, database, storage);
+        Archiver archiver = new Archiver(shared, database, storage, mainArchiver);
+        if (mainArchiver == null) {
+            mainArchiver = archiver;
+        }
         archiver.start();
         Duration syncTimeout = settings.syncTimeout();
         if (syncTimeout != null) {

@@ -9,12 +9,17 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
-/** Tracks the position that a restore of one database would reach, and the waiters for later ones. Thread-safe. */
+/**
+ * Tracks the position that a restore of one database would reach, and the waiters for later ones. A restore begins with
+ * the main database, so no other one advances while that is not restorable. Thread-safe.
+ */
 final class Progress {
     /** Beyond this many futures, callers share the last one, which then waits for the newest write. */
     private static final int WAITERS = 1_024;
 
+    private final @Nullable Progress main;
     private final NavigableMap<Long, CompletableFuture<Void>> waiters = new TreeMap<>();
 
     /** The last archived write, or -1 while nothing is known to be restorable. */
@@ -27,7 +32,9 @@ final class Progress {
 
     private boolean isClosed;
 
-    Progress(long completeUs) {
+    /** @param main the progress of the main database, or null if this is that one */
+    Progress(long completeUs, @Nullable Progress main) {
+        this.main = main;
         this.completeUs = completeUs;
     }
 
@@ -46,6 +53,9 @@ final class Progress {
 
     /** @param newCommit 0 if it is unknown */
     void advance(long newWrite, long newCommit, long timeUs) {
+        if (main != null && !main.isRestorable()) {
+            return;
+        }
         List<CompletableFuture<Void>> served;
         synchronized (this) {
             write = newWrite;
@@ -63,6 +73,10 @@ final class Progress {
         completeUs = Math.min(completeUs, sinceUs);
         write = -1;
         commit = 0;
+    }
+
+    synchronized boolean isRestorable() {
+        return write >= 0;
     }
 
     synchronized long commit() {

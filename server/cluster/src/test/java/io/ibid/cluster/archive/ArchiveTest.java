@@ -13,12 +13,18 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.value.Value;
 import io.ibid.peer.encryption.JcaProvider;
+import io.ibid.peer.runtime.backup.BackupSource;
+import io.ibid.peer.runtime.folder.DatabaseOptions;
+import io.ibid.peer.runtime.folder.Salvage;
 import io.ibid.runtime.encryption.EncryptionKey;
 import io.ibid.runtime.statement.ExecuteOptions;
+import io.ibid.server.backup.BackupFile;
+import io.ibid.server.backup.BackupWriter;
 import io.ibid.server.backup.Restore;
 import io.ibid.server.database.DatabaseArchive;
 import io.ibid.testkit.Wait;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -31,6 +37,9 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
@@ -42,6 +51,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("slow")
@@ -623,9 +633,121 @@ final class ArchiveTest {
             Wait.until(() -> files("generations").size() == 2);
             server.server.databases().create("north");
             server.order("north", 1);
-            server.archive("north").flush().get(Wait.LIMIT_SECONDS, TimeUnit.SECONDS);
+            Wait.until(server.archive("north")::status, status -> status.lastBase() != null && status.pendingBytes() == 0);
             assertThat(files("bases")).hasSize(1);
             slowBases = null;
+        }
+    }
+
+    /** The ways in which a data folder comes to need new bases. */
+    enum Origin {
+        FIRST_ARCHIVE,
+        OPENED_WITHOUT_ARCHIVE,
+        RESTORED_FROM_FILE,
+        SALVAGED
+    }
+
+    /** Returns a folder whose databases, the main one and {@code north}, have the order 1. */
+    private Path folderFrom(Origin origin) throws Exception {
+        Path data = root.resolve("data");
+        try (ArchivedServer server =
+                origin == Origin.FIRST_ARCHIVE ? new ArchivedServer(data, null, null) : serve("data")) {
+            server.server.databases().create("north");
+            server.order(MAIN, 1);
+            server.order("north", 1);
+        }
+        List<DatabaseOptions> databases = Stream.of(MAIN, "north")
+                .map(id -> DatabaseOptions.server(data.resolve(id), id))
+                .toList();
+        switch (origin) {
+            case FIRST_ARCHIVE -> {}
+            case OPENED_WITHOUT_ARCHIVE -> new ArchivedServer(data, null, null).close();
+            case SALVAGED -> databases.forEach(Salvage::run);
+            case RESTORED_FROM_FILE -> {
+                try (BackupSource main = BackupSource.ofFolder(databases.getFirst());
+                        BackupSource north = BackupSource.ofFolder(databases.getLast());
+                        OutputStream out = Files.newOutputStream(root.resolve("backup"))) {
+                    BackupWriter.write(List.of(main, north), out);
+                }
+                try (BackupFile backup = BackupFile.open(root.resolve("backup"), null)) {
+                    Restore.run(backup, root.resolve("second"), Restore.OnDamage.REFUSE);
+                }
+                return root.resolve("second");
+            }
+        }
+        return data;
+    }
+
+    private ArchivedServer serveSynchronously(Path data, Duration timeout) {
+        return new ArchivedServer(data, new ArchiveSettings(Unreliable::new, retention).synchronous(timeout), null);
+    }
+
+    @ParameterizedTest
+    @EnumSource(Origin.class)
+    @Tag("long")
+    void with_archive_sync_no_database_acknowledges_a_write_before_the_main_one_has_a_base(Origin origin)
+            throws Exception {
+        Path data = folderFrom(origin);
+        slowBases = MAIN;
+        try (ArchivedServer server = serveSynchronously(data, Wait.LIMIT);
+                ExecutorService writers = Executors.newCachedThreadPool()) {
+            List<Future<?>> orders = List.of(
+                    writers.submit(() -> server.order(MAIN, 2)), writers.submit(() -> server.order("north", 2)));
+            try {
+                DatabaseArchive north = server.archive("north");
+                Duration lagAtBase = Wait.until(north::status, status -> status.lastBase() != null)
+                        .lag();
+                Wait.until(() -> orders.getLast().isDone()
+                        || north.status().lag().minus(lagAtBase).toSeconds() >= 1);
+                assertThat(orders.getFirst()).as("the main database's order").isNotDone();
+                assertThat(orders.getLast()).as("the further database's order").isNotDone();
+            } finally {
+                slowBases = null;
+            }
+            for (Future<?> order : orders) {
+                order.get(Wait.LIMIT_SECONDS, TimeUnit.SECONDS);
+            }
+            try (ArchivedServer restored = restored(null)) {
+                assertThat(restored.orders(MAIN)).containsExactly(1, 2);
+                assertThat(restored.orders("north")).containsExactly(1, 2);
+            }
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void with_archive_sync_a_further_database_reports_why_the_main_one_has_no_base() throws Exception {
+        Path data = folderFrom(Origin.FIRST_ARCHIVE);
+        Path obstacle = Files.createFile(
+                Files.createDirectories(root.resolve("archive/bases")).resolve("shop.0"));
+        try (ArchivedServer server = serveSynchronously(data, Duration.ofMillis(100))) {
+            assertThatThrownBy(() -> server.order("north", 2))
+                    .hasMessageContainingAll("--archive-sync", "cannot write a base", "bases/shop.0");
+            Files.delete(obstacle);
+            server.flush();
+            Wait.until(() -> !server.database("north").isReadOnly());
+            server.order("north", 3);
+            try (ArchivedServer restored = restored(null)) {
+                assertThat(restored.orders("north")).contains(1, 3);
+            }
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void a_salvaged_database_does_not_continue_a_base_without_segments() throws Exception {
+        Path data = folderFrom(Origin.FIRST_ARCHIVE);
+        try (ArchivedServer server = serve("data")) {
+            server.flush();
+        }
+        Salvage.run(DatabaseOptions.server(data.resolve("north"), "north"));
+        try (ArchivedServer server = serve("data")) {
+            server.order("north", 2);
+            server.flush();
+        }
+        assertThat(files("bases/north.0")).hasSize(2);
+        try (ArchivedServer restored = restored(null)) {
+            assertThat(restored.orders("north")).containsExactly(1, 2);
         }
     }
 
@@ -656,7 +778,7 @@ final class ArchiveTest {
         new ArchivedServer(root.resolve("second"), null, null).close(); // so that it needs new bases
         slowBases = id;
         try (ArchivedServer server = serve("second")) {
-            server.archive(id.equals(MAIN) ? "north" : MAIN).flush().get(Wait.LIMIT_SECONDS, TimeUnit.SECONDS);
+            Wait.until(server.archive(id.equals(MAIN) ? "north" : MAIN)::status, status -> status.lastBase() != null);
             Wait.until(() -> files("generations").size() == 4);
             assertThatThrownBy(() -> restore("third", null, null))
                     .hasMessageContainingAll(id + ": the writes of the timeline", "--partial");
