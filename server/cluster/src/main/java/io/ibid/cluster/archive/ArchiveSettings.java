@@ -50,7 +50,11 @@ public record ArchiveSettings(
 
     /** Returns the time between two runs of the retention, and between two checks of a database's chain. */
     long upkeepIntervalUs() {
-        return Math.min(TimeUnit.HOURS.toMicros(1), retentionUs() / 4);
+        return upkeepIntervalUs(retentionUs());
+    }
+
+    static long upkeepIntervalUs(long retentionUs) {
+        return Math.min(TimeUnit.HOURS.toMicros(1), retentionUs / 4);
     }
 
     long retentionUs() {

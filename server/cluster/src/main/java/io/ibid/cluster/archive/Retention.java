@@ -3,6 +3,7 @@ package io.ibid.cluster.archive;
 import io.ibid.cluster.objects.store.SealedFiles;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -10,14 +11,15 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deletes the generations that no restore within the retention needs. A server trims only its own timeline. It deletes
- * another timeline or a dropped database as a whole, once that has been silent for its own retention and this server
- * has archived for a whole one. Used once.
+ * Deletes the generations that no restore within the retention needs. Every timeline of every database is trimmed to
+ * its newest base before the cutoff, so neither a drop nor a restore prolongs the life of erased data. The rest of another
+ * timeline or of a dropped database goes once the archive has a later state from before the cutoff. Used once.
  */
 final class Retention {
     private static final Logger LOG = LoggerFactory.getLogger(Retention.class);
@@ -37,12 +39,10 @@ final class Retention {
         Map<DatabaseFiles, List<Generation>> all = new LinkedHashMap<>();
         DatabaseFiles.list(files, DatabaseFiles.DESCRIPTORS)
                 .forEach((database, ids) -> all.put(database, read(database, ids)));
-        List<Generation> main = own(all.getOrDefault(new DatabaseFiles(files, mainId, 0), List.of()));
-        boolean isEstablished =
-                main.stream().anyMatch(generation -> generation.hasBase() && generation.createdUs() <= cutoffUs);
+        List<Generation> main = all.getOrDefault(new DatabaseFiles(files, mainId, 0), List.of());
         all.forEach((database, generations) -> {
             boolean exists = Objects.equals(existing.get(database.id()), database.drops());
-            Set<String> kept = kept(generations, exists, isEstablished);
+            Set<String> kept = kept(generations, exists, supersededBeforeUs(exists ? generations : main));
             for (Generation generation : generations) {
                 if (!kept.contains(generation.id())) {
                     // The descriptor goes last, so that the next run completes an interrupted deletion.
@@ -72,10 +72,18 @@ final class Retention {
         }
     }
 
-    private List<Generation> own(List<Generation> generations) {
-        return generations.stream()
-                .filter(generation -> generation.timeline().equals(timeline))
-                .toList();
+    /**
+     * Returns the latest time, up to the cutoff, at which a timeline with a base is known to have outlived the others. An
+     * idle database rewrites its descriptor only at intervals, so a shorter lead proves nothing.
+     */
+    private long supersededBeforeUs(List<Generation> generations) {
+        return byTimeline(generations).stream()
+                .filter(history -> !newestBase(history, cutoffUs).isEmpty())
+                .mapToLong(history -> Math.min(
+                        cutoffUs,
+                        endUs(history) - 2 * ArchiveSettings.upkeepIntervalUs(max(history, Generation::retentionUs))))
+                .max()
+                .orElse(Long.MIN_VALUE);
     }
 
     /**
@@ -83,32 +91,52 @@ final class Retention {
      *
      * @param generations oldest first
      * @param exists whether the server has the database, even if it could not be opened
-     * @param isEstablished whether this timeline alone covers the retention
+     * @param supersededBeforeUs no restore within the retention chooses a timeline that has ended before this time
      */
-    Set<String> kept(List<Generation> generations, boolean exists, boolean isEstablished) {
-        List<Generation> own = exists ? own(generations) : List.of();
-        boolean mayDeleteOthers = isEstablished && (!exists || own.stream().anyMatch(Generation::hasBase));
-        Set<String> liveTimelines = generations.stream()
-                .filter(generation -> generation.end().timeUs() >= Math.min(cutoffUs, nowUs - generation.retentionUs()))
-                .map(Generation::timeline)
-                .collect(Collectors.toSet());
-        String oldestNeeded = own.stream()
-                .filter(generation -> generation.hasBase() && generation.createdUs() <= cutoffUs)
-                .map(Generation::id)
-                .reduce("", (older, newer) -> newer);
+    Set<String> kept(List<Generation> generations, boolean exists, long supersededBeforeUs) {
+        boolean mayDeleteOthers = !exists
+                || generations.stream().anyMatch(own -> own.timeline().equals(timeline) && own.hasBase());
         Map<String, Generation> byId =
                 generations.stream().collect(Collectors.toMap(Generation::id, generation -> generation));
         Set<String> kept = new HashSet<>();
-        for (Generation generation : generations) {
-            boolean stays = exists && generation.timeline().equals(timeline)
-                    ? generation.id().compareTo(oldestNeeded) >= 0
-                            || generation.end().timeUs() > cutoffUs
-                    : !mayDeleteOthers || liveTimelines.contains(generation.timeline());
-            Generation needed = stays ? generation : null;
-            while (needed != null && kept.add(needed.id())) {
-                needed = needed.hasBase() ? null : byId.get(needed.previous());
+        for (List<Generation> history : byTimeline(generations)) {
+            boolean isOwn = exists && history.getFirst().timeline().equals(timeline);
+            long fromUs = isOwn ? cutoffUs : Math.min(cutoffUs, nowUs - max(history, Generation::retentionUs));
+            if (!isOwn && mayDeleteOthers && endUs(history) < Math.min(fromUs, supersededBeforeUs)) {
+                continue;
+            }
+            String oldestNeeded = newestBase(history, fromUs);
+            for (Generation generation : history) {
+                boolean stays = generation.id().compareTo(oldestNeeded) >= 0
+                        || generation.end().timeUs() > fromUs;
+                Generation needed = stays ? generation : null;
+                while (needed != null && kept.add(needed.id())) {
+                    needed = needed.hasBase() ? null : byId.get(needed.previous());
+                }
             }
         }
         return kept;
+    }
+
+    private static Collection<List<Generation>> byTimeline(List<Generation> generations) {
+        return generations.stream()
+                .collect(Collectors.groupingBy(Generation::timeline))
+                .values();
+    }
+
+    /** Returns the id of the last generation that had begun with a base at a time, or an empty string. */
+    private static String newestBase(List<Generation> history, long timeUs) {
+        return history.stream()
+                .filter(generation -> generation.hasBase() && generation.createdUs() <= timeUs)
+                .map(Generation::id)
+                .reduce("", (older, newer) -> newer);
+    }
+
+    private static long endUs(List<Generation> history) {
+        return max(history, generation -> generation.end().timeUs());
+    }
+
+    private static long max(List<Generation> history, ToLongFunction<Generation> field) {
+        return history.stream().mapToLong(field).max().orElseThrow();
     }
 }
