@@ -38,13 +38,18 @@ final class Archiver implements DatabaseArchive {
     private volatile @Nullable String error;
 
     /** @param main the archiver of the main database, or null if this is that one */
-    Archiver(ContinuousArchive.Shared shared, HostedDatabase database, RecordingStorage storage, @Nullable Archiver main) {
+    Archiver(
+            ContinuousArchive.Shared shared,
+            HostedDatabase database,
+            RecordingStorage storage,
+            @Nullable Archiver main) {
         this.databaseId = database.id();
         this.main = main;
         this.destination = shared.destination();
         this.storage = storage;
         SpoolFile oldest = storage.oldestPending();
-        this.progress = new Progress(oldest == null ? Micros.now() : oldest.timeUs(), main == null ? null : main.progress);
+        this.progress =
+                new Progress(oldest == null ? Micros.now() : oldest.timeUs(), main == null ? null : main.progress);
         this.shipper = new Shipper(shared, database, storage, progress, () -> isCancelled, this::wake);
         this.thread =
                 Thread.ofPlatform().daemon().name("ibid-archive-" + databaseId).unstarted(this::run);

@@ -22,7 +22,8 @@ final class ChainCheck {
                 step = files.read(step.previous());
                 requireSegments(files, step, last);
             }
-            if (!step.hasBase() || files.listWhole(DatabaseFiles.BASES, step.id()).isEmpty()) {
+            if (!step.hasBase()
+                    || files.listWhole(DatabaseFiles.BASES, step.id()).isEmpty()) {
                 throw missing("the base " + files.name(DatabaseFiles.BASES, step.id()));
             }
             return Optional.empty();

@@ -18,8 +18,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Deletes the generations that no restore within the retention needs. Every timeline of every database is trimmed to
- * its newest base before the cutoff, so neither a drop nor a restore prolongs the life of erased data. The rest of another
- * timeline or of a dropped database goes once the archive has a later state from before the cutoff. Used once.
+ * its newest base before the cutoff, so neither a drop nor a restore prolongs the life of erased data. The rest of
+ * another timeline or of a dropped database goes once a later state from before the cutoff is archived. Used once.
  */
 final class Retention {
     private static final Logger LOG = LoggerFactory.getLogger(Retention.class);
@@ -73,8 +73,8 @@ final class Retention {
     }
 
     /**
-     * Returns the latest time, up to the cutoff, at which a timeline with a base is known to have outlived the others. An
-     * idle database rewrites its descriptor only at intervals, so a shorter lead proves nothing.
+     * Returns the latest time, up to the cutoff, at which a timeline with a base is known to have outlived the others.
+     * An idle database rewrites its descriptor only at intervals, so a shorter lead proves nothing.
      */
     private long supersededBeforeUs(List<Generation> generations) {
         return byTimeline(generations).stream()
@@ -94,8 +94,8 @@ final class Retention {
      * @param supersededBeforeUs no restore within the retention chooses a timeline that has ended before this time
      */
     Set<String> kept(List<Generation> generations, boolean exists, long supersededBeforeUs) {
-        boolean mayDeleteOthers = !exists
-                || generations.stream().anyMatch(own -> own.timeline().equals(timeline) && own.hasBase());
+        boolean mayDeleteOthers =
+                !exists || generations.stream().anyMatch(own -> own.timeline().equals(timeline) && own.hasBase());
         Map<String, Generation> byId =
                 generations.stream().collect(Collectors.toMap(Generation::id, generation -> generation));
         Set<String> kept = new HashSet<>();

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The spool uses real files, which no simulated power cut reaches. So the JDK's flight recorder observes its fsyncs. */
+/** The spool uses real files, which no simulated power cut reaches. So the flight recorder observes its fsyncs. */
 @Tag("long")
 @EnabledOnOs({OS.LINUX, OS.MAC})
 @EnabledForJreRange(minVersion = 25, disabledReason = "Earlier flight recorders trace no methods.")
@@ -46,7 +46,10 @@ final class ArchiveFsyncTest {
         try (ArchivedServer server = new ArchivedServer(root.resolve("data"), settings, null);
                 Recording recording = new Recording()) {
             server.flush();
-            recording.enable(FILE_FSYNC).with("filter", "java.io.FileDescriptor::sync").withStackTrace();
+            recording
+                    .enable(FILE_FSYNC)
+                    .with("filter", "java.io.FileDescriptor::sync")
+                    .withStackTrace();
             recording.enable(FOLDER_FSYNC).withThreshold(Duration.ZERO).withStackTrace();
             recording.enable(Acknowledged.class);
             recording.start();

@@ -132,7 +132,10 @@ final class ArchiveRetentionTest {
     @Test
     void another_timeline_is_trimmed_by_its_own_retention_if_that_is_longer() {
         List<Generation> main = List.of(
-                based("old", 40, 50), based("old", 50, 70), generation("old", 70, 97, true, "", 40), based("own", 98, 100));
+                based("old", 40, 50),
+                based("old", 50, 70),
+                generation("old", 70, 97, true, "", 40),
+                based("own", 98, 100));
         assertThat(run(main, List.of(), false).get("shop")).containsExactly(id(50), id(70), id(98));
     }
 }

@@ -408,7 +408,9 @@ final class ArchiveTest {
     /** Expects a lag while the bases hang, and a whole restore afterwards. */
     private void assertReportedAndHealed(ArchivedServer server, Instant beforeLoss) throws Exception {
         DatabaseArchive archive = server.archive(MAIN);
-        Wait.until(archive::status, status -> status.lastBase() == null && status.lag().isPositive());
+        Wait.until(
+                archive::status,
+                status -> status.lastBase() == null && status.lag().isPositive());
         Duration exposed = Duration.between(beforeLoss, Instant.now());
         assertThat(archive.status().lag()).isGreaterThanOrEqualTo(exposed);
         assertThat(archive.flush()).isNotDone();
@@ -633,7 +635,8 @@ final class ArchiveTest {
             Wait.until(() -> files("generations").size() == 2);
             server.server.databases().create("north");
             server.order("north", 1);
-            Wait.until(server.archive("north")::status, status -> status.lastBase() != null && status.pendingBytes() == 0);
+            Wait.until(
+                    server.archive("north")::status, status -> status.lastBase() != null && status.pendingBytes() == 0);
             assertThat(files("bases")).hasSize(1);
             slowBases = null;
         }

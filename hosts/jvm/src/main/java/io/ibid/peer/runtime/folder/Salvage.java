@@ -92,7 +92,8 @@ public final class Salvage {
             FileTree.delete(kept);
             throw e;
         }
-        FileTree.delete(folder.resolve(DatabaseDirectory.STAGING)); // an archive's spool must not continue the old store
+        // The staging folder has an archive's spool, which must not continue the old store with the new one's writes.
+        FileTree.delete(folder.resolve(DatabaseDirectory.STAGING));
         DurableFile.move(store, kept.resolve(STORE));
         DurableFile.move(work.resolve(STORE), store);
         FileTree.delete(work);

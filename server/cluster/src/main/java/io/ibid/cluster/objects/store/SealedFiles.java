@@ -57,9 +57,9 @@ public final class SealedFiles {
     }
 
     /**
-     * Returns the names of the finished files below a prefix that lack no part. It reads only the last part of each file
-     * that has others, whose seal confirms their number. A file of which only the last part is left counts as whole, which
-     * {@link Output#finishWithTrailer} keeps the loss of one object from causing.
+     * Returns the names of the finished files below a prefix that lack no part. Of a file with several parts it reads
+     * the last one, whose seal confirms their number. A file of which only the last part is left counts as whole. After
+     * {@link Output#finishWithTrailer}, the loss of one object cannot leave such a file.
      */
     public List<String> listWhole(String prefix) {
         List<String> names = new ArrayList<>();
