@@ -16,6 +16,7 @@ import io.ibid.peer.transport.stream.Loopback;
 import io.ibid.runtime.link.ServerAddress;
 import io.ibid.runtime.radio.Radio;
 import io.ibid.runtime.radio.RadioKind;
+import io.ibid.runtime.sync.Addresses;
 import java.net.UnknownHostException;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -215,20 +216,8 @@ public final class Transports {
      */
     private List<String> dialled(TransportSettings now, Consumer<IbidException> onInvalidUrl) {
         List<String> dialled = new ArrayList<>(now.connect().tcpServers());
-        if (server != null) {
-            dialled.add(server.toString());
-        }
-        for (String url : now.connect().websocketUrls()) {
-            try {
-                ServerAddress address = ServerAddress.parse(url);
-                if (server == null || !address.toString().equals(server.toString())) {
-                    sync.logins().useAsGuest(address);
-                    dialled.add(address.toString());
-                }
-            } catch (IbidException invalid) {
-                onInvalidUrl.accept(invalid);
-            }
-        }
+        dialled.addAll(
+                Addresses.ofServers(server, now.connect().websocketUrls(), sync.logins()::useAsGuest, onInvalidUrl));
         return dialled;
     }
 

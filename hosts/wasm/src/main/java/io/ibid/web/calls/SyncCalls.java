@@ -12,6 +12,7 @@ import io.ibid.runtime.calls.Calls;
 import io.ibid.runtime.link.ServerAddress;
 import io.ibid.runtime.logging.Excerpt;
 import io.ibid.runtime.login.Logins;
+import io.ibid.runtime.sync.Addresses;
 import io.ibid.runtime.sync.Dialling;
 import io.ibid.web.tabs.LastLogout;
 import java.util.ArrayList;
@@ -37,7 +38,7 @@ final class SyncCalls {
     private final @Nullable ServerAddress server;
     private final List<Call> starts = new ArrayList<>();
 
-    /** The further addresses of each client. */
+    /** The addresses of each client. */
     private final Map<Call, List<String>> configurations = new LinkedHashMap<>();
 
     /** @param server null if the database has none */
@@ -93,9 +94,12 @@ final class SyncCalls {
         long routingHint = bounded(call, "routingHint", Long.MAX_VALUE);
         long syncGroup = bounded(call, "syncGroup", SYNC_GROUP_MAX);
         long retryIntervalMs = call.integer("retryIntervalMs", 0);
-        List<String> addresses = new ArrayList<>();
-        tcpServers.forEach(address -> reportingFailure(call, () -> rejectPeer(address)));
-        urls.forEach(url -> reportingFailure(call, () -> addServer(url, addresses)));
+        tcpServers.forEach(address -> reportUnusable(call, unsupportedPeer(address)));
+        List<String> addresses =
+                Addresses.ofServers(server, urls, logins::useAsGuest, invalid -> reportUnusable(call, invalid));
+        if (!addresses.isEmpty()) {
+            database.sync().deliveries().expectServer();
+        }
         logins.setRoutingHint(routingHint);
         database.setSyncGroup(syncGroup);
         database.sync().setRetryIntervalMs(retryIntervalMs);
@@ -116,29 +120,16 @@ final class SyncCalls {
         return value;
     }
 
-    private static void rejectPeer(String address) {
-        throw new IbidException(
+    private static IbidException unsupportedPeer(String address) {
+        return new IbidException(
                 ErrorCode.SDK_UNSUPPORTED,
                 "This platform cannot dial " + Excerpt.of(address) + " by TCP; it syncs through a server only");
     }
 
-    private void addServer(String url, List<String> addresses) {
-        ServerAddress further = ServerAddress.parse(url);
-        database.sync().deliveries().expectServer();
-        if (!further.equals(server)) {
-            logins.useAsGuest(further);
-            addresses.add(further.toString());
-        }
-    }
-
     /** An address that cannot be used is an event of the watch, and the other addresses still take effect. */
-    private static void reportingFailure(Call watch, Runnable addAddress) {
-        try {
-            addAddress.run();
-        } catch (IbidException invalid) {
-            LOG.warn("Cannot apply part of the transport configuration: {}", invalid.getMessage());
-            watch.emit(Value.of(String.valueOf(invalid.getMessage())));
-        }
+    private static void reportUnusable(Call watch, IbidException cause) {
+        LOG.warn("Cannot apply part of the transport configuration: {}", cause.getMessage());
+        watch.emit(Value.of(String.valueOf(cause.getMessage())));
     }
 
     private void redial() {
@@ -148,10 +139,7 @@ final class SyncCalls {
     }
 
     private void dial() {
-        List<String> addresses = new ArrayList<>();
-        if (server != null) {
-            addresses.add(server.toString());
-        }
+        List<String> addresses = new ArrayList<>(Addresses.ofServer(server));
         configurations.values().forEach(addresses::addAll);
         dialling.dial(addresses);
     }
