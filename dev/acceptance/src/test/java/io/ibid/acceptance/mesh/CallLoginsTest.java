@@ -198,6 +198,17 @@ class CallLoginsTest {
     }
 
     @Test
+    void theWatchOfTheStatusShowsALoginThatALogoutFollowsAtOnce() {
+        BlockingQueue<Value> status = send("auth.observe", "{}");
+        logIn("ann");
+        call("auth.logout", "{}");
+
+        Value nobody = json("{'isAuthenticated': false, 'userID': null}");
+        assertThat(List.of(next(status), next(status), next(status)))
+                .containsExactly(nobody, json("{'isAuthenticated': true, 'userID': 'ann'}"), nobody);
+    }
+
+    @Test
     void theWorkOfAFormerUserIsHiddenAndArrivesWhenThatUserReturns() {
         BlockingQueue<Value> status = send("auth.observe", "{}");
         send("auth.handler", "{}");

@@ -1,31 +1,72 @@
 package io.ibid.runtime.calls;
 
+import io.ibid.core.env.Timers;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Value;
+import io.ibid.runtime.Engine;
 import io.ibid.runtime.link.ServerAddress;
 import io.ibid.runtime.login.ExpirationHandler;
 import io.ibid.runtime.login.LoginOutcome;
 import io.ibid.runtime.login.LoginRejectedException;
 import io.ibid.runtime.login.Logins;
+import io.ibid.runtime.login.ServerLogin;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The expiration handlers of clients, and their logins at the database's server. Loop only. */
+/**
+ * The expiration handlers of clients, their logins at the database's server, and their watches of the status. Loop
+ * only, except for the constructor and {@link #status}.
+ */
 public final class LoginCalls {
     private final Logins logins;
+    private final Timers timers;
     private final ServerAddress server;
     private final String resultName;
     private final List<Handler> handlers = new ArrayList<>();
+    private final List<PolledWatch> statusWatches = new ArrayList<>();
     private long lastQuestion;
 
     /** @param resultName see {@link ExpirationHandler#resultName} */
-    public LoginCalls(Logins logins, ServerAddress server, String resultName) {
-        this.logins = logins;
+    public LoginCalls(Engine engine, ServerAddress server, String resultName) {
+        this.logins = engine.logins();
+        this.timers = engine.env().timers();
         this.server = server;
         this.resultName = resultName;
+    }
+
+    /** Registers the calls that are the same in every host, and begins to follow the logins. */
+    public void register(Calls calls) {
+        calls.register("auth.handler", this::addHandler);
+        calls.register("auth.handled", this::onHandled);
+        logins.whenChanged(() -> List.copyOf(statusWatches).forEach(PolledWatch::poll));
+    }
+
+    /** Returns the part of the status that every host reports. */
+    public Value.Struct status() {
+        String user = logins.view().userInEffect(server);
+        return Value.Struct.EMPTY.with("userID", user == null ? Value.NULL : Value.of(user));
+    }
+
+    /**
+     * Sends the status to a watch now, and whenever a login takes effect, ends or expires.
+     *
+     * @param checkMs the longest time between two checks. A check notices a changed clock, and the machine's sleep,
+     *     which a timer does not count
+     * @param status returns {@link #status} with the host's own fields
+     */
+    public void watchStatus(Call watch, long checkMs, Supplier<Value> status) {
+        PolledWatch polled = PolledWatch.start(watch, timers, () -> untilNextCheckMs(checkMs), status);
+        statusWatches.add(polled);
+        watch.onCancel(() -> statusWatches.remove(polled));
+    }
+
+    private long untilNextCheckMs(long checkMs) {
+        ServerLogin login = logins.view().current(server);
+        return login == null ? checkMs : Math.min(login.left().toMillis() + 1, checkMs);
     }
 
     /** Returns the provider and the token in the arguments of a login. */
@@ -59,8 +100,7 @@ public final class LoginCalls {
                 .with("error", error == null ? Value.NULL : Calls.describe(error));
     }
 
-    /** Handles the watch {@code auth.handler}. */
-    public void addHandler(Call watch) {
+    private void addHandler(Call watch) {
         Handler handler = new Handler(watch);
         handlers.add(handler);
         logins.handlers(server).add(handler);
@@ -80,8 +120,7 @@ public final class LoginCalls {
         logins.handlers(server).remove(handler);
     }
 
-    /** Handles the request {@code auth.handled}. */
-    public void onHandled(Call request) {
+    private void onHandled(Call request) {
         long question = request.integer("question");
         for (Handler handler : List.copyOf(handlers)) {
             if (handler.question == question && handler.client().equals(request.client())) {

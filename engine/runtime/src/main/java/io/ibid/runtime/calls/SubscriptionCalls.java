@@ -29,7 +29,8 @@ final class SubscriptionCalls {
     void register(Calls calls) {
         calls.register("sync.subscribe", this::subscribe);
         calls.register(
-                "sync.connection", watch -> PolledWatch.start(watch, timers, CONNECTION_POLL_MS, this::connection));
+                "sync.connection",
+                watch -> PolledWatch.start(watch, timers, () -> CONNECTION_POLL_MS, this::connection));
         calls.register("sync.arrival", this::watchArrival);
     }
 
@@ -45,7 +46,7 @@ final class SubscriptionCalls {
     private void watchArrival(Call watch) {
         long commit = watch.integer("commit");
         String peerKey = watch.optionalText("peerKey");
-        PolledWatch.start(watch, timers, ARRIVAL_POLL_MS, () -> Value.of(acknowledgements.has(commit, peerKey)));
+        PolledWatch.start(watch, timers, () -> ARRIVAL_POLL_MS, () -> Value.of(acknowledgements.has(commit, peerKey)));
     }
 
     /**

@@ -10,69 +10,62 @@ import io.ibid.runtime.calls.Calls;
 import io.ibid.runtime.calls.LoginCalls;
 import io.ibid.runtime.link.ServerAddress;
 import io.ibid.runtime.login.Logins;
-import java.util.function.BiConsumer;
-import org.jspecify.annotations.Nullable;
+import java.util.List;
 
-/** The calls {@code auth.*}. All clients share one user. Loop only. */
+/** The calls {@code auth.*} of a database that has a server. All clients share one user. Loop only. */
 final class AuthCalls {
-    private static final long STATUS_POLL_MS = 500;
-
-    private record Server(ServerAddress address, LoginCalls calls) {}
+    private static final long STATUS_CHECK_MS = 500;
 
     private final BlockingLogins logins;
+    private final ServerAddress server;
     private final Workers workers;
+    private final LoginCalls shared;
 
-    /** The server at which the application logs in; null if the database has none. */
-    private final @Nullable Server server;
-
-    AuthCalls(OpenDatabase database, @Nullable ServerAddress address, Workers workers) {
+    AuthCalls(OpenDatabase database, ServerAddress server, Workers workers) {
         this.logins = database.sync().logins();
+        this.server = server;
         this.workers = workers;
-        this.server = address == null
-                ? null
-                : new Server(address, new LoginCalls(database.engine().logins(), address, "task"));
+        this.shared = new LoginCalls(database.engine(), server, "task");
     }
 
     /** @param stopSync runs as a setter */
     void register(Calls calls, Runnable stopSync) {
-        register(calls, "auth.login", this::logIn);
-        register(
-                calls,
+        calls.register("auth.login", this::logIn);
+        calls.register(
                 "auth.logout",
-                (at, request) -> workers.set(request, () -> {
+                request -> workers.set(request, () -> {
                     stopSync.run();
-                    logins.logOut(at.address());
+                    logins.logOut(server);
                 }));
-        register(calls, "auth.status", (at, request) -> workers.get(request, () -> status(at)));
-        register(calls, "auth.observe", (at, watch) -> workers.watch(watch, STATUS_POLL_MS, () -> status(at)));
-        register(calls, "auth.handler", (at, watch) -> at.calls().addHandler(watch));
-        register(calls, "auth.handled", (at, request) -> at.calls().onHandled(request));
+        calls.register("auth.status", request -> workers.get(request, this::status));
+        calls.register("auth.observe", watch -> shared.watchStatus(watch, STATUS_CHECK_MS, this::status));
+        shared.register(calls);
     }
 
-    private void register(Calls calls, String name, BiConsumer<Server, Call> handler) {
-        calls.register(name, call -> {
-            if (server == null) {
-                throw new IbidException(
-                        ErrorCode.SDK_UNSUPPORTED, "The call " + name + " needs a database that connects to a server");
-            }
-            handler.accept(server, call);
-        });
+    /** Makes the calls fail, for a database without a server. */
+    static void registerUnsupported(Calls calls) {
+        for (String name :
+                List.of("auth.login", "auth.logout", "auth.status", "auth.observe", "auth.handler", "auth.handled")) {
+            calls.register(
+                    name,
+                    call -> call.fail(new IbidException(
+                            ErrorCode.SDK_UNSUPPORTED,
+                            "The call " + name + " needs a database that connects to a server")));
+        }
     }
 
     boolean hasHandler() {
-        return server != null && server.calls().hasHandler();
+        return shared.hasHandler();
     }
 
     /** A login begins after the earlier setters, such as a logout. Later setters do not wait for the server. */
-    private void logIn(Server at, Call request) {
+    private void logIn(Call request) {
         Logins.Secret secret = LoginCalls.secretOf(request);
-        workers.setThen(request, () -> {}, () -> at.calls().logIn(request.client(), secret, null, request::reply));
+        workers.setThen(request, () -> {}, () -> shared.logIn(request.client(), secret, null, request::reply));
     }
 
-    private Value status(Server at) {
-        String user = logins.view().userInEffect(at.address());
-        return Value.Struct.EMPTY
-                .with("isAuthenticated", Value.of(user != null))
-                .with("userID", user == null ? Value.NULL : Value.of(user));
+    private Value status() {
+        Value.Struct status = shared.status();
+        return status.with("isAuthenticated", Value.of(status.get("userID") instanceof Value.Text));
     }
 }

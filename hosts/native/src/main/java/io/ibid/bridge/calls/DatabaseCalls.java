@@ -11,7 +11,9 @@ final class DatabaseCalls {
     private final Workers workers;
     private final DeviceCalls device;
     private final SyncCalls sync;
-    private final AuthCalls auth;
+
+    /** Null if the database has no server. */
+    private final @Nullable AuthCalls auth;
 
     /**
      * Reads the small peer info, so the loop must not call this constructor.
@@ -22,15 +24,20 @@ final class DatabaseCalls {
         this.database = database;
         this.workers = new Workers(database.engine());
         this.device = new DeviceCalls(database, workers);
-        this.auth = new AuthCalls(database, server, workers);
-        this.sync = new SyncCalls(database, server, workers, auth::hasHandler, device::announceName);
+        this.auth = server == null ? null : new AuthCalls(database, server, workers);
+        this.sync =
+                new SyncCalls(database, server, workers, () -> auth != null && auth.hasHandler(), device::announceName);
     }
 
     /** Loop only. */
     void register(Calls calls) {
         device.register(calls);
         sync.register(calls);
-        auth.register(calls, sync::stop);
+        if (auth == null) {
+            AuthCalls.registerUnsupported(calls);
+        } else {
+            auth.register(calls, sync::stop);
+        }
         new AttachmentCalls(database, workers).register(calls);
         new DiscoveryCalls(database.sync(), workers).register(calls);
         new RadioCalls(database, workers).register(calls);

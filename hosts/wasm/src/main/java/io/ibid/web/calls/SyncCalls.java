@@ -2,7 +2,6 @@ package io.ibid.web.calls;
 
 import io.ibid.core.database.Database;
 import io.ibid.core.env.Logs;
-import io.ibid.core.env.Timers;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Value;
@@ -30,7 +29,7 @@ final class SyncCalls {
     private static final Logger LOG = Logs.of(SyncCalls.class);
     private static final long SYNC_GROUP_MAX = 0xffff_ffffL;
 
-    private final Timers timers;
+    private final Engine engine;
     private final Database database;
     private final Logins logins;
     private final Dialling dialling;
@@ -43,7 +42,7 @@ final class SyncCalls {
 
     /** @param server null if the database has none */
     SyncCalls(Engine engine, LastLogout lastLogout, @Nullable ServerAddress server) {
-        this.timers = engine.env().timers();
+        this.engine = engine;
         this.database = engine.database();
         this.logins = engine.logins();
         this.dialling = engine.dialling();
@@ -56,7 +55,7 @@ final class SyncCalls {
         calls.register("sync.configure", this::configure);
         calls.register("sync.reconnect", this::reconnect);
         if (server != null) {
-            new AuthCalls(logins, server, timers, lastLogout, this::stopForAll).register(calls);
+            new AuthCalls(engine, server, lastLogout, this::stopForAll).register(calls);
         }
     }
 
@@ -73,7 +72,7 @@ final class SyncCalls {
                 dialling.stop();
             }
         });
-        timers.after(delayMs, () -> {
+        engine.env().timers().after(delayMs, () -> {
             if (!starts.isEmpty()) {
                 dial();
             }

@@ -146,6 +146,26 @@ class SyncCallsTest {
     }
 
     @Test
+    void the_status_shows_a_login_its_expiry_and_a_logout_without_waiting_for_a_periodic_check() {
+        Sent status = call("b", "auth.status", "{}");
+        beginLogin();
+        respond("{'jwt': 'jwt-of-ann', 'userID': 'ann', 'expirationSeconds': 62}");
+        assertThat(status.events()).hasSize(2);
+        engine.host.advance(62_001);
+        assertThat(status.events()).hasSize(3);
+        logIn("ben");
+        call("a", "auth.logout", "{'sinceMs': 7}");
+
+        assertThat(status.events())
+                .containsExactly(
+                        struct("{'userID': null, 'logoutMs': 0}"),
+                        struct("{'userID': 'ann', 'logoutMs': 0}"),
+                        struct("{'userID': null, 'logoutMs': 0}"),
+                        struct("{'userID': 'ben', 'logoutMs': 0}"),
+                        struct("{'userID': null, 'logoutMs': 7}"));
+    }
+
+    @Test
     void a_slow_renewal_does_not_bring_the_former_user_back() {
         logIn("ann");
         Sent renewal = beginLogin();
