@@ -27,7 +27,6 @@ import io.ibid.runtime.login.LoginHost;
 import io.ibid.runtime.statement.Caller;
 import io.ibid.runtime.sync.ServerOnlySync;
 import io.ibid.runtime.sync.SyncState;
-import io.ibid.web.calls.LogCalls;
 import io.ibid.web.calls.WebCalls;
 import io.ibid.web.device.EngineLog;
 import io.ibid.web.device.HostMachine;
@@ -101,9 +100,8 @@ public final class WasmHost implements EngineHost {
             this.links = new ServerLinks(loop, client, engine.logins(), engine.dialling());
             TabFailover tabs = new TabFailover(engine, folder.lastLogout());
             this.engineCalls = new EngineCalls(engine, calls, server, tabs, () -> {});
-            WebCalls.register(calls, engine, server, tabs.lastLogout());
+            WebCalls.register(calls, engine, server, tabs.lastLogout(), log);
             tabs.register(calls);
-            new LogCalls(log::watch).register(calls);
             loop.onFailure(engine::onTaskFailed);
             loop.execute(engine::start);
         } catch (DamagedFileException damage) {

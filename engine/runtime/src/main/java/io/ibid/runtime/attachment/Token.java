@@ -3,7 +3,9 @@ package io.ibid.runtime.attachment;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.store.record.AttachmentId;
+import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
+import io.ibid.runtime.logging.Excerpt;
 import org.jspecify.annotations.Nullable;
 
 /** An attachment's token, as an application passes it to the SDK. */
@@ -24,6 +26,16 @@ public record Token(AttachmentId id, long length, Value.Struct metadata) {
             }
         }
         return null;
+    }
+
+    /** Parses a token, or throws {@code store/attachment-token-invalid}. */
+    public static Token require(Value value) {
+        Token token = parse(value);
+        if (token == null) {
+            String shown = value instanceof Value.Missing ? "null" : Excerpt.of(Json.write(value));
+            throw new IbidException(ErrorCode.STORE_ATTACHMENT_TOKEN_INVALID, shown + " is not an attachment token");
+        }
+        return token;
     }
 
     /**

@@ -2,6 +2,7 @@ package io.ibid.bridge.calls;
 
 import io.ibid.core.value.Value;
 import io.ibid.runtime.calls.Call;
+import io.ibid.runtime.calls.Fields;
 import io.ibid.runtime.radio.ByteStream;
 import io.ibid.runtime.radio.Radio;
 import java.io.IOException;
@@ -129,7 +130,7 @@ final class AppRadio implements Radio {
 
     private synchronized @Nullable AppStream tryAdd(long number) {
         if (streams.containsKey(number)) {
-            throw Arguments.invalid("stream", "a number that is not in use, unlike " + number);
+            throw Fields.invalid("stream", "a number that is not in use, unlike " + number);
         }
         if (isClosed || streams.size() >= STREAMS_MAX) {
             return null;

@@ -1,7 +1,5 @@
 package io.ibid.bridge.calls;
 
-import io.ibid.core.error.ErrorCode;
-import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Value;
 import io.ibid.runtime.calls.Fields;
 import io.ibid.runtime.logging.Excerpt;
@@ -10,15 +8,12 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** Reads the types of arguments that {@link Fields} lacks. A bad value is a {@code validation/invalid}. */
 final class Arguments {
     private Arguments() {}
-
-    static IbidException invalid(String name, String expected) {
-        return new IbidException(ErrorCode.VALIDATION, "`" + name + "` must be " + expected);
-    }
 
     static Path path(Fields fields, String name) {
         return pathOf(name, fields.text(name));
@@ -26,19 +21,19 @@ final class Arguments {
 
     static Path pathOf(String name, String text) {
         if (text.isEmpty()) {
-            throw invalid(name, "a path");
+            throw Fields.invalid(name, "a path");
         }
         try {
             return Path.of(text);
         } catch (InvalidPathException e) {
-            throw invalid(name, "a path: " + e.getReason());
+            throw Fields.invalid(name, "a path: " + e.getReason());
         }
     }
 
     static long integer(Fields fields, String name, long min, long max) {
         long value = fields.integer(name);
         if (value < min || value > max) {
-            throw invalid(name, "from " + min + " to " + max + ", not " + value);
+            throw Fields.invalid(name, "from " + min + " to " + max + ", not " + value);
         }
         return value;
     }
@@ -47,7 +42,7 @@ final class Arguments {
         if (!(fields.arguments().get(name) instanceof Value.Array(List<Value> elements))
                 || elements.size() > sizeMax
                 || !elements.stream().allMatch(Value.Struct.class::isInstance)) {
-            throw invalid(name, "an array of at most " + sizeMax + " objects");
+            throw Fields.invalid(name, "an array of at most " + sizeMax + " objects");
         }
         return elements.stream()
                 .<Fields>map(element -> () -> (Value.Struct) element)
@@ -56,14 +51,18 @@ final class Arguments {
 
     /** Returns the constant that has the field's text as its {@link #nameOf name}. */
     static <E extends Enum<E>> E choice(Fields fields, String name, E[] constants) {
+        return choice(fields, name, constants, Arguments::nameOf);
+    }
+
+    static <E> E choice(Fields fields, String name, E[] constants, Function<E, String> naming) {
         String text = fields.text(name);
         for (E constant : constants) {
-            if (nameOf(constant).equals(text)) {
+            if (naming.apply(constant).equals(text)) {
                 return constant;
             }
         }
-        String names = Arrays.stream(constants).map(Arguments::nameOf).collect(Collectors.joining(", "));
-        throw invalid(name, "one of " + names + ", not " + Excerpt.of(text));
+        String names = Arrays.stream(constants).map(naming).collect(Collectors.joining(", "));
+        throw Fields.invalid(name, "one of " + names + ", not " + Excerpt.of(text));
     }
 
     /** Returns the name of a constant in the calls, such as {@code LowPower} for {@code LOW_POWER}. */

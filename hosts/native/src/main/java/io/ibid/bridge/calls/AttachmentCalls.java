@@ -3,25 +3,25 @@ package io.ibid.bridge.calls;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.store.record.AttachmentToken;
-import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.attachment.AttachmentStore;
 import io.ibid.peer.runtime.attachment.HeldBlob;
 import io.ibid.runtime.attachment.AttachmentDriver;
-import io.ibid.runtime.attachment.AttachmentFetch;
 import io.ibid.runtime.attachment.PinnedBlob;
 import io.ibid.runtime.attachment.Token;
 import io.ibid.runtime.calls.Call;
 import io.ibid.runtime.calls.Calls;
+import io.ibid.runtime.calls.FetchEvents;
+import io.ibid.runtime.calls.Fields;
 import io.ibid.runtime.calls.WatchKey;
-import io.ibid.runtime.logging.Excerpt;
 import java.io.ByteArrayInputStream;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -100,7 +100,7 @@ final class AttachmentCalls {
                     handles.size() + " attachments are open. Close some, or raise the heap with ibid_set_heap_limit");
         }
         if (handles.putIfAbsent(handle.key, handle) != null) {
-            throw Arguments.invalid("handle", "a number that is not in use, unlike " + handle.key.id());
+            throw Fields.invalid("handle", "a number that is not in use, unlike " + handle.key.id());
         }
         call.onCancel(() -> {
             if (handle.blob == null) {
@@ -111,15 +111,13 @@ final class AttachmentCalls {
     }
 
     private void fetch(Call watch) {
-        Value given = watch.arguments().get("token");
-        Token token = Token.parse(given);
-        if (token == null) {
-            throw new IbidException(
-                    ErrorCode.STORE_ATTACHMENT_TOKEN_INVALID,
-                    Excerpt.of(watch.has("token") ? Json.write(given) : "null") + " is not an attachment token");
-        }
-        FetchEvents events = new FetchEvents(watch, token, reserve(watch));
-        watch.onCancel(driver.fetch(token.id(), token.length(), Runnable::run, events)::close);
+        Token token = Token.require(watch.arguments().get("token"));
+        Handle handle = reserve(watch);
+        BiFunction<PinnedBlob, Value.Struct, Value> fill = (blob, event) -> {
+            handle.fill(store.hold(blob));
+            return event.with("token", AttachmentToken.of(blob.id(), blob.length(), token.metadata()));
+        };
+        new FetchEvents(watch, fill, handle::release).start(driver, token);
     }
 
     private void read(Call request) {
@@ -127,7 +125,7 @@ final class AttachmentCalls {
         long wanted = request.has("count") ? Arguments.integer(request, "count", 0, Long.MAX_VALUE) : Long.MAX_VALUE;
         long count = Math.clamp(blobOf(request).length() - offset, 0, wanted);
         if (count > READ_BYTES_MAX) {
-            throw Arguments.invalid("count", "at most " + READ_BYTES_MAX + "; read this attachment in parts");
+            throw Fields.invalid("count", "at most " + READ_BYTES_MAX + "; read this attachment in parts");
         }
         withBlob(request, blob -> new Value.Binary(count == 0 ? new byte[0] : blob.read(offset, (int) count)));
     }
@@ -195,47 +193,6 @@ final class AttachmentCalls {
             if (blob != null) {
                 blob.close();
             }
-        }
-    }
-
-    private final class FetchEvents implements AttachmentFetch.Observer {
-        private final Call watch;
-        private final Token token;
-        private final Handle handle;
-
-        FetchEvents(Call watch, Token token, Handle handle) {
-            this.watch = watch;
-            this.token = token;
-            this.handle = handle;
-        }
-
-        @Override
-        public void progress(long bytes, long length) {
-            watch.emit(
-                    event("Progress").with("downloadedBytes", Value.of(bytes)).with("totalBytes", Value.of(length)));
-        }
-
-        @Override
-        public void completed(PinnedBlob blob) {
-            handle.fill(store.hold(blob));
-            watch.emit(
-                    event("Completed").with("token", AttachmentToken.of(blob.id(), blob.length(), token.metadata())));
-        }
-
-        @Override
-        public void deleted() {
-            handle.release();
-            watch.emit(event("Deleted"));
-        }
-
-        @Override
-        public void failed(Throwable cause) {
-            handle.release();
-            watch.fail(cause);
-        }
-
-        private static Value.Struct event(String type) {
-            return Value.Struct.EMPTY.with("type", Value.of(type));
         }
     }
 }

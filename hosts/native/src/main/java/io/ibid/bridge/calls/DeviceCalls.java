@@ -13,6 +13,7 @@ import io.ibid.peer.runtime.Device;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.runtime.calls.Call;
 import io.ibid.runtime.calls.Calls;
+import io.ibid.runtime.calls.Fields;
 import io.ibid.runtime.device.AppMetadata;
 import io.ibid.runtime.device.DeviceName;
 import io.ibid.runtime.sync.PresenceJson;
@@ -125,7 +126,7 @@ final class DeviceCalls {
     private void setPeerMetadata(Call request) {
         String json = metadataIn(request, AppMetadata.PEER);
         if (json == null) {
-            throw Arguments.invalid("metadata", "an object");
+            throw Fields.invalid("metadata", "an object");
         }
         workers.set(request, () -> {
             peerMetadata = json;

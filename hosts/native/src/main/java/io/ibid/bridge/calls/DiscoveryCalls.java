@@ -70,7 +70,7 @@ final class DiscoveryCalls {
     private static AppDiscovery.Network network(Fields fields) {
         List<String> addresses = fields.texts("addresses");
         if (addresses.isEmpty()) {
-            throw Arguments.invalid("addresses", "an array of at least one IP address");
+            throw Fields.invalid("addresses", "an array of at least one IP address");
         }
         return new AppDiscovery.Network(
                 fields.text("name"),
@@ -83,7 +83,7 @@ final class DiscoveryCalls {
             return InetAddress.getByName(
                     IPV4.matcher(text).matches() ? text : "[" + text.replaceFirst("%.*", "") + "]");
         } catch (UnknownHostException e) {
-            throw Arguments.invalid("addresses", "IP addresses, unlike " + Excerpt.of(text));
+            throw Fields.invalid("addresses", "IP addresses, unlike " + Excerpt.of(text));
         }
     }
 

@@ -6,30 +6,15 @@ import io.ibid.core.value.Value;
 import io.ibid.peer.logging.LogRouter;
 import io.ibid.runtime.calls.Call;
 import io.ibid.runtime.calls.Calls;
+import io.ibid.runtime.calls.LogEvents;
 import io.ibid.runtime.calls.Offloaded;
 import java.nio.file.Path;
-import java.util.Arrays;
 import org.slf4j.event.Level;
 
 /** The calls {@code log.*}, for the one log of the process. */
 final class LogCalls {
     /** The logger of the lines that the application and its SDK write. */
     private static final String APPLICATION = "io.ibid.app";
-
-    /** The levels of Ditto's API. */
-    private enum AppLevel {
-        ERROR(Level.ERROR),
-        WARNING(Level.WARN),
-        INFO(Level.INFO),
-        DEBUG(Level.DEBUG),
-        VERBOSE(Level.TRACE);
-
-        private final Level level;
-
-        AppLevel(Level level) {
-            this.level = level;
-        }
-    }
 
     private LogCalls() {}
 
@@ -49,7 +34,7 @@ final class LogCalls {
     private static void get(Call request) {
         request.reply(Value.Struct.EMPTY
                 .with("isEnabled", Value.of(LogRouter.INSTANCE.isEnabled()))
-                .with("minimumLevel", nameOf(LogRouter.INSTANCE.minimum())));
+                .with("minimumLevel", Value.of(LogEvents.nameOf(LogRouter.INSTANCE.minimum()))));
     }
 
     private static void set(Call request) {
@@ -68,8 +53,7 @@ final class LogCalls {
     }
 
     private static void observe(Call watch) {
-        watch.onCancel(LogRouter.INSTANCE.watch((level, message) ->
-                watch.emit(Value.Struct.EMPTY.with("level", nameOf(level)).with("message", Value.of(message)))));
+        watch.onCancel(LogRouter.INSTANCE.watch(new LogEvents(watch)::send));
     }
 
     private static void write(Call request) {
@@ -78,13 +62,6 @@ final class LogCalls {
     }
 
     private static Level levelIn(Call request, String name) {
-        return Arguments.choice(request, name, AppLevel.values()).level;
-    }
-
-    private static Value nameOf(Level level) {
-        return Value.of(Arguments.nameOf(Arrays.stream(AppLevel.values())
-                .filter(each -> each.level == level)
-                .findFirst()
-                .orElseThrow()));
+        return Arguments.choice(request, name, Level.values(), LogEvents::nameOf);
     }
 }

@@ -9,6 +9,7 @@ import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.folder.KeyChange;
 import io.ibid.runtime.calls.Call;
 import io.ibid.runtime.calls.Calls;
+import io.ibid.runtime.calls.Fields;
 import io.ibid.runtime.calls.OpenOptions;
 import io.ibid.runtime.encryption.EncryptionKey;
 import io.ibid.runtime.login.Logins;
@@ -56,7 +57,7 @@ public final class ProcessCalls {
     private static void setRootDirectory(Call request) {
         Path root = Arguments.path(request, "path");
         if (!root.isAbsolute()) {
-            throw Arguments.invalid("path", "absolute, unlike " + root);
+            throw Fields.invalid("path", "absolute, unlike " + root);
         }
         Folders.setRoot(root);
         request.reply(Value.NULL);

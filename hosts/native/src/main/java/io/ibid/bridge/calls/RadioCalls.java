@@ -121,7 +121,7 @@ final class RadioCalls {
     private void onReceived(Call request) {
         byte[] bytes = request.bytes("bytes");
         if (bytes.length > AppStream.RECEIVED_BYTES_MAX) {
-            throw Arguments.invalid("bytes", "at most " + AppStream.RECEIVED_BYTES_MAX + " bytes");
+            throw Fields.invalid("bytes", "at most " + AppStream.RECEIVED_BYTES_MAX + " bytes");
         }
         AppStream stream = streamOf(request);
         if (stream == null) {

@@ -14,6 +14,7 @@ import io.ibid.core.value.Value;
 import io.ibid.peer.logging.ChangedValues;
 import io.ibid.runtime.calls.Call;
 import io.ibid.runtime.calls.Calls;
+import io.ibid.runtime.calls.Fields;
 import io.ibid.runtime.calls.Offloaded;
 import io.ibid.runtime.calls.Replies;
 import java.nio.charset.StandardCharsets;
@@ -62,7 +63,7 @@ final class ValueCalls {
         while (in.remaining() > 0) {
             int length = in.remaining() < Integer.BYTES ? -1 : in.fixed32();
             if (length < 0 || length > in.remaining() || !(decode(in.bytes(length)) instanceof Value.Struct row)) {
-                throw Arguments.invalid(name, "rows, each with 4 bytes of length and then the CBOR of an object");
+                throw Fields.invalid(name, "rows, each with 4 bytes of length and then the CBOR of an object");
             }
             rows.add(new ComputedRow(row));
         }

@@ -3,20 +3,19 @@ package io.ibid.web.calls;
 import io.ibid.core.env.Offload;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
-import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.runtime.Engine;
 import io.ibid.runtime.attachment.AttachmentDriver;
-import io.ibid.runtime.attachment.AttachmentFetch;
 import io.ibid.runtime.attachment.PinnedBlob;
 import io.ibid.runtime.attachment.Token;
 import io.ibid.runtime.calls.Call;
 import io.ibid.runtime.calls.Calls;
+import io.ibid.runtime.calls.FetchEvents;
 import io.ibid.runtime.calls.Offloaded;
 import io.ibid.runtime.calls.WatchKey;
-import io.ibid.runtime.logging.Excerpt;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.BiFunction;
 
 /**
  * The calls that fetch, pin and read attachments. Each handle of a client has a watch that pins its blob. Loop only.
@@ -39,18 +38,8 @@ final class AttachmentCalls {
         calls.register("attachments.read", this::read);
     }
 
-    private static Token token(Call call) {
-        Token token = Token.parse(call.arguments());
-        if (token == null) {
-            throw new IbidException(
-                    ErrorCode.STORE_ATTACHMENT_TOKEN_INVALID,
-                    Excerpt.of(Json.write(call.arguments())) + " is not an attachment token");
-        }
-        return token;
-    }
-
     private void pin(Call watch) {
-        PinnedBlob blob = attachments.reclaim(token(watch).id(), watch.flag("wasAdded"));
+        PinnedBlob blob = attachments.reclaim(Token.require(watch.arguments()).id(), watch.flag("wasAdded"));
         pinned.put(WatchKey.of(watch), blob);
         watch.onCancel(() -> {
             pinned.remove(WatchKey.of(watch));
@@ -84,38 +73,12 @@ final class AttachmentCalls {
                 request::fail);
     }
 
+    /** The watch keeps a complete blob, because the client pins it for its handle before it cancels the fetch. */
     private void fetch(Call watch) {
-        Token token = token(watch);
-        AttachmentFetch fetch = attachments.fetch(token.id(), token.length(), Runnable::run, new FetchEvents(watch));
-        watch.onCancel(fetch::close);
-    }
-
-    private record FetchEvents(Call watch) implements AttachmentFetch.Observer {
-        @Override
-        public void progress(long bytes, long length) {
-            watch.emit(
-                    event("Progress").with("downloadedBytes", Value.of(bytes)).with("totalBytes", Value.of(length)));
-        }
-
-        /** The client pins the blob for its handle before it cancels the fetch. */
-        @Override
-        public void completed(PinnedBlob blob) {
+        BiFunction<PinnedBlob, Value.Struct, Value> keep = (blob, event) -> {
             watch.onCancel(blob::close);
-            watch.emit(event("Completed"));
-        }
-
-        @Override
-        public void deleted() {
-            watch.emit(event("Deleted"));
-        }
-
-        @Override
-        public void failed(Throwable cause) {
-            watch.fail(cause);
-        }
-
-        private static Value.Struct event(String type) {
-            return Value.Struct.EMPTY.with("type", Value.of(type));
-        }
+            return event;
+        };
+        new FetchEvents(watch, keep, () -> {}).start(attachments, Token.require(watch.arguments()));
     }
 }

@@ -37,8 +37,10 @@ public final class EngineLog implements Logs.Sink, SystemCollection {
     private boolean wasObserved;
 
     /**
-     * Implements {@link io.ibid.web.calls.LogCalls.Source}. The first listener also gets the lines from the opening
-     * of the database.
+     * Passes each line of the level DEBUG or above to a listener, and returns the action that removes the listener. The
+     * first listener also gets the lines from the opening of the database.
+     *
+     * @param isVerbose whether the listener gets the level TRACE too
      */
     public Runnable watch(boolean isVerbose, BiConsumer<Level, String> listener) {
         if (!wasObserved) {
