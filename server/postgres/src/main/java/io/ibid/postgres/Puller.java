@@ -154,7 +154,7 @@ final class Puller implements AutoCloseable {
     private void commit() throws InterruptedException {
         session.requireAllowed();
         unconfirmed.confirm(confirmed);
-        unconfirmed.catchUp();
+        unconfirmed.catchUp(session.tables());
         PulledRows pulled = rows;
         List<Rejection> rejected = rejections;
         stored = store.commit(stored, stored.advanced(lsn, confirmed), (head, documents) -> {

@@ -17,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,15 +34,17 @@ final class Reconciler implements Copy.Documents {
     private final Session session;
     private final ConnectorStore store;
     private final CopyPlan plan;
+    private final Map<String, Table> tables;
     private final Unconfirmed unconfirmed;
     private final Worker worker;
     private Checkpoint stored;
 
-    private Reconciler(Session session, Worker worker, Checkpoint stored, CopyPlan plan) {
+    private Reconciler(Session session, Worker worker, Checkpoint stored, CopyPlan plan, List<Table> tables) {
         this.session = session;
         this.store = session.store();
         this.worker = worker;
         this.plan = plan;
+        this.tables = tables.stream().collect(Collectors.toMap(Table::collection, table -> table));
         this.stored = stored;
         this.unconfirmed = new Unconfirmed(session.feed(), stored.confirmed());
     }
@@ -58,7 +61,7 @@ final class Reconciler implements Copy.Documents {
             long pushed = session.positions().claim(sql, planned);
             Outbox.Position confirmed = session.feed().readUpTo(planned.confirmed(), pushed, event -> {});
             Reconciler reconciler =
-                    new Reconciler(session, worker, store.commit(planned, planned.advanced(0, confirmed)), plan);
+                    new Reconciler(session, worker, store.commit(planned, planned.advanced(0, confirmed)), plan, tables);
             session.ledger().recordAuthors(sql);
             long lsn = Copy.run(sql, replication, session.slot(), tables, reconciler);
             return store.commit(
@@ -75,7 +78,7 @@ final class Reconciler implements Copy.Documents {
     @Override
     public void reconcile(Table table, List<RowImage> rows) throws InterruptedException {
         session.requireAllowed();
-        unconfirmed.catchUp();
+        unconfirmed.catchUp(tables);
         Map<DocumentKey, RowImage> losingRows = new LinkedHashMap<>();
         AtomicLong eventBytes = new AtomicLong();
         stored = store.commit(stored, stored, (head, documents) -> {

@@ -4,7 +4,9 @@ import io.ibid.core.store.image.ConnectorEvent;
 import io.ibid.core.value.Value;
 import io.ibid.postgres.table.Column;
 import io.ibid.postgres.table.Table;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -58,10 +60,13 @@ record RowChange(Table table, ConnectorEvent event) {
 
     /** Returns what a column of this row gets, unless it is incremented. */
     Value newValueIn(Value.Struct row, Column column) {
+        return assignment(column).applyTo(row.get(column.name()));
+    }
+
+    private Patch assignment(Column column) {
         Value.Struct before = event.before();
-        return before == null
-                ? newValue(column)
-                : Values.patched(row.get(column.name()), before.get(column.name()), newValue(column));
+        Value value = Values.orNull(newValue(column));
+        return before == null ? new Patch.Assign(value) : Patch.between(before.get(column.name()), value);
     }
 
     /** Returns what an update adds to a counter, or null if it sets the column. */
@@ -75,22 +80,21 @@ record RowChange(Table table, ConnectorEvent event) {
         return Values.difference(Values.isNull(old) ? Value.of(0) : old, newValue(column));
     }
 
-    /** Returns the row as it will be if PostgreSQL accepts the change. Null stands for no row. */
-    Value.@Nullable Struct replayOn(Value.@Nullable Struct row) {
+    /** Returns what happens to the row if PostgreSQL accepts the change. */
+    Patch patch() {
         if (event.isHusk() || table.isReadOnly()) {
-            return row;
+            return Patch.NOTHING;
         }
-        if (event.after() == null || (row == null && event.before() != null)) {
-            return null;
+        if (event.after() == null) {
+            return new Patch.Assign(Value.MISSING);
         }
-        Value.Struct replayed = orEmpty(row);
+        Map<String, Patch> columns = new HashMap<>();
         for (Column column : writtenColumns()) {
             Long increment = increment(column);
-            long base = replayed.get(column.name()) instanceof Value.Int(long number) ? number : 0;
-            Value value = increment == null ? newValueIn(replayed, column) : Value.of(base + increment);
-            replayed = replayed.with(column.name(), Values.orNull(value));
+            columns.put(column.name(), increment == null ? assignment(column) : new Patch.Add(increment));
         }
-        return replayed;
+        Patch update = new Patch.Members(true, columns, Value.MISSING);
+        return event.before() == null ? new Patch.Members(true, columns, update.applyTo(Value.Struct.EMPTY)) : update;
     }
 
     String operation() {

@@ -6,21 +6,34 @@ import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.Outbox;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.value.Value;
+import io.ibid.postgres.table.Column;
 import io.ibid.postgres.table.Table;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Finds a document's unconfirmed events, and replays them on its row. The events stay on disk: the index is a hash
  * table of 8 bytes for each event, whose chains lead from newer events to older ones and end at a confirmed one. So a
- * confirmation removes nothing. Used by one thread at a time.
+ * confirmation removes nothing from it. A document with many events also has a {@link Backlog}, because every
+ * confirmation would otherwise read them all again. Used by one thread at a time.
  */
 final class Unconfirmed {
     private static final int BUCKETS = 1 << 16;
 
+    /** The events that share one patch of a {@link Backlog}. A longer run saves memory, and a shorter one saves reads. */
+    private static final int RUN_EVENTS = 64;
+
     private final ConnectorFeed feed;
+
+    /** None of these is empty. */
+    private final Map<DocumentKey, Backlog> backlogs = new HashMap<>();
 
     /** For each bucket, the sequence number of its newest event. Sequence numbers start at 1. */
     private final long[] newest = new long[BUCKETS];
@@ -30,6 +43,12 @@ final class Unconfirmed {
 
     /** A ring of the distance to the previous event of the same bucket, or 0 if there is none. */
     private int[] distances = new int[16];
+
+    /** For each bucket, the number of its events, modulo the length of a run. */
+    private final byte[] counts = new byte[BUCKETS];
+
+    /** The documents whose event has completed a run of its bucket. Those with many events are nearly always among them. */
+    private final Set<DocumentKey> crowded = new HashSet<>();
 
     private long confirmed;
     private Outbox.Position indexed;
@@ -41,16 +60,29 @@ final class Unconfirmed {
     }
 
     void confirm(Outbox.Position position) {
-        confirmed = position.sequence();
+        if (position.sequence() > confirmed) {
+            confirmed = position.sequence();
+            backlogs.values().forEach(backlog -> backlog.confirm(confirmed));
+            backlogs.values().removeIf(Backlog::isEmpty);
+        }
         if (position.isAfter(indexed)) {
             indexed = position;
         }
     }
 
-    /** Indexes the durable events, so that little is left to do under the write lock. */
-    void catchUp() {
+    /**
+     * Indexes the durable events, and combines those of each document that has many, so that little is left to do under
+     * the write lock.
+     *
+     * @param tables by collection
+     */
+    void catchUp(Map<String, Table> tables) {
         feed.read(image -> {
             catchUp(image);
+            for (DocumentKey key : crowded) {
+                combine(image, Objects.requireNonNull(tables.get(key.collection())), key);
+            }
+            crowded.clear();
             return indexed;
         });
     }
@@ -70,7 +102,12 @@ final class Unconfirmed {
             hashes = doubled(hashes);
             distances = doubled(distances);
         }
-        int hash = hash(ConnectorEvent.keyOf(event));
+        DocumentKey key = ConnectorEvent.keyOf(event);
+        int hash = hash(key);
+        if (++counts[bucket(hash)] == RUN_EVENTS) {
+            counts[bucket(hash)] = 0;
+            crowded.add(key);
+        }
         long previous = newest[bucket(hash)];
         hashes[slot(sequence)] = hash;
         distances[slot(sequence)] = previous > confirmed ? Math.toIntExact(sequence - previous) : 0;
@@ -91,24 +128,63 @@ final class Unconfirmed {
      * @param image the state of the last {@link #catchUp(Image)}
      */
     Value.@Nullable Struct replay(Image image, Table table, DocumentKey key, Value.@Nullable Struct row) {
+        Backlog backlog = combine(image, table, key);
+        Backlog.Events events = (after, last, value) -> {
+            List<Long> sequences = sequences(key, after, last);
+            return sequences.isEmpty() ? value : read(image, table, key, sequences).applyTo(value);
+        };
+        Value replayed = row == null ? Value.MISSING : row;
+        if (backlog != null) {
+            replayed = backlog.replay(replayed, confirmed, events);
+        }
+        replayed = events.replay(backlog == null ? confirmed : backlog.last(), newest[bucket(hash(key))], replayed);
+        return replayed instanceof Value.Struct fields ? fields : null;
+    }
+
+    /** Adds each complete run of a document's events to its backlog. Returns null if the document has no backlog. */
+    private @Nullable Backlog combine(Image image, Table table, DocumentKey key) {
+        Backlog backlog = backlogs.get(key);
+        if (backlog != null && !backlog.columns().equals(columnNames(table))) {
+            backlogs.remove(key);
+            backlog = null;
+        }
+        List<Long> rest = sequences(key, backlog == null ? confirmed : backlog.last(), newest[bucket(hash(key))]);
+        for (int end = RUN_EVENTS; end <= rest.size(); end += RUN_EVENTS) {
+            List<Long> run = rest.subList(end - RUN_EVENTS, end);
+            Patch patch = read(image, table, key, run);
+            backlog = backlogs.computeIfAbsent(key, any -> new Backlog(columnNames(table)));
+            backlog.add(run.getFirst(), run.getLast(), patch, confirmed);
+        }
+        return backlog;
+    }
+
+    private static List<String> columnNames(Table table) {
+        return table.columns().stream().map(Column::name).toList();
+    }
+
+    /** Returns in their order the events that have the key's hash, from after one event to one of the key's bucket. */
+    private List<Long> sequences(DocumentKey key, long after, long last) {
         int hash = hash(key);
         List<Long> newestFirst = new ArrayList<>();
-        long sequence = newest[bucket(hash)];
-        while (sequence > confirmed) {
+        for (long sequence = last; sequence > after; ) {
             if (hashes[slot(sequence)] == hash) {
                 newestFirst.add(sequence);
             }
             int distance = distances[slot(sequence)];
             sequence = distance == 0 ? 0 : sequence - distance;
         }
-        Value.Struct replayed = row;
-        for (long found : newestFirst.reversed()) {
-            ConnectorEvent event = ConnectorEvent.decode(feed.event(image, found - 1));
+        return newestFirst.reversed();
+    }
+
+    private Patch read(Image image, Table table, DocumentKey key, List<Long> sequences) {
+        Patch patch = Patch.NOTHING;
+        for (long sequence : sequences) {
+            ConnectorEvent event = ConnectorEvent.decode(feed.event(image, sequence - 1));
             if (event.key().equals(key)) {
-                replayed = new RowChange(table, event).replayOn(replayed);
+                patch = patch.then(new RowChange(table, event).patch());
             }
         }
-        return replayed;
+        return patch;
     }
 
     private static int hash(DocumentKey key) {

@@ -4,9 +4,7 @@ import io.ibid.core.store.record.AttachmentToken;
 import io.ibid.core.value.Value;
 import io.ibid.core.value.ValueOrder;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Compares the values of fields with those of columns. Stateless. */
@@ -47,28 +45,6 @@ final class Values {
             return (long) real;
         }
         return value instanceof Value.Int(long whole) ? whole : null;
-    }
-
-    /** Returns the current value with a change applied. Of an object, only the changed members are written. */
-    static Value patched(Value current, Value before, Value after) {
-        if (!isMap(current) || !isMap(after) || !(isMap(before) || isNull(before))) {
-            return after;
-        }
-        Value.Struct present = (Value.Struct) current;
-        Value.Struct old = before instanceof Value.Struct fields ? fields : Value.Struct.EMPTY;
-        Value.Struct wanted = (Value.Struct) after;
-        Map<String, Value> members = new HashMap<>();
-        for (String name : names(present)) {
-            if (old.indexOf(name) < 0 || wanted.indexOf(name) >= 0) {
-                members.put(name, present.get(name));
-            }
-        }
-        for (String name : names(wanted)) {
-            if (ValueOrder.compare(old.get(name), wanted.get(name)) != 0) {
-                members.put(name, patched(present.get(name), old.get(name), wanted.get(name)));
-            }
-        }
-        return Value.Struct.of(members);
     }
 
     static boolean isMap(Value value) {

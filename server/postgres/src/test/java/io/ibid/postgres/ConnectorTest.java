@@ -652,6 +652,30 @@ class ConnectorTest {
         awaitDocuments("SELECT sum(shelf) AS n FROM stock", "{'n':200000}");
     }
 
+    @Test
+    @Tag("long")
+    void a_backlog_on_few_documents_arrives_although_a_trigger_changes_each_echo() throws Exception {
+        int rounds = Integer.getInteger("ibid.events", 10_000) / 20;
+        sql(STOCK + """
+                INSERT INTO stock SELECT generate_series(1, 20);
+                CREATE FUNCTION stamp() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN NEW.note = NEW.shelf; RETURN NEW; END';
+                CREATE TRIGGER stamp BEFORE UPDATE ON stock FOR EACH ROW EXECUTE FUNCTION stamp()""");
+        connect("stock");
+        connectors.close();
+        for (int i = 0; i < rounds; i++) {
+            dql("UPDATE stock APPLY shelf INCREMENT BY 1");
+        }
+        long startNs = System.nanoTime();
+        connectors = new Connectors(database, () -> allowed);
+        waiting().untilTrue(() -> {
+            assertThat(dql("SELECT DISTINCT shelf FROM stock")).containsExactly(json("{'shelf':" + rounds + "}"));
+            return connectors.show("shop").pendingEvents() == 0;
+        });
+        System.out.println("Drained after " + (System.nanoTime() - startNs) / 1_000_000 + " ms");
+
+        assertThat(sql("SELECT DISTINCT note FROM stock")).containsExactly(String.valueOf(rounds));
+    }
+
     /** Creates the connector, for which {@code prices} is read-only and {@code stock.shelf} a counter. */
     private void connect(String... names) throws SQLException, InterruptedException {
         List<String> tables =
