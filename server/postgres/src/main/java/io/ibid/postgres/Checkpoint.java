@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param lsn the documents include every transaction of PostgreSQL that ends at or before this position
  * @param confirmed the documents include PostgreSQL's outcome of every event before this position
  * @param rejections the number of rejections since the connector's creation
+ * @param copyEnd the last sequence number at the end of a copy that may have added events. The events up to it
+ *     count as one {@link LargeCommit}
  * @param copy null unless a copy is due, which makes {@code lsn} void
  */
 record Checkpoint(
@@ -24,21 +26,26 @@ record Checkpoint(
         long lsn,
         Outbox.Position confirmed,
         long rejections,
+        long copyEnd,
         @Nullable CopyPlan copy) {
 
     Checkpoint advanced(long newLsn, Outbox.Position newConfirmed) {
         if (confirmed.isAfter(newConfirmed)) {
             throw new AssertionError("the confirmed position would go back from " + confirmed + " to " + newConfirmed);
         }
-        return new Checkpoint(generation, newLsn, newConfirmed, rejections, copy);
+        return new Checkpoint(generation, newLsn, newConfirmed, rejections, copyEnd, copy);
     }
 
     Checkpoint withCopy(@Nullable CopyPlan plan) {
-        return new Checkpoint(generation, lsn, confirmed, rejections, plan);
+        return new Checkpoint(generation, lsn, confirmed, rejections, copyEnd, plan);
+    }
+
+    Checkpoint withCopyEnd(long sequence) {
+        return new Checkpoint(generation, lsn, confirmed, rejections, sequence, copy);
     }
 
     Checkpoint withMoreRejections(long count) {
-        return new Checkpoint(generation, lsn, confirmed, rejections + count, copy);
+        return new Checkpoint(generation, lsn, confirmed, rejections + count, copyEnd, copy);
     }
 
     SidePut toSidePut(int feed) {
@@ -48,6 +55,7 @@ record Checkpoint(
                 .put("sequence", Value.of(confirmed.sequence()))
                 .put("offset", Value.of(confirmed.offset()))
                 .put("rejections", Value.of(rejections))
+                .put("copyEnd", Value.of(copyEnd))
                 .put("copy", copy == null ? Value.NULL : copy.encode())
                 .build();
         return new SidePut(FeedKeys.checkpoint(feed), Cbor.encode(fields));
@@ -67,6 +75,7 @@ record Checkpoint(
                 number(fields, "lsn"),
                 new Outbox.Position(number(fields, "sequence"), number(fields, "offset")),
                 number(fields, "rejections"),
+                fields.has("copyEnd") ? number(fields, "copyEnd") : 0,
                 fields.has("copy") ? CopyPlan.decode(new Fields(fields.object("copy"))) : null);
     }
 

@@ -32,6 +32,11 @@ final class ConnectorFeed {
         return feeds.readPublished(published -> reading.apply(published.image()));
     }
 
+    /** Returns the sequence number of the last durable event. */
+    long lastSequence() {
+        return feeds.feeds().outbox(feed).next().sequence();
+    }
+
     /** Reads one batch of durable events. */
     List<FeedEvent> events(Outbox.Position from) {
         return read(image -> events(image, from));

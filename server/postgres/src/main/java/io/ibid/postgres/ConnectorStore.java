@@ -153,7 +153,7 @@ final class ConnectorStore {
                 Outbox.Position start = plan.kind() == CopyPlan.Kind.FIRST
                         ? outbox.first()
                         : keepsEvents ? events.afterLoss(image) : outbox.next();
-                planned = new Checkpoint(newGeneration, 0, start, old == null ? 0 : old.rejections(), plan);
+                planned = new Checkpoint(newGeneration, 0, start, old == null ? 0 : old.rejections(), 0, plan);
             }
             return head.localState(List.of(planned.toSidePut(feed)));
         });

@@ -24,6 +24,11 @@ record CopyPlan(Kind kind, List<String> uploads, long startedMs) {
         return !table.isReadOnly() && (kind == Kind.KEEP_IBID || (!hasRow && uploads.contains(table.collection())));
     }
 
+    /** Whether a document can win, so that the copy may add events. */
+    boolean mayUpload() {
+        return kind == Kind.KEEP_IBID || !uploads.isEmpty();
+    }
+
     /** Whether the losing values are listed. A first copy has none, since one side starts empty. */
     boolean listsLosses() {
         return kind != Kind.FIRST;

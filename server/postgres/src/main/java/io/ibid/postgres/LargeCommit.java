@@ -5,23 +5,27 @@ import static io.ibid.postgres.ConnectorThreshold.CONNECTOR_PUSH_BYTES;
 import io.ibid.core.store.image.ConnectorEvent;
 import io.ibid.core.store.image.FeedEvent;
 import io.ibid.core.store.image.Outbox;
+import io.ibid.core.store.record.DocumentKey;
 import io.ibid.postgres.table.Table;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.LongPredicate;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Applies the rest of a commit that is pushed in parts in one SQL transaction, so that a row may reference one of a later
  * part. Memory holds the events of one part at a time. Used once.
+ *
+ * <p>The events of a copy count as one commit together with the writes that were made during the copy. A document may
+ * then have several events, which must keep their order although a refused one is retried.
  */
 final class LargeCommit {
     /**
@@ -57,24 +61,27 @@ final class LargeCommit {
         this.collections = collections;
     }
 
-    /** Returns the commit with which a batch begins, or null if the batch has all of it. */
+    /** Returns the commit with which a batch begins, or null if the batch has retried all of it already. */
     static @Nullable LargeCommit beyond(Session session, Connection sql, Checkpoint from, List<ConnectorEvent> batch)
             throws SQLException {
         long commit = batch.getFirst().commit();
         Set<String> collections = new HashSet<>();
-        long end = scan(session.feed(), from.confirmed(), commit, collections);
-        return end > from.confirmed().sequence() + batch.size()
+        long end = scan(session.feed(), from, commit, collections);
+        long start = from.confirmed().sequence();
+        return end > start + batch.size() || start < from.copyEnd()
                 ? new LargeCommit(session, from, session.reloadTables(sql), commit, end, collections)
                 : null;
     }
 
     /** Adds the commit's collections to the set, and returns the sequence number of its last event. */
-    private static long scan(ConnectorFeed feed, Outbox.Position start, long commit, Set<String> collections) {
+    private static long scan(ConnectorFeed feed, Checkpoint from, long commit, Set<String> collections) {
+        Outbox.Position start = from.confirmed();
         Outbox.Position at = start;
         for (List<FeedEvent> read = feed.events(at); !read.isEmpty(); read = feed.events(at)) {
             for (FeedEvent stored : read) {
                 ConnectorEvent event = ConnectorEvent.decode(stored);
-                if (event.commit() != commit || at.sequence() - start.sequence() >= EVENTS_MAX) {
+                boolean belongs = event.commit() == commit || at.sequence() < from.copyEnd();
+                if (!belongs || at.sequence() - start.sequence() >= EVENTS_MAX) {
                     return at.sequence();
                 }
                 collections.add(event.key().collection());
@@ -101,22 +108,11 @@ final class LargeCommit {
 
     /** Applies the events in the open transaction, retries the refused ones while that helps, and records the rest. */
     void apply(Connection sql) throws SQLException {
-        PartAction attempt = part -> {
-            part.forEach(change -> refusals.remove(change.sequence()));
-            new PushBatch(sql, session.ledger().withoutRepeats(sql, part))
-                    .apply()
-                    .forEach((change, refusal) -> refusals.put(change.sequence(), refusal));
-        };
-        forEachPart(sequence -> true, attempt);
-        int before;
-        do {
-            before = refusals.size();
-            Set<Long> retried = refusals.entrySet().stream()
-                    .filter(entry -> entry.getValue().mayDependOnOtherRows())
-                    .map(Map.Entry::getKey)
-                    .collect(Collectors.toSet());
-            forEachPart(retried::contains, attempt);
-        } while (refusals.size() < before);
+        Set<Long> left = retry(sql, attempt(sql, sequence -> true, true));
+        if (!refusals.keySet().containsAll(left)) {
+            // Some events still wait behind a refusal that nothing lifts.
+            retry(sql, attempt(sql, left::contains, false));
+        }
         forEachPart(sequence -> true, part -> session.ledger().record(sql, part));
         forEachPart(refusals::containsKey, part -> {
             Map<PendingChange, Refusal> rejected = new HashMap<>();
@@ -125,8 +121,49 @@ final class LargeCommit {
         });
     }
 
+    /** Attempts events again while they become fewer, and returns those that are left. */
+    private Set<Long> retry(Connection sql, Set<Long> sequences) throws SQLException {
+        Set<Long> left = sequences;
+        for (int before = Integer.MAX_VALUE; !left.isEmpty() && left.size() < before; ) {
+            before = left.size();
+            left = attempt(sql, left::contains, true);
+        }
+        return left;
+    }
+
+    /**
+     * Attempts events in their order, and returns those that another attempt may apply.
+     *
+     * @param waits whether an event waits behind a refused one of its document. Otherwise it makes that refusal final
+     */
+    private Set<Long> attempt(Connection sql, LongPredicate isIncluded, boolean waits) throws SQLException {
+        Set<Long> left = new HashSet<>();
+        Map<DocumentKey, Long> refused = new HashMap<>();
+        forEachPart(isIncluded, part -> {
+            List<PendingChange> ready = new ArrayList<>();
+            for (PendingChange change : part) {
+                if (waits && refused.containsKey(change.key())) {
+                    left.add(change.sequence());
+                } else {
+                    refused.remove(change.key());
+                    refusals.remove(change.sequence());
+                    ready.add(change);
+                }
+            }
+            new PushBatch(sql, session.ledger().withoutRepeats(sql, ready)).apply().forEach((change, refusal) -> {
+                refusals.put(change.sequence(), refusal);
+                if (refusal.mayDependOnOtherRows()) {
+                    refused.put(change.key(), change.sequence());
+                }
+            });
+        });
+        left.addAll(refused.values());
+        return left;
+    }
+
+    /** A part has at most one event of each document, because a {@link PushBatch} retries events in any order. */
     private void forEachPart(LongPredicate isIncluded, PartAction action) throws SQLException {
-        List<PendingChange> part = new ArrayList<>();
+        Map<DocumentKey, PendingChange> part = new LinkedHashMap<>();
         long bytes = 0;
         Outbox.Position at = from.confirmed();
         while (at.sequence() < end) {
@@ -134,17 +171,20 @@ final class LargeCommit {
                 Outbox.Position next = at.after(stored);
                 if (isIncluded.test(next.sequence())) {
                     ConnectorEvent event = ConnectorEvent.decode(stored);
+                    if (part.containsKey(event.key()) || CONNECTOR_PUSH_BYTES.isReachedBy(bytes)) {
+                        action.run(List.copyOf(part.values()));
+                        part.clear();
+                        bytes = 0;
+                    }
                     Table table = Objects.requireNonNull(tables.get(event.key().collection()));
-                    part.add(new PendingChange(next.sequence(), new RowChange(table, event)));
+                    part.put(event.key(), new PendingChange(next.sequence(), new RowChange(table, event)));
                     bytes += next.offset() - at.offset();
                 }
                 at = next;
-                if (!part.isEmpty() && (at.sequence() == end || CONNECTOR_PUSH_BYTES.isReachedBy(bytes))) {
-                    action.run(part);
-                    part = new ArrayList<>();
-                    bytes = 0;
-                }
             }
+        }
+        if (!part.isEmpty()) {
+            action.run(List.copyOf(part.values()));
         }
     }
 }

@@ -1,11 +1,17 @@
 package io.ibid.postgres;
 
+import io.ibid.core.store.record.DocumentKey;
+
 /**
  * An event that is being pushed.
  *
  * @param sequence its number in the feed, starting at 1
  */
 record PendingChange(long sequence, RowChange change) {
+
+    DocumentKey key() {
+        return change.event().key();
+    }
 
     long commit() {
         return change.event().commit();

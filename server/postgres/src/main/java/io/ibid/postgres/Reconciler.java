@@ -64,9 +64,10 @@ final class Reconciler implements Copy.Documents {
                     new Reconciler(session, worker, store.commit(planned, planned.advanced(0, confirmed)), plan, tables);
             session.ledger().recordAuthors(sql);
             long lsn = Copy.run(sql, replication, session.slot(), tables, reconciler);
+            Checkpoint done = reconciler.stored.advanced(lsn, confirmed).withCopy(null);
             return store.commit(
                     reconciler.stored,
-                    reconciler.stored.advanced(lsn, confirmed).withCopy(null));
+                    plan.mayUpload() ? done.withCopyEnd(session.feed().lastSequence()) : done);
         }
     }
 

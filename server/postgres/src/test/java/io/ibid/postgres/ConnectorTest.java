@@ -550,6 +550,46 @@ class ConnectorTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 1 << 20})
+    @Tag("long")
+    void writes_between_the_events_of_a_resync_break_no_reference_and_keep_their_order(int pushBytes) throws Exception {
+        try (Tuning.Scope scope =
+                Tuning.production().with(CONNECTOR_PUSH_BYTES, pushBytes).install()) {
+            sql("""
+                    CREATE TABLE orders (id int PRIMARY KEY, code text UNIQUE, note text);
+                    CREATE TABLE lines (id int PRIMARY KEY, parent int REFERENCES orders, note text);
+                    INSERT INTO orders VALUES (1, 'a'); INSERT INTO lines VALUES (1, 1), (2, 1)""");
+            connect("orders", "lines");
+            connectors.close();
+            dql("DELETE FROM lines");
+            dql("DELETE FROM orders");
+            dql("INSERT INTO orders DOCUMENTS ({'_id': 2, 'code': 'a', 'note': 'first'})");
+            allowed = new FeedHosts(List.of());
+            AtomicBoolean hasWritten = new AtomicBoolean();
+            // The copy checks the host before each batch, and its first two batches each add one event.
+            connectors = new Connectors(database, () -> {
+                long pending = database.feeds().feeds().outboxes().firstEntry().getValue().pendingEvents();
+                if (pending == 2 && !hasWritten.getAndSet(true)) {
+                    dql("UPDATE orders SET note = 'second'");
+                    dql("INSERT INTO lines DOCUMENTS ({'_id': 3, 'parent': 2})");
+                    dql("UPDATE lines SET parent = 9");
+                    dql("UPDATE lines SET note = 'last'");
+                }
+                return allowed;
+            });
+            connectors.resync("shop", Connector.Keep.IBID);
+            allowed = new FeedHosts(List.of("*"));
+            awaitState(Connector.State.STREAMING);
+            awaitConfirmation();
+
+            assertThat(sql("SELECT orders::text FROM orders; SELECT lines::text FROM lines"))
+                    .containsExactly("(2,a,second)", "(3,2,last)");
+            assertThat(dql("SELECT `values` AS lost FROM connector_rejections WHERE operation != 'resync'"))
+                    .containsExactly(json("{'lost':{'parent':9}}"));
+        }
+    }
+
     @Test
     void keeping_ibid_deletes_only_the_rows_of_deleted_documents() throws Exception {
         sql(STOCK + "INSERT INTO stock VALUES (1, 5), (2, 6)");
