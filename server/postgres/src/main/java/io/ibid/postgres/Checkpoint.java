@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param rejections the number of rejections since the connector's creation
  * @param copyEnd the last sequence number at the end of a copy that may have added events. The events up to it
  *     count as one {@link LargeCommit}
- * @param copy null unless a copy is due, which makes {@code lsn} void
+ * @param copy null unless a copy is due. Then {@code lsn} is only the start of the slot for which it has copied rows
  */
 record Checkpoint(
         String generation,

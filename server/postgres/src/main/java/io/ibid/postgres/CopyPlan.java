@@ -6,13 +6,14 @@ import io.ibid.server.http.Fields;
 import java.util.List;
 
 /**
- * Decides whether the row or the document wins in a copy. The plan is stored, so an interrupted copy starts again with
- * the same plan.
+ * Decides whether the row or the document wins in a copy. The plan is stored, so the next attempt of an interrupted
+ * copy has the same plan.
  *
  * @param uploads in a first copy, the collections whose documents become rows
  * @param startedMs tells the rejections of this resync from those of others
+ * @param lastKeys in a first copy, the key of the last copied row of each table that has one, by collection
  */
-record CopyPlan(Kind kind, List<String> uploads, long startedMs) {
+record CopyPlan(Kind kind, List<String> uploads, long startedMs, Value.Struct lastKeys) {
 
     enum Kind {
         FIRST,
@@ -34,13 +35,34 @@ record CopyPlan(Kind kind, List<String> uploads, long startedMs) {
         return kind != Kind.FIRST;
     }
 
+    List<String> lastKey(Table table) {
+        return new Fields(lastKeys).texts(table.collection());
+    }
+
+    /**
+     * Records the progress of a first copy. A resync starts over, because it must compare all rows at the slot's start:
+     * the stream would overwrite a document without asking which side wins, and without listing the loss.
+     */
+    CopyPlan copiedUpTo(Table table, List<String> key) {
+        return kind != Kind.FIRST || key.isEmpty()
+                ? this
+                : new CopyPlan(kind, uploads, startedMs, lastKeys.with(table.collection(), texts(key)));
+    }
+
+    CopyPlan withoutProgress() {
+        return new CopyPlan(kind, uploads, startedMs, Value.Struct.EMPTY);
+    }
+
+    private static Value texts(List<String> texts) {
+        return new Value.Array(texts.stream().<Value>map(Value::of).toList());
+    }
+
     Value encode() {
         return Value.Struct.builder()
                 .put("kind", Value.of(kind.name()))
-                .put(
-                        "uploads",
-                        new Value.Array(uploads.stream().<Value>map(Value::of).toList()))
+                .put("uploads", texts(uploads))
                 .put("startedMs", Value.of(startedMs))
+                .put("lastKeys", lastKeys)
                 .build();
     }
 
@@ -48,6 +70,7 @@ record CopyPlan(Kind kind, List<String> uploads, long startedMs) {
         return new CopyPlan(
                 Kind.valueOf(fields.text("kind")),
                 fields.texts("uploads"),
-                fields.number("startedMs", 0, Long.MAX_VALUE, 0));
+                fields.number("startedMs", 0, Long.MAX_VALUE, 0),
+                fields.has("lastKeys") ? fields.object("lastKeys") : Value.Struct.EMPTY);
     }
 }

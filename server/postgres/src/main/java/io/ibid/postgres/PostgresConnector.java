@@ -1,6 +1,7 @@
 package io.ibid.postgres;
 
 import io.ibid.core.error.IbidException;
+import io.ibid.core.value.Value;
 import io.ibid.server.feed.Connector;
 import io.ibid.server.http.Fields;
 import java.sql.Connection;
@@ -41,7 +42,7 @@ final class PostgresConnector implements Connector {
 
     private void planCopy(CopyPlan.Kind kind, List<String> uploads) throws InterruptedException {
         store.planCopy(
-                new CopyPlan(kind, uploads, System.currentTimeMillis()),
+                new CopyPlan(kind, uploads, System.currentTimeMillis(), Value.Struct.EMPTY),
                 UUID.randomUUID().toString());
     }
 

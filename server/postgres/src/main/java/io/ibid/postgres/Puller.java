@@ -52,7 +52,7 @@ final class Puller implements AutoCloseable {
             session.ledger().open(brief);
         }
         if (stored.copy() != null) {
-            stored = Reconciler.copy(session, worker, stored, stored.copy());
+            stored = Reconciler.copy(session, worker, stored);
         }
         Connection sql = worker.own(session.connect());
         List<Table> tables = List.copyOf(session.reloadTables(sql).values());

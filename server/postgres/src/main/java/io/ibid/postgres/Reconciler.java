@@ -10,12 +10,14 @@ import io.ibid.postgres.table.Column;
 import io.ibid.postgres.table.RowImage;
 import io.ibid.postgres.table.Table;
 import io.ibid.postgres.wal.Copy;
+import io.ibid.postgres.wal.Slots;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -33,42 +35,72 @@ final class Reconciler implements Copy.Documents {
 
     private final Session session;
     private final ConnectorStore store;
-    private final CopyPlan plan;
     private final Map<String, Table> tables;
     private final Unconfirmed unconfirmed;
     private final Worker worker;
     private Checkpoint stored;
 
-    private Reconciler(Session session, Worker worker, Checkpoint stored, CopyPlan plan, List<Table> tables) {
+    private Reconciler(Session session, Worker worker, Checkpoint stored, List<Table> tables) {
         this.session = session;
         this.store = session.store();
         this.worker = worker;
-        this.plan = plan;
         this.tables = tables.stream().collect(Collectors.toMap(Table::collection, table -> table));
         this.stored = stored;
         this.unconfirmed = new Unconfirmed(session.feed(), stored.confirmed());
     }
 
-    /** Runs a copy from a new slot, and returns the checkpoint from which streaming starts. */
-    static Checkpoint copy(Session session, Worker worker, Checkpoint planned, CopyPlan plan)
+    /** Runs or resumes the copy that is due, and returns the checkpoint from which streaming starts. */
+    static Checkpoint copy(Session session, Worker worker, Checkpoint planned)
             throws SQLException, InterruptedException {
-        ConnectorStore store = session.store();
         try (Connection sql = worker.own(session.connect());
                 Connection replication = worker.own(session.settings().connectForReplication())) {
             List<Table> tables = Catalog.read(sql, session.settings());
-            store.configuration().storeShapes(tables);
             // The rows of the snapshot include a push whose confirmation has not arrived.
             long pushed = session.positions().claim(sql, planned);
             Outbox.Position confirmed = session.feed().readUpTo(planned.confirmed(), pushed, event -> {});
-            Reconciler reconciler =
-                    new Reconciler(session, worker, store.commit(planned, planned.advanced(0, confirmed)), plan, tables);
+            Checkpoint claimed = session.store().commit(planned, planned.advanced(planned.lsn(), confirmed));
             session.ledger().recordAuthors(sql);
-            long lsn = Copy.run(sql, replication, session.slot(), tables, reconciler);
-            Checkpoint done = reconciler.stored.advanced(lsn, confirmed).withCopy(null);
-            return store.commit(
-                    reconciler.stored,
-                    plan.mayUpload() ? done.withCopyEnd(session.feed().lastSequence()) : done);
+            Reconciler reconciler = new Reconciler(session, worker, claimed, tables);
+            if (reconciler.mayResume(sql, tables)) {
+                Copy.beginLater(sql);
+            } else {
+                reconciler.startOver(sql, replication, tables);
+            }
+            Copy.read(sql, tables, reconciler);
+            return reconciler.finish();
         }
+    }
+
+    private CopyPlan plan() {
+        return Objects.requireNonNull(stored.copy());
+    }
+
+    /** Whether an earlier attempt has copied rows, and its slot has all that has happened to them since. */
+    private boolean mayResume(Connection sql, List<Table> current) throws SQLException {
+        if (plan().lastKeys().isEmpty() || !store.configuration().hasShapes(current)) {
+            return false;
+        }
+        Slots.State slot = Slots.state(sql, session.slot());
+        return slot != null && !slot.isLost() && slot.confirmedLsn() == stored.lsn();
+    }
+
+    /** Removes the progress first, because it holds only for the old shapes and the old slot. */
+    private void startOver(Connection sql, Connection replication, List<Table> current)
+            throws SQLException, InterruptedException {
+        stored = store.commit(stored, stored.withCopy(plan().withoutProgress()));
+        store.configuration().storeShapes(current);
+        long lsn = Copy.begin(sql, replication, session.slot());
+        stored = store.commit(stored, stored.advanced(lsn, stored.confirmed()));
+    }
+
+    private Checkpoint finish() throws InterruptedException {
+        Checkpoint done = stored.withCopy(null);
+        return store.commit(stored, plan().mayUpload() ? done.withCopyEnd(session.feed().lastSequence()) : done);
+    }
+
+    @Override
+    public List<String> lastKey(Table table) {
+        return plan().lastKey(table);
     }
 
     @Override
@@ -77,19 +109,19 @@ final class Reconciler implements Copy.Documents {
     }
 
     @Override
-    public void reconcile(Table table, List<RowImage> rows) throws InterruptedException {
+    public void reconcile(Table table, List<RowImage> rows, List<String> lastKey) throws InterruptedException {
         session.requireAllowed();
         unconfirmed.catchUp(tables);
         Map<DocumentKey, RowImage> losingRows = new LinkedHashMap<>();
         AtomicLong eventBytes = new AtomicLong();
-        stored = store.commit(stored, stored, (head, documents) -> {
+        stored = store.commit(stored, stored.withCopy(plan().copiedUpTo(table, lastKey)), (head, documents) -> {
             unconfirmed.catchUp(head);
             for (RowImage row : rows) {
                 DocumentKey key = documents.keyOf(table, row);
                 ConnectorEvent event = key == null ? null : settle(head, documents, table, key, row);
                 if (event != null) {
                     losingRows.put(event.key(), row);
-                    eventBytes.addAndGet(event.encode(plan.startedMs()).sizeBytes());
+                    eventBytes.addAndGet(event.encode(plan().startedMs()).sizeBytes());
                 }
             }
         });
@@ -106,8 +138,8 @@ final class Reconciler implements Copy.Documents {
     private @Nullable ConnectorEvent settle(
             Image head, DocumentWriter documents, Table table, DocumentKey key, RowImage row) {
         Value.Struct expected = unconfirmed.replay(head, table, key, row.fields());
-        boolean documentWins = plan.documentWins(table, row.fields() != null) && isKnown(head, key);
-        if (plan.listsLosses()) {
+        boolean documentWins = plan().documentWins(table, row.fields() != null) && isKnown(head, key);
+        if (plan().listsLosses()) {
             Value.Struct document = StoredDocuments.document(head, key);
             Value.Struct lost =
                     documentWins ? lostValues(table, expected, document) : lostValues(table, document, expected);
@@ -116,7 +148,7 @@ final class Reconciler implements Copy.Documents {
                 documents.list(new Rejection(
                         key.collection(),
                         row.id(),
-                        -plan.startedMs(),
+                        -plan().startedMs(),
                         "resync",
                         lost,
                         new Refusal(null, null, message)));

@@ -38,10 +38,18 @@ final class StoredConfiguration {
         return fields().object(SHAPES);
     }
 
+    boolean hasShapes(List<Table> tables) {
+        return fields().get(SHAPES).equals(shapesOf(tables));
+    }
+
     void storeShapes(List<Table> tables) throws InterruptedException {
+        store(SHAPES, shapesOf(tables));
+    }
+
+    private static Value shapesOf(List<Table> tables) {
         Value.Struct.Builder shapes = Value.Struct.builder();
         tables.forEach(table -> shapes.put(table.collection(), table.shape()));
-        store(SHAPES, shapes.build());
+        return shapes.build();
     }
 
     void extendShape(Table table) throws InterruptedException {

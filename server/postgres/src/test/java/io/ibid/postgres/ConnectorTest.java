@@ -9,9 +9,12 @@ import static io.ibid.postgres.ConnectorThreshold.CONNECTOR_RETAINED_WAL_BYTES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.FeedKeys;
 import io.ibid.core.threshold.ThresholdCoverage;
 import io.ibid.core.threshold.Tuning;
+import io.ibid.core.value.Cbor;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
@@ -637,6 +640,79 @@ class ConnectorTest {
         assertThat(commitOfStock(4)).isEqualTo(copiedAt);
     }
 
+    @Test
+    @Tag("long")
+    void an_interrupted_first_copy_resumes_after_its_last_row() throws Exception {
+        interruptFirstCopy();
+        sql("""
+                UPDATE stock SET shelf = shelf + 10 WHERE n IN (1, 2500); DELETE FROM stock WHERE n IN (2, 2499);
+                INSERT INTO stock VALUES (0, 'it''s', 100), (2501, 'it''s', 100);
+                UPDATE stock SET n = 3000 WHERE n = 3; UPDATE stock SET n = -1 WHERE n = 2498; INSERT INTO staff VALUES (0)""");
+        dql("UPDATE stock APPLY shelf INCREMENT BY 1000 WHERE _id.n = 1");
+        finishFirstCopy();
+
+        assertThat(sql("SELECT sum(shelf) FROM stock")).containsExactly("3718");
+        assertThat(progress().copiedRows()).isEqualTo(500);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots; UPDATE stock SET shelf = 2",
+                "ALTER TABLE stock ALTER shelf TYPE bigint USING 2"
+            })
+    @Tag("long")
+    void an_interrupted_first_copy_starts_over_if_its_slot_lacks_changes(String change) throws Exception {
+        interruptFirstCopy();
+        sql(change);
+        finishFirstCopy();
+
+        assertThat(dql("SELECT DISTINCT shelf FROM stock")).containsExactly(json("{'shelf':2}"));
+    }
+
+    @Test
+    @Tag("long")
+    void a_checkpoint_without_the_progress_and_the_end_of_a_copy_starts_that_copy_over() throws Exception {
+        interruptFirstCopy();
+        int feed = database.feeds().feeds().definitions().firstKey();
+        Value.Struct earlier = json("""
+                {'generation':'g','lsn':0,'sequence':0,'offset':0,'rejections':0,
+                 'copy':{'kind':'FIRST','uploads':[],'startedMs':1}}""");
+        database.feeds()
+                .write(head -> head.localState(List.of(new SidePut(FeedKeys.checkpoint(feed), Cbor.encode(earlier)))));
+        finishFirstCopy();
+
+        assertThat(progress().copiedRows()).isEqualTo(2_501);
+    }
+
+    /** Stops the connector when it has copied {@code staff}, and 2,000 of the 2,500 rows of {@code stock}. */
+    private void interruptFirstCopy() throws Exception {
+        sql("""
+                CREATE TABLE staff (id int PRIMARY KEY); INSERT INTO staff VALUES (1);
+                CREATE TABLE stock (n int, shop text, shelf int, boss int REFERENCES staff, PRIMARY KEY (shop, n));
+                INSERT INTO stock SELECT n, 'it''s', 1 FROM generate_series(1, 2500) n ORDER BY md5(n::text)""");
+        connectors.close();
+        FeedHosts none = new FeedHosts(List.of());
+        connectors = new Connectors(database, () -> StoredDocuments.hasDocuments(database, "stock") ? none : allowed);
+        create("stock", "staff");
+        awaitState(Connector.State.FAILING);
+        connectors.close();
+        assertThat(dql("SELECT count(*) AS n FROM stock")).containsExactly(json("{'n':2000}"));
+    }
+
+    private void finishFirstCopy() {
+        connectors = new Connectors(database, () -> allowed);
+        awaitState(Connector.State.STREAMING);
+        awaitConfirmation();
+        Wait.untilAsserted(() -> {
+            assertThat(dql("SELECT _id.n AS n, shelf FROM stock ORDER BY _id.n"))
+                    .isEqualTo(sql("SELECT json_build_object('n', n, 'shelf', shelf) FROM stock ORDER BY n").stream()
+                            .map(ConnectorTest::json)
+                            .toList());
+            assertThat(dql("SELECT * FROM staff")).hasSameSizeAs(sql("TABLE staff"));
+        });
+    }
+
     private long commitOfStock(int id) {
         DocumentKey key = new DocumentKey("stock", DocumentId.of(Value.of(id)));
         return database.feeds()
@@ -716,8 +792,13 @@ class ConnectorTest {
         assertThat(sql("SELECT DISTINCT note FROM stock")).containsExactly(String.valueOf(rounds));
     }
 
-    /** Creates the connector, for which {@code prices} is read-only and {@code stock.shelf} a counter. */
     private void connect(String... names) throws SQLException, InterruptedException {
+        create(names);
+        awaitState(Connector.State.STREAMING);
+    }
+
+    /** Creates the connector, for which {@code prices} is read-only and {@code stock.shelf} a counter. */
+    private void create(String... names) throws SQLException, InterruptedException {
         List<String> tables =
                 Arrays.stream(names).filter(name -> !name.equals("prices")).toList();
         List<String> readOnly = tables.size() < names.length ? List.of("prices") : List.of();
@@ -731,7 +812,6 @@ class ConnectorTest {
                 .put("counters", texts(tables.contains("stock") ? List.of("stock.shelf") : List.of()))
                 .build();
         connectors.create(request, Role.ADMIN);
-        awaitState(Connector.State.STREAMING);
     }
 
     /** Returns the SQL for the function {@code obstacle}, which runs a statement before each insert. */

@@ -109,14 +109,17 @@ public final class Table {
         return all.stream().map(Column::sqlName).collect(Collectors.joining(", ", "SELECT ", " FROM " + source()));
     }
 
-    /** Returns the query for the rows that meet a condition, sorted by these key columns, from after a row on. */
-    public String selectAfter(String condition, List<Column> order, @Nullable List<@Nullable String> row) {
+    /**
+     * Returns the query for the rows that meet a condition, sorted by these key columns.
+     *
+     * @param after the {@link #keyTexts} of the row after which the result begins, or none for all rows
+     */
+    public String selectAfter(String condition, List<Column> order, List<String> after) {
         String operands = order.stream().map(Column::sqlOperand).collect(Collectors.joining(", "));
-        String start = row == null
+        String start = after.isEmpty()
                 ? ""
                 : order.stream()
-                        .map(column -> Sql.literal(Objects.requireNonNull(row.get(all.indexOf(column)))) + "::"
-                                + column.sqlType())
+                        .map(column -> Sql.literal(after.get(key.indexOf(column))) + "::" + column.sqlType())
                         .collect(Collectors.joining(", ", " AND (" + operands + ") > (", ")"));
         return selectAll() + " WHERE (" + condition + ")" + start + " ORDER BY " + operands;
     }
@@ -157,6 +160,13 @@ public final class Table {
     public Value id(List<@Nullable String> row) {
         Value.Struct members = convert(row, true);
         return key.size() == 1 ? members.value(0) : members;
+    }
+
+    /** Returns PostgreSQL's output for the columns of the {@link #key}, given that for all columns. */
+    public List<String> keyTexts(List<@Nullable String> row) {
+        return key.stream()
+                .map(column -> Objects.requireNonNull(row.get(all.indexOf(column))))
+                .toList();
     }
 
     /** Converts a row, given PostgreSQL's output for all its columns. */

@@ -3,6 +3,7 @@ package io.ibid.postgres.wal;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ibid.core.value.Value;
+import io.ibid.postgres.table.Catalog;
 import io.ibid.postgres.table.RowImage;
 import io.ibid.postgres.table.Sql;
 import io.ibid.postgres.table.Table;
@@ -19,13 +20,16 @@ import org.postgresql.replication.ReplicationSlotInfo;
 
 /**
  * Creates a slot, and compares the documents with the rows in the slot's snapshot. So the slot has exactly the changes
- * that the copy lacks. Memory holds one batch. The snapshot ends with its connection, so an interrupted copy starts
- * again with a new slot.
+ * that the copy lacks. Memory holds one batch.
+ *
+ * <p>The snapshot ends with its connection. A copy that resumes keeps the slot, and reads the remaining rows in a later
+ * snapshot. The slot then repeats some changes of those rows, and each change has the whole row, so the last one holds.
  */
 public final class Copy {
     static final int BATCH_ROWS = 2_000;
     static final int BATCH_BYTES = 4 << 20;
 
+    private static final String NO_TIMEOUTS = "SET statement_timeout = 0; SET idle_in_transaction_session_timeout = 0";
     private static final String SERIALIZATION_FAILURE = "40001";
 
     /** The catalog's table shows the snapshot's file, and the function today's. */
@@ -38,24 +42,28 @@ public final class Copy {
         /** Returns the next ids of a collection in their order, or none at the end. */
         List<Value> ids(String collection, @Nullable Value after, int limit);
 
-        /** Settles the differences between these rows and their documents, durably. */
-        void reconcile(Table table, List<RowImage> rows) throws InterruptedException;
+        /** Returns the last key that an earlier attempt has reconciled, or no texts if there is none. */
+        List<String> lastKey(Table table);
+
+        /**
+         * Settles the differences between these rows and their documents, durably.
+         *
+         * @param lastKey the {@link Table#keyTexts} of the last row, or none if the rows are absent
+         */
+        void reconcile(Table table, List<RowImage> rows, List<String> lastKey) throws InterruptedException;
     }
 
     private Copy() {}
 
     /**
-     * Replaces the slot. For each table, reports first the documents that have no row, and then all rows. The caller
-     * must close both connections afterwards.
+     * Replaces the slot, and begins a transaction in its snapshot. The caller must close both connections after
+     * {@link #read}.
      *
      * @return the LSN at which the slot's changes begin
      */
-    public static long run(Connection sql, Connection replication, String slot, List<Table> tables, Documents documents)
-            throws SQLException, InterruptedException {
+    public static long begin(Connection sql, Connection replication, String slot) throws SQLException {
         Slots.drop(sql, slot);
-        String noTimeouts = "SET statement_timeout = 0; SET idle_in_transaction_session_timeout = 0";
-        Sql.execute(sql, noTimeouts);
-        Sql.execute(replication, noTimeouts);
+        Sql.execute(replication, NO_TIMEOUTS);
         ReplicationSlotInfo created = replication
                 .unwrap(PGConnection.class)
                 .getReplicationAPI()
@@ -64,18 +72,32 @@ public final class Copy {
                 .withSlotName(Sql.identifier(slot))
                 .withOutputPlugin("pgoutput")
                 .make();
+        beginLater(sql);
+        Sql.execute(sql, "SET TRANSACTION SNAPSHOT " + Sql.literal(Objects.requireNonNull(created.getSnapshotName())));
+        return created.getConsistentPoint().asLong();
+    }
+
+    /** Begins the transaction of a copy whose slot exists already. */
+    public static void beginLater(Connection sql) throws SQLException {
+        Sql.execute(sql, NO_TIMEOUTS);
+        Sql.execute(sql, "SET enable_sort = off"); // a sort would write the whole table to PostgreSQL's disk first
         sql.setAutoCommit(false);
         Sql.execute(sql, "SET TRANSACTION ISOLATION LEVEL REPEATABLE READ, READ ONLY");
-        Sql.execute(sql, "SET TRANSACTION SNAPSHOT " + Sql.literal(Objects.requireNonNull(created.getSnapshotName())));
+    }
+
+    /** For each table, reports first the documents that have no row, and then the rows. Ends the transaction. */
+    public static void read(Connection sql, List<Table> tables, Documents documents)
+            throws SQLException, InterruptedException {
         for (Table table : tables) {
             lock(sql, table);
         }
         for (Table table : tables) {
-            reportAbsentRows(sql, table, documents);
+            if (documents.lastKey(table).isEmpty()) {
+                reportAbsentRows(sql, table, documents);
+            }
             reportRows(sql, table, documents);
         }
         sql.setAutoCommit(true);
-        return created.getConsistentPoint().asLong();
     }
 
     /** Keeps ALTER TABLE and TRUNCATE from rewriting the table, which would then look empty in the snapshot. */
@@ -91,7 +113,7 @@ public final class Copy {
             throws SQLException, InterruptedException {
         List<Value> ids = documents.ids(table.collection(), null, BATCH_ROWS);
         while (!ids.isEmpty()) {
-            report(table, TableReader.findAbsent(sql, table, ids), documents);
+            report(table, TableReader.findAbsent(sql, table, ids), List.of(), documents);
             ids = documents.ids(table.collection(), ids.getLast(), BATCH_ROWS);
         }
     }
@@ -99,19 +121,22 @@ public final class Copy {
     /** Uses COPY, which delivers row by row. A cursor would fetch a fixed number of rows, whatever their size. */
     private static void reportRows(Connection sql, Table table, Documents documents)
             throws SQLException, InterruptedException {
-        CopyReader lines = lines(sql, table, table.selectAll());
+        CopyReader lines = lines(sql, table, table.selectAfter("true", Catalog.keyOrder(sql, table), documents.lastKey(table)));
+        List<String> lastKey = List.of();
         List<RowImage> batch = new ArrayList<>();
         long batchBytes = 0;
         for (byte[] line = lines.read(true); line != null; line = lines.read(true)) {
-            batch.add(table.image(values(line)));
+            List<@Nullable String> values = values(line);
+            batch.add(table.image(values));
+            lastKey = table.keyTexts(values);
             batchBytes += line.length;
             if (batch.size() == BATCH_ROWS || batchBytes >= BATCH_BYTES) {
-                report(table, batch, documents);
+                report(table, batch, lastKey, documents);
                 batch = new ArrayList<>();
                 batchBytes = 0;
             }
         }
-        report(table, batch, documents);
+        report(table, batch, lastKey, documents);
     }
 
     static CopyReader lines(Connection sql, Table table, String query) throws SQLException {
@@ -119,12 +144,12 @@ public final class Copy {
         return new CopyReader(sql, copy, line -> table.sqlName());
     }
 
-    private static void report(Table table, List<RowImage> rows, Documents documents) throws InterruptedException {
+    private static void report(Table table, List<RowImage> rows, List<String> lastKey, Documents documents) throws InterruptedException {
         if (Thread.interrupted()) {
             throw new InterruptedException();
         }
         if (!rows.isEmpty()) {
-            documents.reconcile(table, rows);
+            documents.reconcile(table, rows, lastKey);
         }
     }
 

@@ -16,7 +16,7 @@ public final class Pages {
     private final Table table;
     private final String condition;
     private final List<Column> order;
-    private @Nullable List<@Nullable String> lastRow;
+    private List<String> lastKey = List.of();
 
     /** Follows the size of the last page, since rows beyond the limit of bytes are transferred in vain. */
     private int rowsMax = 16;
@@ -31,14 +31,15 @@ public final class Pages {
 
     /** Returns the next rows, or none at the end. */
     public List<RowImage> next() throws SQLException {
-        String query = table.selectAfter(condition, order, lastRow) + " LIMIT " + rowsMax;
+        String query = table.selectAfter(condition, order, lastKey) + " LIMIT " + rowsMax;
         CopyReader lines = Copy.lines(sql, table, query);
         List<RowImage> rows = new ArrayList<>();
         long bytes = 0;
         for (byte[] line = lines.read(true); line != null; line = lines.read(true)) {
             if (bytes < Copy.BATCH_BYTES) {
-                lastRow = Copy.values(line);
-                rows.add(table.image(lastRow));
+                List<@Nullable String> values = Copy.values(line);
+                rows.add(table.image(values));
+                lastKey = table.keyTexts(values);
                 bytes += line.length;
             }
         }

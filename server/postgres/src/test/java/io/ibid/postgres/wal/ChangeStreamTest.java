@@ -151,11 +151,11 @@ class ChangeStreamTest {
 
         Follower follower = new Follower(Value.of(0), Value.of(1)) {
             @Override
-            public void reconcile(Table table, List<RowImage> rows) {
+            public void reconcile(Table table, List<RowImage> rows, List<String> lastKey) {
                 if (copied().isEmpty()) {
                     database.postgres().sql(database.name(), "DELETE FROM t WHERE id = 1");
                 }
-                super.reconcile(table, rows);
+                super.reconcile(table, rows, lastKey);
             }
         };
         ChangeStream stream = follower.follow(database, tables);

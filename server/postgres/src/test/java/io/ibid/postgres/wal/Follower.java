@@ -5,6 +5,7 @@ import io.ibid.core.value.ValueOrder;
 import io.ibid.postgres.table.RowImage;
 import io.ibid.postgres.table.Table;
 import io.ibid.postgres.table.TestDatabase;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +23,9 @@ public class Follower implements Copy.Documents {
 
     /** Copies the tables, and opens the stream that follows the copy. */
     public ChangeStream follow(TestDatabase database, List<Table> tables) throws SQLException, InterruptedException {
-        long lsn = Copy.run(database.connect(), database.connectForReplication(), TestDatabase.SLOT, tables, this);
+        Connection sql = database.connect();
+        long lsn = Copy.begin(sql, database.connectForReplication(), TestDatabase.SLOT);
+        Copy.read(sql, tables, this);
         return ChangeStream.open(database.connectForReplication(), database.settings(), TestDatabase.SLOT, lsn, tables);
     }
 
@@ -48,7 +51,12 @@ public class Follower implements Copy.Documents {
     }
 
     @Override
-    public void reconcile(Table table, List<RowImage> rows) {
+    public List<String> lastKey(Table table) {
+        return List.of();
+    }
+
+    @Override
+    public void reconcile(Table table, List<RowImage> rows, List<String> lastKey) {
         batches.add(rows);
     }
 
