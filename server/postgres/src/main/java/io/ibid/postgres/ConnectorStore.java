@@ -1,6 +1,7 @@
 package io.ibid.postgres;
 
 import io.ibid.core.crdt.Actor;
+import io.ibid.core.crdt.Author;
 import io.ibid.core.crdt.HybridClock;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
@@ -62,6 +63,11 @@ final class ConnectorStore {
     /** Returns the actors under which the connector has written since the database was opened. */
     Set<Actor> actors() {
         return Set.copyOf(actors);
+    }
+
+    /** Whether an actor has the author of one of the {@link #actors}. */
+    boolean isOwn(Actor actor) {
+        return actors.stream().anyMatch(own -> Author.isSame(own, actor));
     }
 
     @Nullable

@@ -3,15 +3,20 @@ package io.ibid.postgres;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ibid.core.crdt.Actor;
+import io.ibid.core.crdt.Dot;
+import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.store.image.ConnectorEvent;
 import io.ibid.core.store.image.FieldWrite;
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.Record;
 import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.Cbor;
+import io.ibid.core.value.Path;
 import io.ibid.postgres.table.Sql;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -72,6 +77,14 @@ final class Ledger {
         }
     }
 
+    /**
+     * A document that a copy leaves alone, because its row will equal it without a further event.
+     *
+     * @param writes see {@link #writesOf}
+     * @param pending the writes of its unconfirmed events, which only their push may record
+     */
+    record Matched(DocumentKey key, List<FieldWrite> writes, List<FieldWrite> pending) {}
+
     private final ConnectorStore store;
     private final String slot;
     private final Set<Actor> recordedActors = ConcurrentHashMap.newKeySet();
@@ -98,7 +111,31 @@ final class Ledger {
         return Sql.exists(sql, IS_WRITABLE);
     }
 
-    /** Returns the changes without the writes that earlier transactions have pushed. */
+    /**
+     * Returns writes whose entries cover all that a document includes: the newest of each actor, even if it is
+     * overwritten, and each share of a counter. The server's own authors need none.
+     */
+    List<FieldWrite> writesOf(Record record) {
+        List<FieldWrite> writes = new ArrayList<>();
+        VersionVector vv = record.vv();
+        for (int i = 0; i < vv.size(); i++) {
+            if (!store.isOwn(vv.actor(i))) {
+                writes.add(new FieldWrite(Path.ROOT, new Dot(vv.hlc(i), vv.actor(i)), null));
+            }
+        }
+        ConnectorEvent whole = writes.isEmpty() ? null : ConnectorEvent.of(record.commit(), null, record, false);
+        if (whole != null) {
+            whole.writes().stream()
+                    .filter(write -> write.share() != null && !store.isOwn(write.dot().actor()))
+                    .forEach(writes::add);
+        }
+        return writes;
+    }
+
+    /**
+     * Returns the changes without the writes that earlier transactions have pushed. The event of a copy stays whole,
+     * because it is made from the row.
+     */
     List<PendingChange> withoutRepeats(Connection sql, List<PendingChange> changes) throws SQLException {
         Set<UUID> keys = new HashSet<>();
         Map<Actor, UUID> authors = new HashMap<>();
@@ -115,6 +152,9 @@ final class Ledger {
         }
         return changes.stream()
                 .map(pending -> {
+                    if (pending.commit() == Reconciler.COMMIT) {
+                        return pending;
+                    }
                     ConnectorEvent event = pending.change().event();
                     ConnectorEvent rest = Repeats.remove(event, write -> entryFor(found, authors, event, write));
                     return new PendingChange(
@@ -149,6 +189,16 @@ final class Ledger {
         for (PendingChange pending : changes) {
             ConnectorEvent event = pending.change().event();
             event.writes().forEach(write -> entries.merge(keyOf(event.key(), write), Entry.of(write), Entry::newer));
+        }
+        upsert(sql, entries, true);
+    }
+
+    /** Records the writes that no push will record, because a resync has dropped their events. */
+    void recordMatched(Connection sql, List<Matched> documents) throws SQLException {
+        Map<UUID, Entry> entries = new HashMap<>();
+        for (Matched document : documents) {
+            document.writes().forEach(write -> entries.put(keyOf(document.key(), write), Entry.of(write)));
+            document.pending().forEach(write -> entries.remove(keyOf(document.key(), write)));
         }
         upsert(sql, entries, true);
     }

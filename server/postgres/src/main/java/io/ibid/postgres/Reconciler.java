@@ -1,9 +1,11 @@
 package io.ibid.postgres;
 
 import io.ibid.core.store.image.ConnectorEvent;
+import io.ibid.core.store.image.FieldWrite;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.Outbox;
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.Record;
 import io.ibid.core.value.Value;
 import io.ibid.postgres.table.Catalog;
 import io.ibid.postgres.table.Column;
@@ -24,26 +26,35 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Settles each difference that a first copy or a resync finds. Where the row wins, the document is written. Where the
- * document wins, an event is added to the feed, and the push delivers it like any other. Used for one attempt.
+ * document wins, an event is added to the feed, and the push delivers it like any other. Either way, the
+ * {@link Ledger} learns which writes a winning document includes. Used for one attempt.
  */
 final class Reconciler implements Copy.Documents {
     /**
      * The commit number of all events of a copy, which no write has. So the push treats them as one commit, and retries
      * a refused one after the others: the deletion of a row comes before those of the rows that reference it.
      */
-    private static final long COMMIT = 0;
+    static final long COMMIT = 0;
 
     private final Session session;
     private final ConnectorStore store;
     private final Map<String, Table> tables;
     private final Unconfirmed unconfirmed;
     private final Worker worker;
+
+    /** Has autocommit, while the copy's own connection is read-only and busy. */
+    private final Connection ledgerSql;
+
+    /** The winning documents of the current batch that need no event. */
+    private final List<Ledger.Matched> matched = new ArrayList<>();
+
     private Checkpoint stored;
 
-    private Reconciler(Session session, Worker worker, Checkpoint stored, List<Table> tables) {
+    private Reconciler(Session session, Worker worker, Connection ledgerSql, Checkpoint stored, List<Table> tables) {
         this.session = session;
         this.store = session.store();
         this.worker = worker;
+        this.ledgerSql = ledgerSql;
         this.tables = tables.stream().collect(Collectors.toMap(Table::collection, table -> table));
         this.stored = stored;
         this.unconfirmed = new Unconfirmed(session.feed(), stored.confirmed());
@@ -53,6 +64,7 @@ final class Reconciler implements Copy.Documents {
     static Checkpoint copy(Session session, Worker worker, Checkpoint planned)
             throws SQLException, InterruptedException {
         try (Connection sql = worker.own(session.connect());
+                Connection ledgerSql = worker.own(session.connect());
                 Connection replication = worker.own(session.settings().connectForReplication())) {
             List<Table> tables = Catalog.read(sql, session.settings());
             // The rows of the snapshot include a push whose confirmation has not arrived.
@@ -60,7 +72,7 @@ final class Reconciler implements Copy.Documents {
             Outbox.Position confirmed = session.feed().readUpTo(planned.confirmed(), pushed, event -> {});
             Checkpoint claimed = session.store().commit(planned, planned.advanced(planned.lsn(), confirmed));
             session.ledger().recordAuthors(sql);
-            Reconciler reconciler = new Reconciler(session, worker, claimed, tables);
+            Reconciler reconciler = new Reconciler(session, worker, ledgerSql, claimed, tables);
             if (reconciler.mayResume(sql, tables)) {
                 Copy.beginLater(sql);
             } else {
@@ -109,7 +121,7 @@ final class Reconciler implements Copy.Documents {
     }
 
     @Override
-    public void reconcile(Table table, List<RowImage> rows, List<String> lastKey) throws InterruptedException {
+    public void reconcile(Table table, List<RowImage> rows, List<String> lastKey) throws SQLException, InterruptedException {
         session.requireAllowed();
         unconfirmed.catchUp(tables);
         Map<DocumentKey, RowImage> losingRows = new LinkedHashMap<>();
@@ -129,6 +141,8 @@ final class Reconciler implements Copy.Documents {
             store.configuration().extendRetention(eventBytes.get());
             store.append(stored, head -> eventsFor(head, table, losingRows));
         }
+        session.ledger().recordMatched(ledgerSql, matched);
+        matched.clear();
         session.activity()
                 .onCopied(rows.stream().filter(row -> row.fields() != null).count());
         worker.onSuccess();
@@ -189,15 +203,25 @@ final class Reconciler implements Copy.Documents {
         return events;
     }
 
-    /** Returns the event that makes a row equal to its document, or null if the pending events do that already. */
-    private static @Nullable ConnectorEvent eventFor(
-            Image head, Table table, DocumentKey key, Value.@Nullable Struct expected) {
-        Value.Struct document = StoredDocuments.document(head, key);
-        if (document == null && (expected == null || !isKnown(head, key))) {
+    /**
+     * Returns the event that makes a row equal to its document. If the pending events do that already, this returns
+     * null, and adds the document to the {@link #matched} ones.
+     */
+    private @Nullable ConnectorEvent eventFor(Image head, Table table, DocumentKey key, Value.@Nullable Struct expected) {
+        Record record = head.record(key);
+        if (record == null) {
             return null;
         }
-        ConnectorEvent event = new ConnectorEvent(COMMIT, key, expected, document, false);
-        return new RowChange(table, event).concernsRow() ? event : null;
+        Value.Struct document = StoredDocuments.document(head, key);
+        List<FieldWrite> writes = session.ledger().writesOf(record);
+        ConnectorEvent event = new ConnectorEvent(COMMIT, key, expected, document, false, writes);
+        if ((document != null || expected != null) && new RowChange(table, event).concernsRow()) {
+            return event;
+        }
+        if (!writes.isEmpty()) {
+            matched.add(new Ledger.Matched(key, writes, unconfirmed.writes(head, key)));
+        }
+        return null;
     }
 
     /** Whether the store has the document or its deletion. One that is only absent may be evicted, so its row stays. */

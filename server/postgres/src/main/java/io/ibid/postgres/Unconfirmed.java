@@ -2,6 +2,7 @@ package io.ibid.postgres;
 
 import io.ibid.core.store.image.ConnectorEvent;
 import io.ibid.core.store.image.FeedEvent;
+import io.ibid.core.store.image.FieldWrite;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.Outbox;
 import io.ibid.core.store.record.DocumentKey;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -141,6 +143,17 @@ final class Unconfirmed {
         return replayed instanceof Value.Struct fields ? fields : null;
     }
 
+    /**
+     * Returns the writes that a document's unconfirmed events bring.
+     *
+     * @param image the state of the last {@link #catchUp(Image)}
+     */
+    List<FieldWrite> writes(Image image, DocumentKey key) {
+        return events(image, key, sequences(key, confirmed, newest[bucket(hash(key))]))
+                .flatMap(event -> event.writes().stream())
+                .toList();
+    }
+
     /** Adds each complete run of a document's events to its backlog. Returns null if the document has no backlog. */
     private @Nullable Backlog combine(Image image, Table table, DocumentKey key) {
         Backlog backlog = backlogs.get(key);
@@ -177,14 +190,15 @@ final class Unconfirmed {
     }
 
     private Patch read(Image image, Table table, DocumentKey key, List<Long> sequences) {
-        Patch patch = Patch.NOTHING;
-        for (long sequence : sequences) {
-            ConnectorEvent event = ConnectorEvent.decode(feed.event(image, sequence - 1));
-            if (event.key().equals(key)) {
-                patch = patch.then(new RowChange(table, event).patch());
-            }
-        }
-        return patch;
+        return events(image, key, sequences)
+                .map(event -> new RowChange(table, event).patch())
+                .reduce(Patch.NOTHING, Patch::then);
+    }
+
+    private Stream<ConnectorEvent> events(Image image, DocumentKey key, List<Long> sequences) {
+        return sequences.stream()
+                .map(sequence -> ConnectorEvent.decode(feed.event(image, sequence - 1)))
+                .filter(event -> event.key().equals(key));
     }
 
     private static int hash(DocumentKey key) {

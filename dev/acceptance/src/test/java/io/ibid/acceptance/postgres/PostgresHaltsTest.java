@@ -260,6 +260,36 @@ class PostgresHaltsTest {
     }
 
     @Test
+    void what_a_resync_has_delivered_is_not_applied_again_after_a_restore() throws Exception {
+        shop.sql("INSERT INTO stock VALUES ('chai', 50, NULL), ('mint', 20, NULL)");
+        connect();
+        String backup = folder.resolve("monday.backup").toString();
+        shop.administer("backup", backup);
+        shop.sql("TRUNCATE products");
+        shop.awaitHalt();
+        till.execute("UPDATE stock APPLY shelf INCREMENT BY -1");
+        till.execute("UPDATE orders SET state = 'held' WHERE _id = 'a'");
+        till.execute("DELETE FROM orders WHERE _id = 'c'");
+        till.execute("INSERT INTO orders DOCUMENTS ({'_id': 'd', 'state': 'new'})");
+        shop.awaitDelivery(till);
+        shop.sql("UPDATE stock SET shelf = 49 WHERE id = 'chai'"); // the resync finds no difference in this row
+        resync("TRUNCATE", "ibid");
+        shop.goOffline(till);
+        servers.close();
+        shop.sql("UPDATE orders SET state = 'open'; INSERT INTO orders VALUES ('c'); DELETE FROM orders WHERE id = 'd'");
+        till.execute("UPDATE stock APPLY shelf INCREMENT BY -5 WHERE _id = 'mint'");
+
+        restore(backup);
+        shop.goOnline(till);
+        shop.waiting().untilValue(() -> shop.administer("dql", "SELECT shelf FROM stock"), rows -> rows.contains("14"));
+        shop.awaitDelivery(till);
+        resync("restore", "postgres");
+
+        assertThat(shop.sql("SELECT id, state FROM orders ORDER BY id; SELECT id, shelf FROM stock ORDER BY id"))
+                .containsExactly("a|open", "b|open", "c|", "chai|49", "mint|14", "tea|9");
+    }
+
+    @Test
     void an_evicted_document_keeps_its_row_when_ibid_wins() {
         connect();
         till.execute("INSERT INTO orders DOCUMENTS ({'_id': 'd', 'state': 'new'})");

@@ -50,7 +50,7 @@ public final class Copy {
          *
          * @param lastKey the {@link Table#keyTexts} of the last row, or none if the rows are absent
          */
-        void reconcile(Table table, List<RowImage> rows, List<String> lastKey) throws InterruptedException;
+        void reconcile(Table table, List<RowImage> rows, List<String> lastKey) throws SQLException, InterruptedException;
     }
 
     private Copy() {}
@@ -144,7 +144,7 @@ public final class Copy {
         return new CopyReader(sql, copy, line -> table.sqlName());
     }
 
-    private static void report(Table table, List<RowImage> rows, List<String> lastKey, Documents documents) throws InterruptedException {
+    private static void report(Table table, List<RowImage> rows, List<String> lastKey, Documents documents) throws SQLException, InterruptedException {
         if (Thread.interrupted()) {
             throw new InterruptedException();
         }
