@@ -187,7 +187,9 @@ final class Pusher {
     /** Returns the sequence number that PostgreSQL has afterwards, or the confirmed one if the push must be repeated. */
     private long pushWhole(Checkpoint from, LargeCommit large) throws SQLException, InterruptedException {
         if (large.commit() == dividedCommit) {
-            TableLocks.acquireUnlessHeld(sql, large.writtenTables());
+            // The time grows with each failure, since a long transaction on an unrelated table uses all of it.
+            long othersMs = CONNECTOR_PATIENCE_MS.cap(1_000L << Math.clamp(contendedAttempts - CONTENDED_ATTEMPTS_MAX, 0, 10));
+            TableLocks.acquireUnlessHeld(sql, large.writtenTables(), othersMs);
         }
         long end = from.confirmed().sequence();
         if (session.positions().advance(sql, from, large.end())) {

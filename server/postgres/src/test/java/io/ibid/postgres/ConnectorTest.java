@@ -460,6 +460,23 @@ class ConnectorTest {
 
     @Test
     @Tag("long")
+    void a_commit_that_cannot_be_divided_passes_the_busy_table_of_a_trigger() throws Exception {
+        sql("""
+                CREATE TABLE staff (id int PRIMARY KEY, boss int REFERENCES staff);
+                CREATE TABLE totals (id int PRIMARY KEY, n int); INSERT INTO totals VALUES (1, 0);
+                """ + trigger("staff", "UPDATE public.totals SET n = n + 1"));
+        connect("staff");
+        whileLocking("totals", IntStream.of(1, 1, 1), () -> {
+            dql("INSERT INTO staff DOCUMENTS ({'_id': 1, 'boss': 3}), ({'_id': 2, 'boss': 3}), ({'_id': 3})");
+            awaitConfirmation();
+        });
+
+        assertThat(sql("SELECT count(*) FROM staff; SELECT n FROM totals")).containsExactly("3", "3");
+        assertThat(progress().rejections()).isZero();
+    }
+
+    @Test
+    @Tag("long")
     void a_change_keeps_its_place_in_the_queue_of_a_row() throws Exception {
         sql(STOCK + "INSERT INTO stock VALUES (1, 5)");
         connect("stock");
