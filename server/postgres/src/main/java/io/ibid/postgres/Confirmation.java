@@ -5,7 +5,7 @@ import io.ibid.core.store.image.Outbox;
 import io.ibid.core.value.Value;
 import io.ibid.postgres.table.RowImage;
 import io.ibid.postgres.table.Table;
-import io.ibid.postgres.table.TableReader;
+import io.ibid.postgres.wal.TableReader;
 import io.ibid.postgres.wal.WalMessage;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -106,9 +106,12 @@ final class Confirmation {
 
     private static void readAfresh(Connection sql, Table table, Set<Value> stale, PulledRows rows) throws SQLException {
         List<Value> ids = List.copyOf(stale);
-        for (int from = 0; from < ids.size(); from += ROWS_PER_QUERY) {
-            TableReader.find(sql, table, ids.subList(from, Math.min(ids.size(), from + ROWS_PER_QUERY)))
-                    .forEach(row -> rows.add(table, row));
+        int limit = ROWS_PER_QUERY;
+        for (int from = 0; from < ids.size(); ) {
+            List<RowImage> found = TableReader.find(sql, table, ids.subList(from, Math.min(ids.size(), from + limit)));
+            found.forEach(row -> rows.add(table, row));
+            from += found.size();
+            limit = Math.min(2 * found.size(), ROWS_PER_QUERY); // rows beyond the reader's limit are transferred in vain
         }
     }
 }

@@ -3,8 +3,8 @@ package io.ibid.postgres;
 import io.ibid.core.value.Value;
 import io.ibid.postgres.table.Column;
 import io.ibid.postgres.table.RowImage;
-import io.ibid.postgres.table.TableReader;
 import io.ibid.postgres.table.UnfitValue;
+import io.ibid.postgres.wal.TableReader;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
@@ -38,6 +38,9 @@ final class PushBatch {
 
     private final List<RowStatement> all = new ArrayList<>();
     private final Map<List<Column>, String> upserts = new HashMap<>();
+
+    /** Follows the size of the last result, since rows beyond the reader's limit of bytes are transferred in vain. */
+    private int patchedRowsMax = PATCHED_ROWS_PER_QUERY;
 
     /** Converts the events, without using the connection. */
     PushBatch(Connection sql, List<PendingChange> changes) {
@@ -216,7 +219,7 @@ final class PushBatch {
         }
         // A second patch of a row must read the result of the first.
         SequencedMap<Value, RowStatement> byId = new LinkedHashMap<>();
-        for (RowStatement statement : alike.limit(PATCHED_ROWS_PER_QUERY).toList()) {
+        for (RowStatement statement : alike.limit(patchedRowsMax).toList()) {
             if (byId.putIfAbsent(statement.id(), statement) != null) {
                 break;
             }
@@ -227,6 +230,7 @@ final class PushBatch {
             RowStatement statement = Objects.requireNonNull(byId.get(row.id()));
             patching.add(row.fields() == null ? statement : statement.patching(row.fields()));
         }
+        patchedRowsMax = Math.min(2 * patching.size(), PATCHED_ROWS_PER_QUERY);
         return patching;
     }
 

@@ -389,6 +389,23 @@ class ConnectorTest {
 
     @Test
     @Tag("long")
+    void large_rows_are_patched_and_read_afresh_in_several_queries() throws Exception {
+        sql("""
+                CREATE TABLE things (id int PRIMARY KEY, n int CHECK (n > 0), doc jsonb);
+                INSERT INTO things SELECT n, 1, jsonb_build_object('text', repeat('x', 200000)) FROM generate_series(30, 1, -1) n""");
+        connect("things");
+        dql("UPDATE things SET doc.seen = true");
+        awaitConfirmation();
+        dql("UPDATE things SET n = 0");
+        awaitConfirmation();
+
+        assertThat(sql("SELECT count(*) FROM things WHERE doc ?& ARRAY['text', 'seen']")).containsExactly("30");
+        assertThat(dql("SELECT sum(n) AS n FROM things")).containsExactly(json("{'n':30}"));
+        assertThat(progress().rejections()).isEqualTo(30);
+    }
+
+    @Test
+    @Tag("long")
     void an_added_default_and_an_attached_partition_reach_the_documents() throws Exception {
         try (Tuning.Scope scope =
                 Tuning.production().with(CONNECTOR_HEARTBEAT_MS, 50).install()) {

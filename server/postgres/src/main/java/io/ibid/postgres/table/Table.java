@@ -8,7 +8,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -99,6 +101,11 @@ public final class Table {
         return new Table(name, storage, isReadOnly, others);
     }
 
+    /** Returns this table with only its key and these other columns. */
+    public Table narrowedTo(List<Column> others) {
+        return withColumns(Stream.concat(key.stream(), others.stream()).toList());
+    }
+
     /** Returns the table for a FROM clause, without tables that inherit from it, whose changes are not published. */
     String source() {
         return (storage.isPartitioned ? "" : "ONLY ") + name;
@@ -107,6 +114,19 @@ public final class Table {
     /** Returns the query whose rows {@link #image} converts. */
     public String selectAll() {
         return all.stream().map(Column::sqlName).collect(Collectors.joining(", ", "SELECT ", " FROM " + source()));
+    }
+
+    /** Returns the query for the rows with these results of {@link #keyToSql}. It has no parameters, as COPY requires. */
+    public String selectKeys(List<List<String>> keys) {
+        StringJoiner stored = new StringJoiner(", ");
+        StringJoiner wanted = new StringJoiner(", ");
+        for (int i = 0; i < key.size(); i++) {
+            int part = i;
+            String texts = keys.stream().map(each -> Sql.literal(each.get(part))).collect(Collectors.joining(","));
+            stored.add(key.get(i).sqlOperand());
+            wanted.add("pg_catalog.unnest(ARRAY[" + texts + "]::text[]::" + key.get(i).sqlType() + "[])");
+        }
+        return selectAll() + " WHERE (" + stored + ") IN (SELECT * FROM ROWS FROM (" + wanted + "))";
     }
 
     /**

@@ -7,7 +7,6 @@ import io.ibid.postgres.table.Catalog;
 import io.ibid.postgres.table.RowImage;
 import io.ibid.postgres.table.Sql;
 import io.ibid.postgres.table.Table;
-import io.ibid.postgres.table.TableReader;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;

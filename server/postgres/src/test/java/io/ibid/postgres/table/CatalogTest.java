@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
+import io.ibid.postgres.wal.TableReader;
 import io.ibid.server.http.Fields;
 import io.ibid.testkit.Command;
 import io.ibid.testkit.Programs;

@@ -7,6 +7,7 @@ import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.postgres.wal.ChangeStream;
 import io.ibid.postgres.wal.Follower;
+import io.ibid.postgres.wal.TableReader;
 import io.ibid.server.feed.Connector;
 import java.nio.file.Path;
 import java.sql.Connection;

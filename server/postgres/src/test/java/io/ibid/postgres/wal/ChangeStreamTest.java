@@ -10,7 +10,6 @@ import io.ibid.core.value.Value;
 import io.ibid.postgres.table.Halt;
 import io.ibid.postgres.table.RowImage;
 import io.ibid.postgres.table.Table;
-import io.ibid.postgres.table.TableReader;
 import io.ibid.postgres.table.TestDatabase;
 import io.ibid.testkit.Wait;
 import java.sql.Connection;
