@@ -111,7 +111,8 @@ final class Confirmation {
             List<RowImage> found = TableReader.find(sql, table, ids.subList(from, Math.min(ids.size(), from + limit)));
             found.forEach(row -> rows.add(table, row));
             from += found.size();
-            limit = Math.min(2 * found.size(), ROWS_PER_QUERY); // rows beyond the reader's limit are transferred in vain
+            limit = Math.min(
+                    2 * found.size(), ROWS_PER_QUERY); // rows beyond the reader's limit are transferred in vain
         }
     }
 }

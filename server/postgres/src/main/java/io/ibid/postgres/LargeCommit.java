@@ -150,12 +150,14 @@ final class LargeCommit {
                     ready.add(change);
                 }
             }
-            new PushBatch(sql, session.ledger().withoutRepeats(sql, ready)).apply().forEach((change, refusal) -> {
-                refusals.put(change.sequence(), refusal);
-                if (refusal.mayDependOnOtherRows()) {
-                    refused.put(change.key(), change.sequence());
-                }
-            });
+            new PushBatch(sql, session.ledger().withoutRepeats(sql, ready))
+                    .apply()
+                    .forEach((change, refusal) -> {
+                        refusals.put(change.sequence(), refusal);
+                        if (refusal.mayDependOnOtherRows()) {
+                            refused.put(change.key(), change.sequence());
+                        }
+                    });
         });
         left.addAll(refused.values());
         return left;

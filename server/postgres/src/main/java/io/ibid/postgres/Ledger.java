@@ -126,7 +126,8 @@ final class Ledger {
         ConnectorEvent whole = writes.isEmpty() ? null : ConnectorEvent.of(record.commit(), null, record, false);
         if (whole != null) {
             whole.writes().stream()
-                    .filter(write -> write.share() != null && !store.isOwn(write.dot().actor()))
+                    .filter(write ->
+                            write.share() != null && !store.isOwn(write.dot().actor()))
                     .forEach(writes::add);
         }
         return writes;

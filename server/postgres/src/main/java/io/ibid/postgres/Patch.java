@@ -10,9 +10,6 @@ import java.util.Map;
  * events is known without the row. {@link Value#MISSING} stands for an absent row or member. Immutable.
  */
 sealed interface Patch {
-    /** Leaves a row as it is. */
-    Patch NOTHING = new Members(true, Map.of(), Value.MISSING);
-
     Value applyTo(Value current);
 
     /** Returns the patch that has the effect of this one followed by the next. */
@@ -71,6 +68,9 @@ sealed interface Patch {
      * @param otherwise the result if the current value has no members
      */
     record Members(boolean isRow, Map<String, Patch> patches, Value otherwise) implements Patch {
+        /** Leaves a row as it is. */
+        static final Patch NONE = new Members(true, Map.of(), Value.MISSING);
+
         @Override
         public Value applyTo(Value current) {
             if (!(current instanceof Value.Struct present) || !(isRow || Values.isMap(present))) {

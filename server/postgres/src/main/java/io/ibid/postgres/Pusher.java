@@ -188,7 +188,8 @@ final class Pusher {
     private long pushWhole(Checkpoint from, LargeCommit large) throws SQLException, InterruptedException {
         if (large.commit() == dividedCommit) {
             // The time grows with each failure, since a long transaction on an unrelated table uses all of it.
-            long othersMs = CONNECTOR_PATIENCE_MS.cap(1_000L << Math.clamp(contendedAttempts - CONTENDED_ATTEMPTS_MAX, 0, 10));
+            long othersMs =
+                    CONNECTOR_PATIENCE_MS.cap(1_000L << Math.clamp(contendedAttempts - CONTENDED_ATTEMPTS_MAX, 0, 10));
             TableLocks.acquireUnlessHeld(sql, large.writtenTables(), othersMs);
         }
         long end = from.confirmed().sequence();

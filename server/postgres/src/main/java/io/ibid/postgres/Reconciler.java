@@ -107,7 +107,8 @@ final class Reconciler implements Copy.Documents {
 
     private Checkpoint finish() throws InterruptedException {
         Checkpoint done = stored.withCopy(null);
-        return store.commit(stored, plan().mayUpload() ? done.withCopyEnd(session.feed().lastSequence()) : done);
+        return store.commit(
+                stored, plan().mayUpload() ? done.withCopyEnd(session.feed().lastSequence()) : done);
     }
 
     @Override
@@ -121,7 +122,8 @@ final class Reconciler implements Copy.Documents {
     }
 
     @Override
-    public void reconcile(Table table, List<RowImage> rows, List<String> lastKey) throws SQLException, InterruptedException {
+    public void reconcile(Table table, List<RowImage> rows, List<String> lastKey)
+            throws SQLException, InterruptedException {
         session.requireAllowed();
         unconfirmed.catchUp(tables);
         Map<DocumentKey, RowImage> losingRows = new LinkedHashMap<>();
@@ -207,7 +209,8 @@ final class Reconciler implements Copy.Documents {
      * Returns the event that makes a row equal to its document. If the pending events do that already, this returns
      * null, and adds the document to the {@link #matched} ones.
      */
-    private @Nullable ConnectorEvent eventFor(Image head, Table table, DocumentKey key, Value.@Nullable Struct expected) {
+    private @Nullable ConnectorEvent eventFor(
+            Image head, Table table, DocumentKey key, Value.@Nullable Struct expected) {
         Record record = head.record(key);
         if (record == null) {
             return null;

@@ -83,7 +83,7 @@ record RowChange(Table table, ConnectorEvent event) {
     /** Returns what happens to the row if PostgreSQL accepts the change. */
     Patch patch() {
         if (event.isHusk() || table.isReadOnly()) {
-            return Patch.NOTHING;
+            return Patch.Members.NONE;
         }
         if (event.after() == null) {
             return new Patch.Assign(Value.MISSING);

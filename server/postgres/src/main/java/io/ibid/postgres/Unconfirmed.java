@@ -133,7 +133,9 @@ final class Unconfirmed {
         Backlog backlog = combine(image, table, key);
         Backlog.Events events = (after, last, value) -> {
             List<Long> sequences = sequences(key, after, last);
-            return sequences.isEmpty() ? value : read(image, table, key, sequences).applyTo(value);
+            return sequences.isEmpty()
+                    ? value
+                    : read(image, table, key, sequences).applyTo(value);
         };
         Value replayed = row == null ? Value.MISSING : row;
         if (backlog != null) {
@@ -192,7 +194,7 @@ final class Unconfirmed {
     private Patch read(Image image, Table table, DocumentKey key, List<Long> sequences) {
         return events(image, key, sequences)
                 .map(event -> new RowChange(table, event).patch())
-                .reduce(Patch.NOTHING, Patch::then);
+                .reduce(Patch.Members.NONE, Patch::then);
     }
 
     private Stream<ConnectorEvent> events(Image image, DocumentKey key, List<Long> sequences) {

@@ -399,7 +399,8 @@ class ConnectorTest {
         dql("UPDATE things SET n = 0");
         awaitConfirmation();
 
-        assertThat(sql("SELECT count(*) FROM things WHERE doc ?& ARRAY['text', 'seen']")).containsExactly("30");
+        assertThat(sql("SELECT count(*) FROM things WHERE doc ?& ARRAY['text', 'seen']"))
+                .containsExactly("30");
         assertThat(dql("SELECT sum(n) AS n FROM things")).containsExactly(json("{'n':30}"));
         assertThat(progress().rejections()).isEqualTo(30);
     }
@@ -606,7 +607,12 @@ class ConnectorTest {
             AtomicBoolean hasWritten = new AtomicBoolean();
             // The copy checks the host before each batch, and its first two batches each add one event.
             connectors = new Connectors(database, () -> {
-                long pending = database.feeds().feeds().outboxes().firstEntry().getValue().pendingEvents();
+                long pending = database.feeds()
+                        .feeds()
+                        .outboxes()
+                        .firstEntry()
+                        .getValue()
+                        .pendingEvents();
                 if (pending == 2 && !hasWritten.getAndSet(true)) {
                     dql("UPDATE orders SET note = 'second'");
                     dql("INSERT INTO lines DOCUMENTS ({'_id': 3, 'parent': 2})");

@@ -96,7 +96,8 @@ class UnconfirmedTest {
         }
         long bytes = threads.getCurrentThreadAllocatedBytes() - startBytes;
         long cpuMs = (threads.getCurrentThreadCpuTime() - startNs) / 1_000_000;
-        System.out.println("Drained " + events + " events in " + cpuMs + " ms of the processor, with " + bytes + " bytes");
+        System.out.println(
+                "Drained " + events + " events in " + cpuMs + " ms of the processor, with " + bytes + " bytes");
         return bytes;
     }
 
@@ -112,7 +113,8 @@ class UnconfirmedTest {
                     .toList();
             append(added);
             events.addAll(added);
-            at = feed.readUpTo(at, Math.min(events.size(), at.sequence() + random.nextInt(40 + 2 * round)), event -> {});
+            at = feed.readUpTo(
+                    at, Math.min(events.size(), at.sequence() + random.nextInt(40 + 2 * round)), event -> {});
             unconfirmed.confirm(at);
             if (random.nextBoolean()) {
                 unconfirmed.catchUp(Map.of("t", table));
@@ -126,7 +128,9 @@ class UnconfirmedTest {
             Value.Struct row = random.nextInt(5) == 0 ? null : randomDocument(random);
             Value expected = row == null ? Value.MISSING : row;
             for (ConnectorEvent event : events.subList((int) at.sequence(), events.size())) {
-                expected = event.key().equals(key(id)) ? new RowChange(table, event).patch().applyTo(expected) : expected;
+                expected = event.key().equals(key(id))
+                        ? new RowChange(table, event).patch().applyTo(expected)
+                        : expected;
             }
             assertThat(replay(unconfirmed, id, row)).as("round %d", round).isEqualTo(expected);
         }
@@ -159,7 +163,8 @@ class UnconfirmedTest {
 
     private static Value randomJson(Random random, int depth) {
         if (depth == 0 || random.nextInt(3) == 0) {
-            return List.of(Value.MISSING, Value.NULL, Value.of(1), Value.of("x")).get(random.nextInt(4));
+            return List.of(Value.MISSING, Value.NULL, Value.of(1), Value.of("x"))
+                    .get(random.nextInt(4));
         }
         Value.Struct.Builder members = Value.Struct.builder();
         for (int i = 0; i < 20 * depth - 18; i++) {
@@ -176,7 +181,8 @@ class UnconfirmedTest {
 
     private void append(List<ConnectorEvent> events) throws InterruptedException {
         List<FeedEvent> encoded = events.stream().map(event -> event.encode(1)).toList();
-        database.feeds().write(head -> new Change.Feeds(HybridClock.at(1), new FeedStep.Backfill(number, encoded, null)));
+        database.feeds()
+                .write(head -> new Change.Feeds(HybridClock.at(1), new FeedStep.Backfill(number, encoded, null)));
     }
 
     private Value replay(Unconfirmed unconfirmed, int id, Value.@Nullable Struct row) {

@@ -276,7 +276,8 @@ class PostgresHaltsTest {
         resync("TRUNCATE", "ibid");
         shop.goOffline(till);
         servers.close();
-        shop.sql("UPDATE orders SET state = 'open'; INSERT INTO orders VALUES ('c'); DELETE FROM orders WHERE id = 'd'");
+        shop.sql(
+                "UPDATE orders SET state = 'open'; INSERT INTO orders VALUES ('c'); DELETE FROM orders WHERE id = 'd'");
         till.execute("UPDATE stock APPLY shelf INCREMENT BY -5 WHERE _id = 'mint'");
 
         restore(backup);

@@ -122,9 +122,11 @@ public final class Table {
         StringJoiner wanted = new StringJoiner(", ");
         for (int i = 0; i < key.size(); i++) {
             int part = i;
-            String texts = keys.stream().map(each -> Sql.literal(each.get(part))).collect(Collectors.joining(","));
+            String texts =
+                    keys.stream().map(each -> Sql.literal(each.get(part))).collect(Collectors.joining(","));
             stored.add(key.get(i).sqlOperand());
-            wanted.add("pg_catalog.unnest(ARRAY[" + texts + "]::text[]::" + key.get(i).sqlType() + "[])");
+            wanted.add("pg_catalog.unnest(ARRAY[" + texts + "]::text[]::"
+                    + key.get(i).sqlType() + "[])");
         }
         return selectAll() + " WHERE (" + stored + ") IN (SELECT * FROM ROWS FROM (" + wanted + "))";
     }

@@ -49,7 +49,8 @@ public final class Copy {
          *
          * @param lastKey the {@link Table#keyTexts} of the last row, or none if the rows are absent
          */
-        void reconcile(Table table, List<RowImage> rows, List<String> lastKey) throws SQLException, InterruptedException;
+        void reconcile(Table table, List<RowImage> rows, List<String> lastKey)
+                throws SQLException, InterruptedException;
     }
 
     private Copy() {}
@@ -120,7 +121,8 @@ public final class Copy {
     /** Uses COPY, which delivers row by row. A cursor would fetch a fixed number of rows, whatever their size. */
     private static void reportRows(Connection sql, Table table, Documents documents)
             throws SQLException, InterruptedException {
-        CopyReader lines = lines(sql, table, table.selectAfter("true", Catalog.keyOrder(sql, table), documents.lastKey(table)));
+        CopyReader lines =
+                lines(sql, table, table.selectAfter("true", Catalog.keyOrder(sql, table), documents.lastKey(table)));
         List<String> lastKey = List.of();
         List<RowImage> batch = new ArrayList<>();
         long batchBytes = 0;
@@ -143,7 +145,8 @@ public final class Copy {
         return new CopyReader(sql, copy, line -> table.sqlName());
     }
 
-    private static void report(Table table, List<RowImage> rows, List<String> lastKey, Documents documents) throws SQLException, InterruptedException {
+    private static void report(Table table, List<RowImage> rows, List<String> lastKey, Documents documents)
+            throws SQLException, InterruptedException {
         if (Thread.interrupted()) {
             throw new InterruptedException();
         }

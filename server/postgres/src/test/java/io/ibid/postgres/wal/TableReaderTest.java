@@ -63,7 +63,8 @@ class TableReaderTest {
         }
 
         private static long count(Connection sql, Table table, String method) throws SQLException {
-            List<Value> left = IntStream.rangeClosed(1, 80).<Value>mapToObj(Value::of).toList();
+            List<Value> left =
+                    IntStream.rangeClosed(1, 80).<Value>mapToObj(Value::of).toList();
             long rows = 0;
             for (int limit = left.size(); !left.isEmpty(); ) {
                 List<Value> ids = left.subList(0, Math.min(limit, left.size()));
