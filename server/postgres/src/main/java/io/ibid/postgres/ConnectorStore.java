@@ -1,7 +1,6 @@
 package io.ibid.postgres;
 
 import io.ibid.core.crdt.Actor;
-import io.ibid.core.crdt.Author;
 import io.ibid.core.crdt.HybridClock;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
@@ -15,6 +14,7 @@ import io.ibid.core.store.image.FeedEvent;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.Outbox;
 import io.ibid.core.store.read.ReadSettings;
+import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.feed.FeedStore;
 import io.ibid.postgres.table.Halt;
@@ -65,9 +65,9 @@ final class ConnectorStore {
         return Set.copyOf(actors);
     }
 
-    /** Whether an actor has the author of one of the {@link #actors}. */
-    boolean isOwn(Actor actor) {
-        return actors.stream().anyMatch(own -> Author.isSame(own, actor));
+    /** Returns a time that the store's clock has not passed. That clock follows peers that are a little ahead. */
+    long latestClockMs() {
+        return System.currentTimeMillis() + StoreThreshold.CLOCK_ADOPTED_AHEAD_MS.value();
     }
 
     @Nullable
@@ -112,6 +112,7 @@ final class ConnectorStore {
                     usual.hardBytesMax(),
                     usual.hintFields(),
                     usual.retention()));
+            transaction.writeAsConnector();
             DocumentWriter documents = new DocumentWriter(name, image, transaction, actors);
             writing.run(image, documents);
             Checkpoint counted = next.withMoreRejections(documents.rejections());

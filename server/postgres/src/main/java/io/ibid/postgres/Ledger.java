@@ -3,7 +3,9 @@ package io.ibid.postgres;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ibid.core.crdt.Actor;
+import io.ibid.core.crdt.Author;
 import io.ibid.core.crdt.Dot;
+import io.ibid.core.crdt.HybridClock;
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.store.image.ConnectorEvent;
 import io.ibid.core.store.image.FieldWrite;
@@ -22,6 +24,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
@@ -32,8 +35,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The table {@code ibid.ledger}, which makes the push idempotent. For each row and actor it has the time of the newest
- * write that was pushed, and for a counter also the actor's total. It also names the authors under which the server
- * writes. So a write that the server has lost, in a restore or by an eviction, is not applied again when a device brings
+ * write that was pushed, and for a counter also the actor's total. It also names the authors whose connector has
+ * written. So a write that the server has lost, in a restore or by an eviction, is not applied again when a device brings
  * it back. Thread-safe.
  */
 final class Ledger {
@@ -43,6 +46,12 @@ final class Ledger {
 
     /** An actor begins with its author, which outlasts a restart. */
     private static final int AUTHOR_BYTES = 12;
+
+    /** The next byte tells a connector's actors from those of the same author's statements; see {@link Author}. */
+    private static final int CONNECTOR_BYTES = AUTHOR_BYTES + 1;
+
+    private static final String END_SHARED_ACTORS =
+            "UPDATE ibid.ledger SET hlc = ? WHERE connector = ? AND key = ? AND hlc = " + Long.MAX_VALUE;
 
     private static final String IS_WRITABLE = """
             SELECT FROM unnest(ARRAY['SELECT', 'INSERT', 'UPDATE', 'DELETE']) AS privilege
@@ -63,7 +72,7 @@ final class Ledger {
 
     /** What PostgreSQL has of one actor's writes. The last two numbers are 0 unless the entry is a counter's. */
     record Entry(long hlc, long epochHlc, long total) {
-        /** PostgreSQL has all that the server writes: the connector's writes come from there. */
+        /** PostgreSQL has all that the connector writes, because it comes from there. */
         static final Entry EVERYTHING = new Entry(Long.MAX_VALUE, 0, 0);
 
         static Entry of(FieldWrite write) {
@@ -113,13 +122,13 @@ final class Ledger {
 
     /**
      * Returns writes whose entries cover all that a document includes: the newest of each actor, even if it is
-     * overwritten, and each share of a counter. The server's own authors need none.
+     * overwritten, and each share of a counter. The connector's own actors need none.
      */
     List<FieldWrite> writesOf(Record record) {
         List<FieldWrite> writes = new ArrayList<>();
         VersionVector vv = record.vv();
         for (int i = 0; i < vv.size(); i++) {
-            if (!store.isOwn(vv.actor(i))) {
+            if (!isOfConnector(vv.actor(i))) {
                 writes.add(new FieldWrite(Path.ROOT, new Dot(vv.hlc(i), vv.actor(i)), null));
             }
         }
@@ -127,24 +136,31 @@ final class Ledger {
         if (whole != null) {
             whole.writes().stream()
                     .filter(write ->
-                            write.share() != null && !store.isOwn(write.dot().actor()))
+                            write.share() != null && !isOfConnector(write.dot().actor()))
                     .forEach(writes::add);
         }
         return writes;
     }
 
-    /**
-     * Returns the changes without the writes that earlier transactions have pushed. The event of a copy stays whole,
-     * because it is made from the row.
-     */
+    /** Whether the entry of one of the connector's present actors covers this actor. */
+    private boolean isOfConnector(Actor actor) {
+        return store.actors().stream()
+                .anyMatch(own -> Arrays.equals(own.bytes(), 0, CONNECTOR_BYTES, actor.bytes(), 0, CONNECTOR_BYTES));
+    }
+
+    /** Returns the changes without the writes that earlier transactions have pushed. Only a merge can bring those. */
     List<PendingChange> withoutRepeats(Connection sql, List<PendingChange> changes) throws SQLException {
         Set<UUID> keys = new HashSet<>();
-        Map<Actor, UUID> authors = new HashMap<>();
+        Map<Actor, List<UUID>> authors = new HashMap<>();
         for (PendingChange pending : changes) {
             ConnectorEvent event = pending.change().event();
-            for (FieldWrite write : event.writes()) {
-                keys.add(keyOf(event.key(), write));
-                keys.add(authors.computeIfAbsent(write.dot().actor(), Ledger::keyOf));
+            if (event.origin() != ConnectorEvent.Origin.STORE) {
+                for (FieldWrite write : event.writes()) {
+                    keys.add(keyOf(event.key(), write));
+                    keys.addAll(authors.computeIfAbsent(
+                            write.dot().actor(),
+                            actor -> List.of(keyOf(actor, CONNECTOR_BYTES), keyOf(actor, AUTHOR_BYTES))));
+                }
             }
         }
         Map<UUID, Entry> found = exists && !keys.isEmpty() ? find(sql, keys) : Map.of();
@@ -153,10 +169,10 @@ final class Ledger {
         }
         return changes.stream()
                 .map(pending -> {
-                    if (pending.commit() == Reconciler.COMMIT) {
+                    ConnectorEvent event = pending.change().event();
+                    if (event.origin() == ConnectorEvent.Origin.STORE) {
                         return pending;
                     }
-                    ConnectorEvent event = pending.change().event();
                     ConnectorEvent rest = Repeats.remove(event, write -> entryFor(found, authors, event, write));
                     return new PendingChange(
                             pending.sequence(), new RowChange(pending.change().table(), rest));
@@ -165,9 +181,14 @@ final class Ledger {
     }
 
     private static @Nullable Entry entryFor(
-            Map<UUID, Entry> found, Map<Actor, UUID> authors, ConnectorEvent event, FieldWrite write) {
-        Entry ofAuthor = found.get(authors.get(write.dot().actor()));
-        return ofAuthor != null ? ofAuthor : found.get(keyOf(event.key(), write));
+            Map<UUID, Entry> found, Map<Actor, List<UUID>> authors, ConnectorEvent event, FieldWrite write) {
+        for (UUID key : Objects.requireNonNull(authors.get(write.dot().actor()))) {
+            Entry ofAuthor = found.get(key);
+            if (ofAuthor != null && ofAuthor.hlc() >= write.dot().hlc()) {
+                return ofAuthor;
+            }
+        }
+        return found.get(keyOf(event.key(), write));
     }
 
     private Map<UUID, Entry> find(Connection sql, Set<UUID> keys) throws SQLException {
@@ -209,9 +230,27 @@ final class Ledger {
         Set<Actor> actors = new HashSet<>(store.actors());
         actors.removeAll(recordedActors);
         Map<UUID, Entry> entries = new HashMap<>();
-        actors.forEach(actor -> entries.put(keyOf(actor), Entry.EVERYTHING));
+        actors.forEach(actor -> entries.put(keyOf(actor, CONNECTOR_BYTES), Entry.EVERYTHING));
         upsert(sql, entries, false);
+        for (Actor actor : actors) {
+            endSharedActors(sql, actor);
+        }
         recordedActors.addAll(actors);
+    }
+
+    /**
+     * A ledger may have an entry for a whole author, from a server whose connector shared its actors with statements.
+     * This limits the entry to the times that the store's clock can have issued so far.
+     */
+    private void endSharedActors(Connection sql, Actor actor) throws SQLException {
+        if (exists) {
+            try (PreparedStatement update = sql.prepareStatement(END_SHARED_ACTORS)) {
+                update.setLong(1, HybridClock.at(store.latestClockMs()));
+                update.setString(2, slot);
+                update.setObject(3, keyOf(actor, AUTHOR_BYTES));
+                update.executeUpdate();
+            }
+        }
     }
 
     private void upsert(Connection sql, Map<UUID, Entry> entries, boolean expires) throws SQLException {
@@ -262,7 +301,7 @@ final class Ledger {
         return UUID.nameUUIDFromBytes(name.toByteArray());
     }
 
-    private static UUID keyOf(Actor actor) {
-        return UUID.nameUUIDFromBytes(Arrays.copyOf(actor.bytes(), AUTHOR_BYTES));
+    private static UUID keyOf(Actor actor, int bytes) {
+        return UUID.nameUUIDFromBytes(Arrays.copyOf(actor.bytes(), bytes));
     }
 }

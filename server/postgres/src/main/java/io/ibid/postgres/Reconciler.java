@@ -34,7 +34,7 @@ final class Reconciler implements Copy.Documents {
      * The commit number of all events of a copy, which no write has. So the push treats them as one commit, and retries
      * a refused one after the others: the deletion of a row comes before those of the rows that reference it.
      */
-    static final long COMMIT = 0;
+    private static final long COMMIT = 0;
 
     private final Session session;
     private final ConnectorStore store;
@@ -217,7 +217,7 @@ final class Reconciler implements Copy.Documents {
         }
         Value.Struct document = StoredDocuments.document(head, key);
         List<FieldWrite> writes = session.ledger().writesOf(record);
-        ConnectorEvent event = new ConnectorEvent(COMMIT, key, expected, document, false, writes);
+        ConnectorEvent event = new ConnectorEvent(COMMIT, key, expected, document, false, ConnectorEvent.Origin.STORE, writes);
         if ((document != null || expected != null) && new RowChange(table, event).concernsRow()) {
             return event;
         }

@@ -9,6 +9,7 @@ import static io.ibid.postgres.ConnectorThreshold.CONNECTOR_RETAINED_WAL_BYTES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ibid.core.crdt.HybridClock;
 import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.FeedKeys;
@@ -41,6 +42,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.UUID;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -780,6 +782,25 @@ class ConnectorTest {
 
         assertThat(sql("SELECT count(*) FROM stock")).containsExactly("101");
         waiting().untilValue(() -> connectors.show("shop").settings().get("retentionBytes"), Value.of(1024)::equals);
+    }
+
+    @Test
+    @Tag("long")
+    void the_ledgers_entry_for_a_whole_author_covers_no_future_statement() throws Exception {
+        sql(STOCK + "INSERT INTO stock VALUES (1)");
+        connect("stock");
+        connectors.close();
+        DocumentKey key = new DocumentKey("stock", DocumentId.of(Value.of(1)));
+        byte[] actor = database.feeds().readPublished(published ->
+                Objects.requireNonNull(published.image().record(key)).vv().actor(0).bytes());
+        UUID author = UUID.nameUUIDFromBytes(Arrays.copyOf(actor, 12));
+        sql("INSERT INTO ibid.ledger SELECT slot_name, '%s', %d, 0, 0 FROM pg_replication_slots".formatted(author, Long.MAX_VALUE));
+        long beforeMs = System.currentTimeMillis();
+        connectors = new Connectors(database, () -> allowed);
+
+        String query = "SELECT hlc FROM ibid.ledger WHERE key = '" + author + "'";
+        long hlc = Wait.until(() -> Long.parseLong(sql(query).getFirst()), found -> found != Long.MAX_VALUE);
+        assertThat(HybridClock.milliseconds(hlc) - 5 * 60_000).isBetween(beforeMs, System.currentTimeMillis());
     }
 
     @Test

@@ -248,8 +248,7 @@ class PostgresHaltsTest {
                     .untilValue(
                             () -> shop.administer("dql", "SELECT note FROM orders"), rows -> rows.contains("aisle"));
         }
-        shop.administer("connectors", "resync", shop.name, "--keep", "postgres");
-        shop.waiting().untilTrue(() -> shop.status().get("state").equals(Value.of("streaming")));
+        resyncWithoutDevices();
         shop.settle();
 
         shop.waiting()
@@ -288,6 +287,50 @@ class PostgresHaltsTest {
 
         assertThat(shop.sql("SELECT id, state FROM orders ORDER BY id; SELECT id, shelf FROM stock ORDER BY id"))
                 .containsExactly("a|open", "b|open", "c|", "chai|49", "mint|14", "tea|9");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_device_brings_back_the_unpushed_statements_of_a_lost_server(boolean returnsBeforeResync) throws Exception {
+        connect();
+        String backup = folder.resolve("monday.backup").toString();
+        shop.administer("backup", backup);
+        shop.administer("dql", "UPDATE stock APPLY shelf INCREMENT BY -1");
+        shop.administer("dql", "UPDATE orders SET state = 'held' WHERE _id = 'a'");
+        shop.sql("UPDATE stock SET shelf = shelf - 2; UPDATE orders SET state = 'paid' WHERE id = 'b'");
+        shop.settle();
+        shop.administer("dql", "UPDATE orders SET state = 'paid' WHERE _id = 'b'"); // changes nothing
+        shop.settle();
+        shop.link.cut();
+        shop.administer("dql", "UPDATE stock APPLY shelf INCREMENT BY -4");
+        shop.administer("dql", "DELETE FROM orders WHERE _id = 'c'");
+        shop.administer("dql", "INSERT INTO orders DOCUMENTS ({'_id': 'd', 'state': 'new'})");
+        shop.administer("dql", "UPDATE orders SET note = 'desk' WHERE _id = 'a'");
+        shop.awaitDocument(till, "SELECT note FROM orders WHERE _id = 'a'", "{\"note\":\"desk\"}");
+        shop.goOffline(till);
+        servers.close();
+        shop.link.reconnect();
+        shop.sql("UPDATE orders SET state = 'open'");
+
+        restore(backup);
+        if (returnsBeforeResync) {
+            shop.goOnline(till);
+            shop.waiting()
+                    .untilValue(() -> shop.administer("dql", "SELECT note FROM orders"), rows -> rows.contains("desk"));
+        }
+        resyncWithoutDevices();
+        shop.settle();
+
+        shop.waiting()
+                .untilValue(
+                        () -> shop.sql("TABLE orders ORDER BY id; SELECT shelf FROM stock"),
+                        List.of("a|open|desk", "b|open|", "d|new|", "3")::equals);
+        shop.settle();
+    }
+
+    private void resyncWithoutDevices() {
+        shop.administer("connectors", "resync", shop.name, "--keep", "postgres");
+        shop.waiting().untilTrue(() -> shop.status().get("state").equals(Value.of("streaming")));
     }
 
     @Test

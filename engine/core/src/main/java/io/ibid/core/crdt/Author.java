@@ -24,12 +24,18 @@ import java.util.function.Predicate;
  *       an earlier one ({@link #actorFor}).
  * </ul>
  *
+ * <p>A server's connectors write under actors of their own ({@link #connectorActorFor}). When a device brings lost writes
+ * back, a connector can thus tell the values of its source from those of the server's statements.
+ *
  * <p>See docs/internals/decisions/rollbacks.md.
  *
  * @param name 16 bytes. Releases up to 0.3.0 use the name itself as their actor
  */
 public record Author(Actor name) {
     private static final long OPENING_BITS = 0xffff_ffffL;
+
+    /** These bits of the opening's id are all set in a connector's actor, and in no other. */
+    private static final int CONNECTOR_MARK = 0xff00_0000;
 
     /** Returns the author of a device's store in one epoch. It differs whenever one of the three arguments does. */
     public static Author derive(byte[] devicePublicKey, byte[] storeId, long epoch) {
@@ -72,9 +78,16 @@ public record Author(Actor name) {
 
     /** Returns this author's actor in one opening of its store. */
     public Actor actor(int opening) {
-        return Ablation.ONEACTOR.isOn()
-                ? name
-                : new Actor(name.high(), name.low() & ~OPENING_BITS | opening & OPENING_BITS);
+        return withId((opening & CONNECTOR_MARK) == CONNECTOR_MARK ? opening & Integer.MAX_VALUE : opening);
+    }
+
+    /** Returns the actor of this author's connectors in one opening of its store. */
+    public Actor connectorActor(int opening) {
+        return withId(opening | CONNECTOR_MARK);
+    }
+
+    private Actor withId(int id) {
+        return Ablation.ONEACTOR.isOn() ? name : new Actor(name.high(), name.low() & ~OPENING_BITS | id & OPENING_BITS);
     }
 
     public boolean owns(Actor actor) {
@@ -89,13 +102,18 @@ public record Author(Actor name) {
      * the same actor.
      */
     public Actor actorFor(VersionVector document, int opening) {
-        Actor own = actor(opening);
-        if (document.indexOf(own) >= 0) {
-            return own;
-        }
-        int first = firstIndex(document);
-        int count = endIndex(document, first) - first;
-        return StoreThreshold.OWN_ACTORS_TIMES_ALL.isReachedBy((long) count * document.size())
+        return ownOrDrawn(document, actor(opening), opening, firstIndex(document), connectorIndex(document));
+    }
+
+    /** Like {@link #actorFor}, for a connector. The two kinds of actors have a share each, and never mix. */
+    public Actor connectorActorFor(VersionVector document, int opening) {
+        int first = connectorIndex(document);
+        return ownOrDrawn(document, connectorActor(opening), opening, first, endIndex(document, first));
+    }
+
+    private static Actor ownOrDrawn(VersionVector document, Actor own, int opening, int first, int end) {
+        int count = end - first;
+        return document.indexOf(own) < 0 && StoreThreshold.OWN_ACTORS_TIMES_ALL.isReachedBy((long) count * document.size())
                 ? document.actor(first + (int) ((opening & OPENING_BITS) % count))
                 : own;
     }
@@ -106,12 +124,19 @@ public record Author(Actor name) {
      * one can only come from a copy of the store.
      */
     public long lastEvent(VersionVector document, int opening) {
-        long last = document.get(actor(opening));
+        int connectors = connectorIndex(document);
+        return HybridClock.max(
+                ownOrLatest(document, actor(opening), firstIndex(document), connectors),
+                ownOrLatest(document, connectorActor(opening), connectors, endIndex(document, connectors)));
+    }
+
+    private static long ownOrLatest(VersionVector document, Actor own, int first, int end) {
+        long last = document.get(own);
         if (last != 0) {
             return last;
         }
-        for (int first = firstIndex(document), end = endIndex(document, first); first < end; first++) {
-            last = HybridClock.max(last, document.hlc(first));
+        for (int i = first; i < end; i++) {
+            last = HybridClock.max(last, document.hlc(i));
         }
         return last;
     }
@@ -139,7 +164,16 @@ public record Author(Actor name) {
 
     /** A version vector is sorted, so the actors of one author are adjacent. */
     private int firstIndex(VersionVector document) {
-        int index = document.indexOf(prefixOf(name));
+        return indexFrom(document, prefixOf(name));
+    }
+
+    /** The actors of an author's connectors are its last ones. */
+    private int connectorIndex(VersionVector document) {
+        return indexFrom(document, new Actor(name.high(), prefixOf(name).low() | CONNECTOR_MARK & OPENING_BITS));
+    }
+
+    private static int indexFrom(VersionVector document, Actor least) {
+        int index = document.indexOf(least);
         return index < 0 ? -index - 1 : index;
     }
 

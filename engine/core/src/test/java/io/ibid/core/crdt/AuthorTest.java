@@ -74,6 +74,27 @@ class AuthorTest {
     }
 
     @Test
+    void a_connector_and_statements_never_share_an_actor() {
+        VersionVector document = VersionVector.EMPTY;
+        Set<Actor> ofStatements = new HashSet<>();
+        Set<Actor> ofConnector = new HashSet<>();
+        for (int opening = -200; opening < 200; opening++) {
+            Actor statement = AUTHOR.actorFor(document, opening);
+            document = document.with(new Dot(document.maxHlc() + 1, statement));
+            assertThat(AUTHOR.lastEvent(document, opening)).isEqualTo(document.maxHlc());
+            Actor connector = AUTHOR.connectorActorFor(document, opening);
+            document = document.with(new Dot(document.maxHlc() + 1, connector));
+            assertThat(AUTHOR.lastEvent(document, opening)).isEqualTo(document.maxHlc());
+            ofStatements.add(statement);
+            ofConnector.add(connector);
+        }
+
+        assertThat(document.size()).isBetween(180, 184);
+        assertThat(ofConnector).allMatch(actor -> AUTHOR.owns(actor) && actor.bytes()[12] == -1);
+        assertThat(ofStatements).allMatch(actor -> AUTHOR.owns(actor) && actor.bytes()[12] != -1);
+    }
+
+    @Test
     void ten_writers_add_about_forty_actors_each() {
         assertThat(afterOpenings(10, 300).size()).isBetween(400, 410);
     }

@@ -86,6 +86,7 @@ public final class Transaction implements Target {
     private int sidePutsAtSavepoint;
     private final Author epochAuthor;
     private final int opening;
+    private boolean isOfConnector;
     private @Nullable Dot lastEvent;
     private Permissions author = Permissions.ALL;
     /** The store's epoch after this transaction. */
@@ -138,6 +139,11 @@ public final class Transaction implements Target {
      */
     public void setAuthor(Permissions permissions) {
         author = permissions;
+    }
+
+    /** Gives the writes the actors of a connector; see {@link Author}. It must precede the first write. */
+    public void writeAsConnector() {
+        isOfConnector = true;
     }
 
     /** Writes a value in the batch of this transaction. */
@@ -506,16 +512,20 @@ public final class Transaction implements Target {
             if (time != hlc && head.adopt(time)) {
                 hlc = time;
             }
-            dot = new Dot(time, pending.stub().author(vv, epochAuthor).actorFor(vv, opening));
+            dot = new Dot(time, actorFor(pending.stub().author(vv, epochAuthor), vv));
             pending.begin(dot);
             lastEvent = dot;
         }
         return dot;
     }
 
+    private Actor actorFor(Author writing, VersionVector vv) {
+        return isOfConnector ? writing.connectorActorFor(vv, opening) : writing.actorFor(vv, opening);
+    }
+
     /** Returns the actor of the event that was begun last. Before the first, it is the actor for a new document. */
     public Actor lastActor() {
-        return lastEvent == null ? epochAuthor.actor(opening) : lastEvent.actor();
+        return lastEvent == null ? actorFor(epochAuthor, VersionVector.EMPTY) : lastEvent.actor();
     }
 
     /**

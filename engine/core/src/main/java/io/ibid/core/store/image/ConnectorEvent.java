@@ -1,6 +1,7 @@
 package io.ibid.core.store.image;
 
 import io.ibid.core.crdt.Document;
+import io.ibid.core.crdt.Dot;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.value.ByteReader;
@@ -11,6 +12,8 @@ import io.ibid.core.value.Value;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param before null if the document was absent or a husk
  * @param after null if the document is deleted, even if concurrent updates have left a husk of it
  * @param isHusk whether {@code after} holds only updates that have reached a deleted document
- * @param writes what a merge has brought; empty for a write of this store
+ * @param writes the writes that the event brings
  */
 public record ConnectorEvent(
         long commit,
@@ -27,11 +30,21 @@ public record ConnectorEvent(
         Value.@Nullable Struct before,
         Value.@Nullable Struct after,
         boolean isHusk,
+        Origin origin,
         List<FieldWrite> writes) {
+
+    /** What has caused an event. The ordinal is stored. */
+    public enum Origin {
+        /** A merge, which may bring back writes that PostgreSQL has had. An event without writes may have any cause. */
+        MERGE,
+
+        /** A statement of this store, or a connector's copy. PostgreSQL lacks all that such an event changes. */
+        STORE
+    }
 
     public ConnectorEvent(
             long commit, DocumentKey key, Value.@Nullable Struct before, Value.@Nullable Struct after, boolean isHusk) {
-        this(commit, key, before, after, isHusk, List.of());
+        this(commit, key, before, after, isHusk, Origin.MERGE, List.of());
     }
 
     /** Returns the event of a write or a merge, or null if a connector sees no change. */
@@ -41,33 +54,38 @@ public record ConnectorEvent(
         if (before == null && after == null) {
             return null;
         }
-        List<FieldWrite> writes =
-                isLocal ? List.of() : FieldWrite.between(old == null ? new Document() : old.document(), now.document());
-        if (after != null && after.equals(before) && !hasShare(writes)) {
+        List<FieldWrite> writes = FieldWrite.between(old == null ? new Document() : old.document(), now.document());
+        // Writes that change no value still make an event, because they may change one if a device brings them back.
+        if (after != null && after.equals(before) && writes.isEmpty()) {
             return null;
         }
-        return new ConnectorEvent(commit, now.key(), before, after, after != null && !now.isVisible(true), writes);
+        boolean isHusk = after != null && !now.isVisible(true);
+        return isLocal
+                ? new ConnectorEvent(commit, now.key(), before, after, isHusk, Origin.STORE, withoutSameDot(writes))
+                : new ConnectorEvent(commit, now.key(), before, after, isHusk, Origin.MERGE, writes);
     }
 
-    /** Increments that cancel out still make an event, because PostgreSQL may have only some of them. */
-    private static boolean hasShare(List<FieldWrite> writes) {
+    /** Keeps the shares of counters, and one other write for each dot, since a statement's writes are only recorded. */
+    private static List<FieldWrite> withoutSameDot(List<FieldWrite> writes) {
+        List<FieldWrite> kept = new ArrayList<>();
+        Set<Dot> dots = new TreeSet<>();
         for (FieldWrite write : writes) {
-            if (write.share() != null) {
-                return true;
+            if (write.share() != null || dots.add(write.dot())) {
+                kept.add(write);
             }
         }
-        return false;
+        return kept;
     }
 
     /** Returns this event as a change between other values. */
     public ConnectorEvent between(Value.@Nullable Struct from, Value.@Nullable Struct to) {
-        return new ConnectorEvent(commit, key, from, to, isHusk, writes);
+        return new ConnectorEvent(commit, key, from, to, isHusk, origin, writes);
     }
 
     public FeedEvent encode(long timeMs) {
         ByteWriter out = new ByteWriter(256);
         Cbor.write(out, key.id().value());
-        out.varint(commit).varint(isHusk ? 1 : 0);
+        out.varint(commit).varint(2L * origin.ordinal() + (isHusk ? 1 : 0));
         Cbor.write(out, before == null ? Value.NULL : before);
         Cbor.write(out, after == null ? Value.NULL : after);
         for (FieldWrite write : writes) {
@@ -81,14 +99,14 @@ public record ConnectorEvent(
         ByteReader in = new ByteReader(event.json());
         DocumentKey key = readKey(event, in);
         long commit = in.varint();
-        boolean isHusk = in.varint(1) == 1;
+        int kind = in.varint(2 * Origin.values().length - 1);
         Value.Struct before = readDocument(in);
         Value.Struct after = readDocument(in);
         List<FieldWrite> writes = new ArrayList<>();
         while (in.remaining() > 0) {
             writes.add(FieldWrite.read(in));
         }
-        return new ConnectorEvent(commit, key, before, after, isHusk, writes);
+        return new ConnectorEvent(commit, key, before, after, kind % 2 == 1, Origin.values()[kind / 2], writes);
     }
 
     /** Decodes only the key. */

@@ -17,7 +17,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A write that a merge has brought, with its dot. A connector recognizes by the dot what PostgreSQL has already, even
+ * A write that a merge or a statement has brought, with its dot. A connector recognizes by the dot what PostgreSQL has already, even
  * if the store has lost that write meanwhile. Immutable.
  *
  * @param path the root stands for an insert or a deletion
