@@ -45,7 +45,8 @@ final class Confirmation {
             ConnectorEvent event = ConnectorEvent.decode(stored);
             Map<Value, Boolean> ids = unechoed.computeIfAbsent(event.key().collection(), any -> new HashMap<>());
             Value id = event.key().id().value();
-            ids.put(id, event.isHusk() ? ids.getOrDefault(id, false) : event.after() == null);
+            boolean keepsRow = event.isHusk() || event.origin() == ConnectorEvent.Origin.LOSS;
+            ids.put(id, keepsRow ? ids.getOrDefault(id, false) : event.after() == null);
         });
     }
 

@@ -138,6 +138,7 @@ final class LargeCommit {
      */
     private Set<Long> attempt(Connection sql, LongPredicate isIncluded, boolean waits) throws SQLException {
         Set<Long> left = new HashSet<>();
+        long resyncedMs = session.store().configuration().resyncedMs();
         Map<DocumentKey, Long> refused = new HashMap<>();
         forEachPart(isIncluded, part -> {
             List<PendingChange> ready = new ArrayList<>();
@@ -150,7 +151,7 @@ final class LargeCommit {
                     ready.add(change);
                 }
             }
-            new PushBatch(sql, session.ledger().withoutRepeats(sql, ready))
+            new PushBatch(sql, session.ledger().withoutRepeats(sql, ready), resyncedMs)
                     .apply()
                     .forEach((change, refusal) -> {
                         refusals.put(change.sequence(), refusal);

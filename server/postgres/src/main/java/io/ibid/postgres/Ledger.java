@@ -210,7 +210,11 @@ final class Ledger {
         Map<UUID, Entry> entries = new HashMap<>();
         for (PendingChange pending : changes) {
             ConnectorEvent event = pending.change().event();
-            event.writes().forEach(write -> entries.merge(keyOf(event.key(), write), Entry.of(write), Entry::newer));
+            // The dot of a loss would cover the same actor's earlier writes, which the next push may still bring.
+            if (!pending.change().isLoss()) {
+                event.writes()
+                        .forEach(write -> entries.merge(keyOf(event.key(), write), Entry.of(write), Entry::newer));
+            }
         }
         upsert(sql, entries, true);
     }

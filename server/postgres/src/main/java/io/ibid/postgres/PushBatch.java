@@ -1,5 +1,7 @@
 package io.ibid.postgres;
 
+import io.ibid.core.crdt.HybridClock;
+import io.ibid.core.store.image.ConnectorEvent;
 import io.ibid.core.value.Value;
 import io.ibid.postgres.table.Column;
 import io.ibid.postgres.table.RowImage;
@@ -33,6 +35,7 @@ final class PushBatch {
     private static final String SUCCESS = "00000";
 
     private final Connection sql;
+    private final long resyncedMs;
     private final Map<PendingChange, Refusal> refusals =
             new TreeMap<>(Comparator.comparingLong(PendingChange::sequence));
 
@@ -42,9 +45,14 @@ final class PushBatch {
     /** Follows the size of the last result, since rows beyond the reader's limit of bytes are transferred in vain. */
     private int patchedRowsMax = PATCHED_ROWS_PER_QUERY;
 
-    /** Converts the events, without using the connection. */
-    PushBatch(Connection sql, List<PendingChange> changes) {
+    /**
+     * Converts the events, without using the connection.
+     *
+     * @param resyncedMs see {@link StoredConfiguration#resyncedMs}
+     */
+    PushBatch(Connection sql, List<PendingChange> changes, long resyncedMs) {
         this.sql = sql;
+        this.resyncedMs = resyncedMs;
         for (PendingChange change : changes) {
             RowStatement statement = change.change().concernsRow() ? statementFor(change) : null;
             if (statement != null) {
@@ -62,7 +70,11 @@ final class PushBatch {
     }
 
     private @Nullable RowStatement statementFor(PendingChange pending) {
-        if (pending.change().event().isHusk()) {
+        if (pending.change().isLoss()) {
+            if (precedesResync(pending.change().event())) {
+                refusals.put(pending, Refusal.LOST);
+            }
+        } else if (pending.change().event().isHusk()) {
             refusals.put(pending, Refusal.NO_ROW);
         } else if (pending.change().table().isReadOnly()) {
             refusals.put(pending, Refusal.READ_ONLY);
@@ -74,6 +86,12 @@ final class PushBatch {
             }
         }
         return null;
+    }
+
+    /** A resync gives old values of rows a new time, so they may beat a write that was in fact made after them. */
+    private boolean precedesResync(ConnectorEvent event) {
+        return event.writes().stream()
+                .anyMatch(write -> HybridClock.milliseconds(write.dot().hlc()) <= resyncedMs);
     }
 
     /** Splits only between commits, so that a deferred constraint sees each commit whole. */

@@ -154,7 +154,9 @@ final class Pusher {
             changes = changes(from, events, session.reloadTables(sql));
         }
         changes = session.ledger().withoutRepeats(sql, changes);
-        PushBatch batch = new PushBatch(sql, changes); // before the transaction, which must not be idle for long
+        // The events are converted before the transaction, which must not be idle for long.
+        PushBatch batch =
+                new PushBatch(sql, changes, session.store().configuration().resyncedMs());
         sql.setAutoCommit(false);
         if (events.size() == 1 && contendedAttempts > 0) {
             // A single event locks no other event's row, so it may keep its place in the lock queue of its own row.

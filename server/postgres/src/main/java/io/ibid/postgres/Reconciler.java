@@ -106,6 +106,9 @@ final class Reconciler implements Copy.Documents {
     }
 
     private Checkpoint finish() throws InterruptedException {
+        if (plan().kind() == CopyPlan.Kind.KEEP_POSTGRES) {
+            store.configuration().storeResyncedMs(store.latestClockMs());
+        }
         Checkpoint done = stored.withCopy(null);
         return store.commit(
                 stored, plan().mayUpload() ? done.withCopyEnd(session.feed().lastSequence()) : done);
@@ -217,7 +220,8 @@ final class Reconciler implements Copy.Documents {
         }
         Value.Struct document = StoredDocuments.document(head, key);
         List<FieldWrite> writes = session.ledger().writesOf(record);
-        ConnectorEvent event = new ConnectorEvent(COMMIT, key, expected, document, false, ConnectorEvent.Origin.STORE, writes);
+        ConnectorEvent event =
+                new ConnectorEvent(COMMIT, key, expected, document, false, ConnectorEvent.Origin.STORE, writes);
         if ((document != null || expected != null) && new RowChange(table, event).concernsRow()) {
             return event;
         }

@@ -9,6 +9,8 @@ import org.postgresql.util.ServerErrorMessage;
 record Refusal(@Nullable String sqlState, @Nullable String constraint, String message) {
     static final Refusal NO_ROW = new Refusal("02000", null, "the row does not exist");
     static final Refusal READ_ONLY = new Refusal("25006", null, "the table is read-only");
+    static final Refusal LOST =
+            new Refusal("40001", null, "the write was made before a resync, and a later value has won");
 
     private static final int MESSAGE_CHARS_MAX = 1_000;
 
@@ -33,7 +35,7 @@ record Refusal(@Nullable String sqlState, @Nullable String constraint, String me
     boolean mayDependOnOtherRows() {
         return sqlState == null
                 || !(sqlState.startsWith("22")
-                        || Set.of("23502", "23514", "02000", "25006").contains(sqlState));
+                        || Set.of("23502", "23514", "02000", "25006", "40001").contains(sqlState));
     }
 
     /** Whether an error may come from a type's input function, as 42601 does for a malformed {@code tsquery}. */

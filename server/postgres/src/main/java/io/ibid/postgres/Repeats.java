@@ -81,9 +81,9 @@ final class Repeats {
             Long increment = increments.get(path);
             Path outermost = outermostWithoutNewWrite(path);
             if (increment != null) {
-                rest = with(rest, path, 0, Value.of(number(at(before, path)) + increment));
+                rest = path.setIn(rest, Value.of(number(path.valueIn(before)) + increment));
             } else if (outermost != null) {
-                rest = with(rest, outermost, 0, at(before, outermost));
+                rest = outermost.setIn(rest, outermost.valueIn(before));
             }
         }
         return rest;
@@ -105,13 +105,13 @@ final class Repeats {
     private Value.Struct withoutNewWrites(Value.Struct after) {
         Value.Struct earlier = after;
         for (Path path : assigned) {
-            earlier = with(earlier, path, 0, UNKNOWN);
+            earlier = path.setIn(earlier, UNKNOWN);
         }
         for (Map.Entry<Path, Long> increment : increments.entrySet()) {
             Path path = increment.getKey();
             boolean isAssigned = assigned.contains(path) || (restarted.contains(path) && !repeated.contains(path));
-            Value start = isAssigned ? UNKNOWN : Value.of(number(at(after, path)) - increment.getValue());
-            earlier = with(earlier, path, 0, start);
+            Value start = isAssigned ? UNKNOWN : Value.of(number(path.valueIn(after)) - increment.getValue());
+            earlier = path.setIn(earlier, start);
         }
         return earlier;
     }
@@ -119,19 +119,5 @@ final class Repeats {
     private static long number(Value value) {
         Long number = Values.difference(Value.of(0), value);
         return number == null ? 0 : number;
-    }
-
-    private static Value at(Value.Struct document, Path path) {
-        Value value = document;
-        for (String key : path.keys()) {
-            value = value instanceof Value.Struct fields ? fields.get(key) : Value.MISSING;
-        }
-        return value;
-    }
-
-    private static Value.Struct with(Value parent, Path path, int depth, Value value) {
-        Value.Struct fields = parent instanceof Value.Struct present ? present : Value.Struct.EMPTY;
-        String key = path.key(depth);
-        return fields.with(key, depth + 1 == path.depth() ? value : with(fields.get(key), path, depth + 1, value));
     }
 }

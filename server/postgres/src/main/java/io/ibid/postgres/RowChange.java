@@ -23,6 +23,11 @@ record RowChange(Table table, ConnectorEvent event) {
                 || table.columns().stream().anyMatch(column -> isChanged(column.name()));
     }
 
+    /** Whether the event only reports values that have lost a conflict. */
+    boolean isLoss() {
+        return event.origin() == ConnectorEvent.Origin.LOSS;
+    }
+
     /** Returns the changed fields without a column, which may have been added since the catalog was read. */
     Stream<String> changedOtherFields() {
         return Stream.of(orEmpty(event.before()), orEmpty(event.after()))
@@ -82,7 +87,7 @@ record RowChange(Table table, ConnectorEvent event) {
 
     /** Returns what happens to the row if PostgreSQL accepts the change. */
     Patch patch() {
-        if (event.isHusk() || table.isReadOnly()) {
+        if (event.isHusk() || isLoss() || table.isReadOnly()) {
             return Patch.Members.NONE;
         }
         if (event.after() == null) {

@@ -15,6 +15,7 @@ import java.util.function.UnaryOperator;
 final class StoredConfiguration {
     private static final String SHAPES = "shapes";
     private static final String HAS_LEDGER = "hasLedger";
+    private static final String RESYNCED_MS = "resyncedMs";
 
     /** The part of the feed's retention that is added for the events of copies. */
     private static final String EXTRA_RETENTION = "extraRetentionBytes";
@@ -66,6 +67,15 @@ final class StoredConfiguration {
         if (hasLedger != hasLedger()) {
             store(HAS_LEDGER, Value.of(hasLedger));
         }
+    }
+
+    /** Returns a time after all writes of the last resync that kept PostgreSQL, or -1 if there was none. */
+    long resyncedMs() {
+        return fields().get(RESYNCED_MS) instanceof Value.Int(long ms) ? ms : -1;
+    }
+
+    void storeResyncedMs(long ms) throws InterruptedException {
+        store(RESYNCED_MS, Value.of(ms));
     }
 
     /** Adds capacity for the events of a copy, which would otherwise make the next write overflow the feed. */

@@ -791,10 +791,15 @@ class ConnectorTest {
         connect("stock");
         connectors.close();
         DocumentKey key = new DocumentKey("stock", DocumentId.of(Value.of(1)));
-        byte[] actor = database.feeds().readPublished(published ->
-                Objects.requireNonNull(published.image().record(key)).vv().actor(0).bytes());
+        byte[] actor = database.feeds()
+                .readPublished(
+                        published -> Objects.requireNonNull(published.image().record(key))
+                                .vv()
+                                .actor(0)
+                                .bytes());
         UUID author = UUID.nameUUIDFromBytes(Arrays.copyOf(actor, 12));
-        sql("INSERT INTO ibid.ledger SELECT slot_name, '%s', %d, 0, 0 FROM pg_replication_slots".formatted(author, Long.MAX_VALUE));
+        sql("INSERT INTO ibid.ledger SELECT slot_name, '%s', %d, 0, 0 FROM pg_replication_slots"
+                .formatted(author, Long.MAX_VALUE));
         long beforeMs = System.currentTimeMillis();
         connectors = new Connectors(database, () -> allowed);
 

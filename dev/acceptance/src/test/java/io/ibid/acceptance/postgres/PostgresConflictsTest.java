@@ -83,6 +83,7 @@ class PostgresConflictsTest {
         assertThat(siblings.elements())
                 .map(sibling -> ((Value.Struct) sibling).get("value"))
                 .containsExactly(Value.of(5), Value.of(4));
+        assertThat(Shop.rejections(till, "products", id)).isEmpty();
     }
 
     @Test

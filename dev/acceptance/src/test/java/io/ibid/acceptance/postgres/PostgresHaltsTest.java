@@ -328,6 +328,37 @@ class PostgresHaltsTest {
         shop.settle();
     }
 
+    @Test
+    void an_offline_write_that_loses_to_a_resync_is_listed_unless_postgres_has_had_it() throws Exception {
+        connect();
+        String backup = folder.resolve("monday.backup").toString();
+        shop.administer("backup", backup);
+        till.execute("UPDATE orders SET note = 'pushed' WHERE _id = 'b'");
+        shop.sql("UPDATE orders SET state = 'paid', note = 'office' WHERE id IN ('a', 'c')");
+        shop.settle();
+        shop.goOffline(till);
+        servers.close();
+        till.execute("UPDATE orders SET state = 'held' WHERE _id = 'a'");
+        till.execute("UPDATE orders UNSET note WHERE _id = 'c'");
+        till.execute("UPDATE orders SET state = 'held' WHERE _id = 'b'");
+        shop.sql("UPDATE orders SET note = 'newer'");
+
+        restore(backup);
+        resyncWithoutDevices();
+        shop.settle();
+
+        assertThat(shop.sql("TABLE orders ORDER BY id"))
+                .containsExactly("a|paid|newer", "b|held|newer", "c|paid|newer");
+        String listed =
+                "SELECT _id.id AS id, `values` AS lost FROM connector_rejections WHERE operation != 'resync' ORDER BY _id.id";
+        shop.waiting()
+                .untilValue(
+                        () -> till.execute(listed).stream().map(Json::write).toList(),
+                        List.of(
+                                "{\"id\":\"a\",\"lost\":{\"state\":\"held\"}}",
+                                "{\"id\":\"c\",\"lost\":{\"note\":null}}")::equals);
+    }
+
     private void resyncWithoutDevices() {
         shop.administer("connectors", "resync", shop.name, "--keep", "postgres");
         shop.waiting().untilTrue(() -> shop.status().get("state").equals(Value.of("streaming")));

@@ -113,7 +113,8 @@ public record Author(Actor name) {
 
     private static Actor ownOrDrawn(VersionVector document, Actor own, int opening, int first, int end) {
         int count = end - first;
-        return document.indexOf(own) < 0 && StoreThreshold.OWN_ACTORS_TIMES_ALL.isReachedBy((long) count * document.size())
+        return document.indexOf(own) < 0
+                        && StoreThreshold.OWN_ACTORS_TIMES_ALL.isReachedBy((long) count * document.size())
                 ? document.actor(first + (int) ((opening & OPENING_BITS) % count))
                 : own;
     }

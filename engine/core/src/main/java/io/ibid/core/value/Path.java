@@ -33,6 +33,26 @@ public record Path(List<String> keys) implements Comparable<Path> {
         return new Path(extended);
     }
 
+    /** Returns the value at this path, or MISSING. */
+    public Value valueIn(Value.Struct document) {
+        Value value = document;
+        for (String key : keys) {
+            value = value instanceof Value.Struct fields ? fields.get(key) : Value.MISSING;
+        }
+        return value;
+    }
+
+    /** Returns the document with a value at this path, which must not be the root. Each parent becomes an object. */
+    public Value.Struct setIn(Value.Struct document, Value value) {
+        return setIn(document, 0, value);
+    }
+
+    private Value.Struct setIn(Value parent, int level, Value value) {
+        Value.Struct fields = parent instanceof Value.Struct present ? present : Value.Struct.EMPTY;
+        String key = key(level);
+        return fields.with(key, level + 1 == depth() ? value : setIn(fields.get(key), level + 1, value));
+    }
+
     public int depth() {
         return keys.size();
     }

@@ -102,8 +102,10 @@ class FeedTest {
                         .read(image.snapshot(), 1, Outbox.Position.START)
                         .events())
                 .map(ConnectorEvent::decode)
-                .allMatch(event -> event.origin() == ConnectorEvent.Origin.STORE && event.writes().size() == 1)
-                .map(event -> new ConnectorEvent(event.commit(), event.key(), event.before(), event.after(), event.isHusk()))
+                .allMatch(event -> event.origin() == ConnectorEvent.Origin.STORE
+                        && event.writes().size() == 1)
+                .map(event ->
+                        new ConnectorEvent(event.commit(), event.key(), event.before(), event.after(), event.isHusk()))
                 .containsExactly(
                         new ConnectorEvent(1, TestStore.key("a"), null, TestStore.struct("{\"_id\":\"a\"}"), false),
                         new ConnectorEvent(3, TestStore.key("b"), null, b, false),
@@ -117,7 +119,8 @@ class FeedTest {
     @Test
     void a_connectors_event_that_names_no_origin_is_read_as_a_merge() {
         // The id "a", commit 7, a husk, no document before, and an empty one after.
-        FeedEvent stored = new FeedEvent(0, "cars".getBytes(UTF_8), HexFormat.of().parseHex("61610701f6a0"));
+        FeedEvent stored =
+                new FeedEvent(0, "cars".getBytes(UTF_8), HexFormat.of().parseHex("61610701f6a0"));
 
         assertThat(ConnectorEvent.decode(stored))
                 .isEqualTo(new ConnectorEvent(

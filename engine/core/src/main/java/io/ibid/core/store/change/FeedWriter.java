@@ -87,10 +87,13 @@ final class FeedWriter {
                 continue;
             }
             if (source.isOfConnector()) {
-                ConnectorEvent event = ConnectorEvent.of(commit, old, now, isLocal);
-                if (event != null) {
-                    record(feed, entry.getValue(), new Stored(event.encode(timeMs)));
+                // Losses come first, because the push of the other event may record later dots of the same actor.
+                if (!isLocal) {
+                    for (ConnectorEvent loss : ConnectorEvent.ofLosses(commit, old, now)) {
+                        record(feed, entry.getValue(), loss);
+                    }
                 }
+                record(feed, entry.getValue(), ConnectorEvent.of(commit, old, now, isLocal));
                 continue;
             }
             boolean wasSelected = old != null && source.selects(old);
@@ -109,6 +112,12 @@ final class FeedWriter {
         return backfill != null
                 && record.commit() <= backfill.commit()
                 && Arrays.compareUnsigned(Keys.document(collection, record.id()), backfill.from()) >= 0;
+    }
+
+    private void record(int feed, FeedDefinition definition, @Nullable ConnectorEvent event) {
+        if (event != null && !silenced.contains(feed)) {
+            record(feed, definition, new Stored(event.encode(timeMs)));
+        }
     }
 
     private void record(int feed, FeedDefinition definition, Stored stored) {

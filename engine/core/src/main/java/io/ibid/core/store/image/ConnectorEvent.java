@@ -1,18 +1,27 @@
 package io.ibid.core.store.image;
 
+import io.ibid.core.crdt.Cell;
 import io.ibid.core.crdt.Document;
 import io.ibid.core.crdt.Dot;
+import io.ibid.core.crdt.Slot;
+import io.ibid.core.crdt.Slots;
+import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.Cbor;
 import io.ibid.core.value.DocumentId;
+import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -39,7 +48,13 @@ public record ConnectorEvent(
         MERGE,
 
         /** A statement of this store, or a connector's copy. PostgreSQL lacks all that such an event changes. */
-        STORE
+        STORE,
+
+        /**
+         * A merged write whose values have lost against concurrent ones. The event changes nothing: it has only the
+         * affected paths, as they are and as they would have been.
+         */
+        LOSS
     }
 
     public ConnectorEvent(
@@ -63,6 +78,50 @@ public record ConnectorEvent(
         return isLocal
                 ? new ConnectorEvent(commit, now.key(), before, after, isHusk, Origin.STORE, withoutSameDot(writes))
                 : new ConnectorEvent(commit, now.key(), before, after, isHusk, Origin.MERGE, writes);
+    }
+
+    /** Returns an event for each dot of which a merge has brought values that readers do not see. */
+    public static Collection<ConnectorEvent> ofLosses(long commit, @Nullable Record old, Record now) {
+        Map<Dot, ConnectorEvent> losses = new TreeMap<>();
+        if (old == null || !old.isVisible(true) || !now.isVisible(true)) {
+            return losses.values();
+        }
+        Value.Struct shown = now.row().document();
+        ConnectorEvent empty = new ConnectorEvent(
+                commit, now.key(), Value.Struct.EMPTY, Value.Struct.EMPTY, false, Origin.LOSS, List.of());
+        VersionVector known = old.vv();
+        Slots slots = now.document().slots();
+        for (int i = 0; i < slots.size(); i++) {
+            Path path = slots.key(i).path();
+            Slot slot = slots.slot(i);
+            for (int cell = 0; cell < slot.size(); cell++) {
+                Dot dot = slot.dot(cell);
+                Value wanted = known.covers(dot) || path.depth() == 0 ? null : assignedValue(slot, cell);
+                if (wanted != null && !wanted.equals(path.valueIn(shown))) {
+                    FieldWrite write = new FieldWrite(path, dot, null);
+                    losses.put(dot, losses.getOrDefault(dot, empty).withLoss(write, path.valueIn(shown), wanted));
+                }
+            }
+        }
+        return losses.values();
+    }
+
+    private ConnectorEvent withLoss(FieldWrite write, Value winner, Value loser) {
+        List<FieldWrite> all = new ArrayList<>(writes);
+        all.add(write);
+        Value.Struct shown = write.path().setIn(Objects.requireNonNull(before), winner);
+        Value.Struct wanted = write.path().setIn(Objects.requireNonNull(after), loser);
+        return new ConnectorEvent(commit, key, shown, wanted, false, origin, all);
+    }
+
+    /** Returns null for a cell that cannot lose, such as a share, or the removal of a type that another replaces. */
+    private static @Nullable Value assignedValue(Slot slot, int index) {
+        return switch (slot.cell(index)) {
+            case Cell.Register(Value value) -> value;
+            case Cell.Attachment(Value.Struct token) -> token;
+            case Cell.Tomb removal when slot.isLive() -> Value.MISSING;
+            default -> null;
+        };
     }
 
     /** Keeps the shares of counters, and one other write for each dot, since a statement's writes are only recorded. */
