@@ -8,6 +8,7 @@ import io.ibid.peer.app.AppDirectory;
 import io.ibid.peer.platform.Host;
 import io.ibid.peer.platform.MainThread;
 import io.ibid.peer.runtime.OpenDatabase;
+import io.ibid.peer.runtime.Preloading;
 import io.ibid.peer.runtime.folder.DatabaseDeletion;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.folder.KeyChange;
@@ -110,6 +111,7 @@ public final class DittoFactory {
     }
 
     static OpenDatabase open(DittoConfig config) {
+        Preloading.startForOpening();
         return MainThread.callOff(() -> openHere(config));
     }
 

@@ -9,7 +9,7 @@ import io.ibid.peer.app.Transports;
 import io.ibid.peer.platform.Host;
 import io.ibid.peer.platform.MainThread;
 import io.ibid.peer.runtime.OpenDatabase;
-import io.ibid.peer.runtime.sync.SyncClasses;
+import io.ibid.peer.runtime.Preloading;
 import io.ibid.peer.sdk.PlainValues;
 import io.ibid.peer.sdk.PublicRadio;
 import io.ibid.peer.sdk.Stages;
@@ -218,7 +218,7 @@ public final class DittoSync {
         if (database.isClosed()) {
             throw Closed.error(database.databaseId());
         }
-        SyncClasses.preload();
+        Preloading.startForSync();
         try {
             Value.Struct values = PlainValues.arguments(arguments);
             DittoSyncSubscription subscription = new DittoSyncSubscription(

@@ -9,8 +9,8 @@ import io.ibid.peer.radio.RadioMode;
 import io.ibid.peer.runtime.HttpListener;
 import io.ibid.peer.runtime.HttpServer;
 import io.ibid.peer.runtime.OpenDatabase;
+import io.ibid.peer.runtime.Preloading;
 import io.ibid.peer.runtime.sync.LanMode;
-import io.ibid.peer.runtime.sync.SyncClasses;
 import io.ibid.peer.runtime.sync.SyncControl;
 import io.ibid.peer.transport.stream.Loopback;
 import io.ibid.runtime.link.ServerAddress;
@@ -124,7 +124,7 @@ public final class Transports {
      * @throws IbidException if a port cannot be bound, or an address is invalid. Nothing is left open then
      */
     public synchronized void start() {
-        SyncClasses.preload();
+        Preloading.startForSync();
         TransportSettings now = settings.get();
         if (server == null && database.options().sharedKey() == null) {
             SettingWarnings.ofMissingKey();

@@ -38,7 +38,7 @@ class MetadataTest {
             "ConcurrentBackports", "Intrinsics", "Processes", "RuntimePlatform", "SlimTls", "StoreKind", "TlsProvider");
 
     /** The first only serves the callers, the second is substituted, and the third maps the objects of Java apps. */
-    private static final Set<String> EXEMPT = Set.of("OptionalMethod", "SyncClasses", "UserObjects");
+    private static final Set<String> EXEMPT = Set.of("OptionalMethod", "Preloading", "UserObjects");
 
     /** Only Android before API 29 looks for it. */
     private static final String CONSCRYPT = "org.conscrypt.Conscrypt";

@@ -1,0 +1,125 @@
+package io.ibid.peer.runtime;
+
+import io.ibid.core.env.Logs;
+import io.ibid.core.store.change.Apply;
+import io.ibid.core.sync.session.Session;
+import io.ibid.peer.platform.Threads;
+import io.ibid.runtime.Engine;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.security.KeyFactory;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import org.slf4j.Logger;
+
+/**
+ * Loads and verifies classes in the background, shortly before a fresh process needs them. Otherwise the first opening
+ * and the first sync session do that step by step, while the app or the remote peer waits. No class of Ibid is
+ * initialized and none of its code runs, so this cannot deadlock with other threads.
+ */
+public final class Preloading {
+    private static final Logger LOG = Logs.of(Preloading.class);
+    private static final AtomicBoolean HAS_STARTED_OPENING = new AtomicBoolean();
+    private static final AtomicBoolean HAS_STARTED_SYNC = new AtomicBoolean();
+
+    private static final List<String> SYNC_PACKAGES = List.of(
+            "io.ibid.core.sync.",
+            "io.ibid.core.channel.",
+            "io.ibid.core.crdt.",
+            "io.ibid.core.store.change.",
+            "io.ibid.core.store.image.",
+            "io.ibid.core.store.record.",
+            "io.ibid.core.value.");
+
+    private Preloading() {}
+
+    /** Starts to load the parts of a database, while the caller opens its folder. Only the first call has an effect. */
+    public static void startForOpening() {
+        startOnce(HAS_STARTED_OPENING, Preloading::loadForOpening);
+    }
+
+    /** Starts to load the classes of a sync session. Only the first call has an effect. */
+    public static void startForSync() {
+        startOnce(HAS_STARTED_SYNC, Preloading::loadForSync);
+    }
+
+    private static void startOnce(AtomicBoolean hasStarted, Runnable loading) {
+        if (hasStarted.compareAndSet(false, true)) {
+            Threads.daemon("ibid-preload", loading).start();
+        }
+    }
+
+    static Set<Class<?>> loadForOpening() {
+        try {
+            KeyFactory.getInstance("EC"); // loads the security providers, which read the device's key
+        } catch (NoSuchAlgorithmException e) { // the opening reports this
+            LOG.debug("Preloading the security providers failed: {}", e.toString());
+        }
+        return load(List.of(Engine.class, OpenDatabase.class), List.of("io.ibid."), Preloading::parts);
+    }
+
+    static Set<Class<?>> loadForSync() {
+        return load(List.of(Session.class, Apply.class), SYNC_PACKAGES, Preloading::mentioned);
+    }
+
+    /** Loads the classes of these packages that {@code next} leads to from the roots, and returns them. */
+    private static Set<Class<?>> load(
+            List<Class<?>> roots, List<String> packages, Function<Class<?>, List<Class<?>>> next) {
+        Set<Class<?>> seen = new HashSet<>();
+        try {
+            Queue<Class<?>> queue = new ArrayDeque<>(roots);
+            for (Class<?> type = queue.poll(); type != null; type = queue.poll()) {
+                if (isIn(packages, type) && seen.add(type)) {
+                    queue.addAll(next.apply(type));
+                }
+            }
+        } catch (LinkageError e) { // a shrunk or closed jar; the code that really lacks a class reports it
+            LOG.debug("Preloading classes stopped: {}", e.toString());
+        }
+        return seen;
+    }
+
+    private static boolean isIn(List<String> packages, Class<?> type) {
+        for (String prefix : packages) {
+            if (type.getName().startsWith(prefix)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /**
+     * Returns the types of the final fields, which the construction of a class needs. Asking for the members of a class
+     * makes the JVM verify it.
+     */
+    private static List<Class<?>> parts(Class<?> type) {
+        List<Class<?>> parts = new ArrayList<>();
+        for (Field field : type.getDeclaredFields()) {
+            if (Modifier.isFinal(field.getModifiers())) {
+                parts.add(field.getType());
+            }
+        }
+        return parts;
+    }
+
+    /** Returns the nested classes of a class, and the types of all its fields and methods. */
+    private static List<Class<?>> mentioned(Class<?> type) {
+        List<Class<?>> mentioned = new ArrayList<>(List.of(type.getDeclaredClasses()));
+        for (Field field : type.getDeclaredFields()) {
+            mentioned.add(field.getType());
+        }
+        for (Method method : type.getDeclaredMethods()) {
+            mentioned.add(method.getReturnType());
+            mentioned.addAll(List.of(method.getParameterTypes()));
+        }
+        return mentioned;
+    }
+}
