@@ -120,6 +120,8 @@
     <ibid.warnings>-Werror</ibid.warnings>
     <!-- The test sources that Error Prone skips. ./ibid test adds those that it has passed in an earlier commit. -->
     <ibid.tests.unchecked>.*/target/.*</ibid.tests.unchecked>
+    <!-- The options that select Error Prone's checks, besides NullAway, for all main sources. -->
+    <errorprone.main>${errorprone.off} ${errorprone.absent}</errorprone.main>
     <ibid.tags.excluded>long</ibid.tags.excluded>
     <!-- Two JVMs share the test classes of a module: much of their time is waiting. Tests that hold answers to milliseconds are tagged `alone`. -->
     <ibid.test.jvms>2</ibid.test.jvms>
@@ -369,7 +371,7 @@
                 <id>default-compile</id>
                 <configuration>
                   <compilerArgs combine.children="append">
-                    <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/.* -XepOpt:NullAway:OnlyNullMarked=true -Xep:NullAway:ERROR -XepOpt:NullAway:ExcludedFieldAnnotations=${nullaway.injected} ${errorprone.off} ${errorprone.absent}</arg>
+                    <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/.* ${errorprone.main} -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:ExcludedFieldAnnotations=${nullaway.injected}</arg>
                   </compilerArgs>
                 </configuration>
               </execution>
@@ -379,6 +381,34 @@
                 <configuration>
                   <compilerArgs combine.children="append">
                     <arg>-Xplugin:ErrorProne -XepExcludedPaths:${ibid.tests.unchecked} -Xep:NullAway:OFF ${errorprone.off} ${errorprone.absent}</arg>
+                  </compilerArgs>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- ./ibid test names the changed sources in ibid.changed. NullAway still reads all main sources, because its findings depend on other files.
+           The other checks take twice as long as javac and NullAway together, so they read only the changed ones, in a compilation of their own. -->
+      <id>changed</id>
+      <activation><property><name>ibid.changed</name></property></activation>
+      <properties><errorprone.main>-XepDisableAllChecks</errorprone.main></properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>check-changed</id>
+                <goals><goal>compile</goal></goals>
+                <configuration>
+                  <includes>${ibid.changed}</includes>
+                  <outputDirectory>${project.build.directory}/changed-classes</outputDirectory>
+                  <compilerArgs combine.children="append">
+                    <arg>-implicit:none</arg>
+                    <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/.* -Xep:NullAway:OFF ${errorprone.off} ${errorprone.absent}</arg>
                   </compilerArgs>
                 </configuration>
               </execution>

@@ -152,16 +152,17 @@ run_part() {
 # --- Which sources are checked --------------------------------------------------------------------------------------
 
 # All sources of this commit have passed the formatter and Error Prone. Any later commit that has passed the suite may replace it.
-checked_commit=a0c129f622e4bd5d62370100f7b14e83e9ec3f6d
+checked_commit=30f69b00428e3ebdd719e2a68fef2d01f8c8c87f
 
-# Limits the formatter, and Error Prone in tests, to the sources with the name of one that differs from the checked commit.
+# Limits the formatter and Error Prone, but not NullAway, to the sources with the name of one that differs from the checked commit.
 # All sources are checked if the clone lacks that commit, or if the names would not fit into an argument.
 check_only_changed_sources() {
-  local changed names
+  local changed names patterns
   changed=$(cd "$root" && { git diff --name-only --no-renames "$checked_commit" -- && git ls-files --others --exclude-standard; } 2>/dev/null) || return 0
   names=$(grep -E '\.(java|kts?)$' <<<"$changed" | sed -e 's|.*/||' -e 's/[^A-Za-z0-9]/./g' | sort -u | paste -s -d '|' -)
   [ ${#names} -lt 30000 ] || return 0
-  checks=("-DspotlessFiles=.*/($names)" "-Dibid.tests.unchecked=.*/target/.*|(?!.*/($names)\$).*")
+  patterns=$(grep '\.java$' <<<"$changed" | sed 's|.*/|**/|' | sort -u | paste -s -d , -)
+  checks=("-DspotlessFiles=.*/($names)" "-Dibid.tests.unchecked=.*/target/.*|(?!.*/($names)\$).*" "-Dibid.changed=${patterns:-none}")
 }
 
 # --- Running Maven --------------------------------------------------------------------------------------------------
@@ -390,7 +391,7 @@ run_tests() {
   rm -rf "$work" "$root"/*/"$reports" "$root"/*/*/"$reports"
   mkdir "$work" && : >"$log" || fail "cannot write to $home"
   [ -z "$long" ] || prepare_swift
-  [ -n "$long" ] || check_only_changed_sources
+  [ -n "$long" ] || [[ -n $quick && -z $path ]] || check_only_changed_sources
   start_maven build 0 -T2 -DskipTests ${checks[@]+"${checks[@]}"} ${modules:+-pl "$modules" -am} verify
   [ -n "$part$path" ] || start_core_tests $!
   await_mavens core

@@ -187,9 +187,12 @@ class SuiteScriptTest {
         assertThat(root + "/engine/core/src/test/java/PlainTest.java")
                 .doesNotMatch(formatted)
                 .matches(unchecked);
+        assertThat(buildProperty("ibid.changed").orElseThrow().split(","))
+                .containsExactlyInAnyOrder("**/Edited.java", "**/package-info.java");
 
         test("engine/core", "--long");
         assertThat(buildProperty("spotlessFiles")).isEmpty();
+        assertThat(buildProperty("ibid.changed")).isEmpty();
     }
 
     private String git(String... arguments) throws IOException, InterruptedException {
