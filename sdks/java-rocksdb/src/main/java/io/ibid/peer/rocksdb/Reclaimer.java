@@ -156,6 +156,11 @@ final class Reclaimer implements AutoCloseable {
 
     private void reclaim() {
         try {
+            // A compaction of RocksDB's own may leave obsolete files when it ends, so the store needs another visit.
+            if (property("rocksdb.num-running-compactions") > 0) {
+                setTimer();
+            }
+            deleteObsoleteFiles();
             if (!Flushes.haveSpace(directory, database)) {
                 LOG.debug("The disk is too full to reclaim space in the store {}", directory);
                 return;
@@ -169,11 +174,24 @@ final class Reclaimer implements AutoCloseable {
                 if (oldestSnapshot() != oldest) {
                     snapshotClosed();
                 }
+                deleteObsoleteFiles();
             }
         } catch (RocksDBException | RuntimeException cause) {
             if (!compaction.canceled()) {
                 LOG.warn("Cannot reclaim disk space in the store {}: {}", directory, cause.getMessage());
             }
+        }
+    }
+
+    /**
+     * If a read spans the end of a compaction, RocksDB keeps the compaction's input files until its next flush. Enabling
+     * deletions makes it look for them at once.
+     */
+    private void deleteObsoleteFiles() throws RocksDBException {
+        if (property("rocksdb.obsolete-sst-files-size") > 0) {
+            checkpoint.run(); // fails if the directory has been displaced, so that no other store loses files
+            database.disableFileDeletions();
+            database.enableFileDeletions();
         }
     }
 

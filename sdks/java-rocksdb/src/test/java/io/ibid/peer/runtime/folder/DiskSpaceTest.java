@@ -30,6 +30,7 @@ class DiskSpaceTest {
             .with(DiskThreshold.MEMTABLE_BYTES, 512 << 10)
             .with(DiskThreshold.SST_FILE_BYTES, 512 << 10)
             .with(DiskThreshold.RECLAIM_MIN_BYTES, 256 << 10)
+            .with(DiskThreshold.RECLAIM_SAMPLE_BYTES, 8 << 10)
             .with(DiskThreshold.RECLAIM_DELAY_MS, 100);
 
     @Parameter
