@@ -13,6 +13,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
@@ -38,6 +39,7 @@ final class Reclaimer implements AutoCloseable {
     private final RocksDB database;
     private final long tableFileBytes;
     private final LongSupplier journalBytes;
+    private final BooleanSupplier isInPlace;
     private final Runnable checkpoint;
     private final Runnable afterDelay;
     private final ScheduledThreadPoolExecutor thread =
@@ -60,6 +62,7 @@ final class Reclaimer implements AutoCloseable {
     private volatile long pinningSnapshot = NO_SNAPSHOT;
 
     /**
+     * @param isInPlace tells whether the directory is still the one that was opened
      * @param checkpoint flushes the memtable and deletes the journal
      * @param afterDelay runs whenever the timer has expired, also while the store is busy
      */
@@ -68,12 +71,14 @@ final class Reclaimer implements AutoCloseable {
             RocksDB database,
             Settings settings,
             LongSupplier journalBytes,
+            BooleanSupplier isInPlace,
             Runnable checkpoint,
             Runnable afterDelay) {
         this.directory = directory;
         this.database = database;
         this.tableFileBytes = settings.tableFileBytes;
         this.journalBytes = journalBytes;
+        this.isInPlace = isInPlace;
         this.checkpoint = checkpoint;
         this.afterDelay = afterDelay;
         thread.setKeepAliveTime(1, TimeUnit.MINUTES);
@@ -185,11 +190,10 @@ final class Reclaimer implements AutoCloseable {
 
     /**
      * If a read spans the end of a compaction, RocksDB keeps the compaction's input files until its next flush. Enabling
-     * deletions makes it look for them at once.
+     * deletions makes it look for them at once. That scans the directory, which must not be another store's by now.
      */
     private void deleteObsoleteFiles() throws RocksDBException {
-        if (property("rocksdb.obsolete-sst-files-size") > 0) {
-            checkpoint.run(); // fails if the directory has been displaced, so that no other store loses files
+        if (property("rocksdb.obsolete-sst-files-size") > 0 && isInPlace.getAsBoolean()) {
             database.disableFileDeletions();
             database.enableFileDeletions();
         }

@@ -3,6 +3,7 @@ package io.ibid.peer.runtime.folder;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.storage.Batch;
+import io.ibid.core.storage.Snapshot;
 import io.ibid.core.storage.Storage;
 import io.ibid.core.threshold.DiskThreshold;
 import io.ibid.core.threshold.Tuning;
@@ -67,6 +68,29 @@ class DiskSpaceTest {
             assertThat(Folders.bytes(folder)).isGreaterThan(4_000_000);
             Folders.run(database, "DROP INDEX i ON c");
             Folders.awaitAtMost(folder, 2_900_000);
+        }
+    }
+
+    @Test
+    void after_a_compaction_that_reads_have_spanned() throws Exception {
+        try (Tuning.Scope scope = SOON.install();
+                Storage storage = kind.engine().open(folder, Profile.SMALL)) {
+            Batch removals = new Batch();
+            for (byte key = 0; key < 100; key++) {
+                Batch batch = new Batch();
+                batch.put(new byte[] {key}, new byte[50_000]);
+                storage.write(batch);
+                removals.remove(new byte[] {key});
+            }
+            storage.write(removals);
+            storage.sync();
+            try (Snapshot snapshot = storage.snapshot()) {
+                long endMs = System.currentTimeMillis() + 500;
+                while (System.currentTimeMillis() < endMs) {
+                    assertThat(snapshot.weight(new byte[] {0}, new byte[] {100})).isNotNegative();
+                }
+            }
+            Folders.awaitAtMost(folder, 900_000);
         }
     }
 
