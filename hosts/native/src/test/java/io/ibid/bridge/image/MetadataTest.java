@@ -256,6 +256,6 @@ class MetadataTest {
                 checked.addAll(members);
             }
         }
-        assertThat(checked).contains("preload", "count", "load", "getUserId");
+        assertThat(checked).contains("startForOpening", "startForSync", "count", "load", "getUserId");
     }
 }

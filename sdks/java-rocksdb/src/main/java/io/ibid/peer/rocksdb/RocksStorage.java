@@ -136,7 +136,13 @@ public final class RocksStorage implements Storage {
             throw cause instanceof IOException e ? Failures.of(this.directory, "open", e) : (RuntimeException) cause;
         }
         reclaimer = new Reclaimer(
-                this.directory, database, settings, writes::journalBytes, this::isInPlace, this::checkpoint, this::recordSyncedEnd);
+                this.directory,
+                database,
+                settings,
+                writes::journalBytes,
+                this::isInPlace,
+                this::checkpoint,
+                this::recordSyncedEnd);
         reclaimer.opened();
         merges = new MergeDeferral(
                 this.directory, database, reclaimer::execute, settings.options.disableAutoCompactions());

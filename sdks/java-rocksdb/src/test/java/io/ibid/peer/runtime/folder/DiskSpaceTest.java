@@ -87,7 +87,8 @@ class DiskSpaceTest {
             try (Snapshot snapshot = storage.snapshot()) {
                 long endMs = System.currentTimeMillis() + 500;
                 while (System.currentTimeMillis() < endMs) {
-                    assertThat(snapshot.weight(new byte[] {0}, new byte[] {100})).isNotNegative();
+                    assertThat(snapshot.weight(new byte[] {0}, new byte[] {100}))
+                            .isNotNegative();
                 }
             }
             Folders.awaitAtMost(folder, 900_000);
