@@ -27,7 +27,7 @@ import org.springframework.boot.SpringApplication;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /** A Spring Boot application and {@code ./ibid serve} hold the same tasks. */
-@Tag("slow")
+@Tag("long")
 class TaskServerTest {
     private static final String KEY = "a-key-for-this-test";
 

@@ -118,7 +118,7 @@ class ForgettingTest extends SessionFixture {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("long")
     void a_device_that_keeps_them_for_ever_does_so_until_it_meets_a_server_that_does_not() {
         device = lab.peer(false);
         lab.start(device, List.of(), CARS);
@@ -154,7 +154,7 @@ class ForgettingTest extends SessionFixture {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("long")
     void a_device_that_has_met_a_server_once_forgets_nothing_without_it_even_after_a_restart() {
         connect();
         lab.run(70_000); // until it is written down that there is a server

@@ -83,6 +83,7 @@ class CProgramsTest {
     }
 
     @Test
+    @Tag("long")
     void twoTerminalsShareTheTasks() throws Exception {
         Command.Result cjson =
                 Command.of(Programs.require("pkg-config"), "libcjson").run();

@@ -85,6 +85,7 @@ class LargeSubscriptionsTest {
     }
 
     @Test
+    @Tag("long")
     void the_largest_subscriptions_sync_until_their_total_is_refused() throws Exception {
         int each = 26_000;
         insert(ids(3 * each - 5_000, 10_000));

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A server leaves the process of its application as it was. Each test has a JVM of its own, because the serial filter
  * is global.
  */
-@Tag("slow")
+@Tag("long")
 final class EmbeddingTest {
     @TempDir
     private Path folder;
@@ -25,7 +25,6 @@ final class EmbeddingTest {
     }
 
     @Test
-    @Tag("long")
     void an_application_keeps_its_own_serial_filter() throws Exception {
         assertThat(runApplication("-Djdk.serialFilter=maxdepth=20")).contains("filter: maxdepth=20");
     }

@@ -34,6 +34,7 @@ class OutputProcessTest {
     }
 
     @Test
+    @Tag("long")
     void a_full_disk_is_an_error() throws Exception {
         assumeThat(new File("/dev/full")).exists();
         Ended ended = run("> /dev/full");

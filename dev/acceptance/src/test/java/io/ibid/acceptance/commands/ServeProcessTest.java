@@ -91,7 +91,7 @@ class ServeProcessTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("long")
     void a_folder_in_use_is_refused_and_its_user_lives_on() throws Exception {
         Process peer = start("peer", "--data", data(), "--http", "127.0.0.1:0", "--api-key", KEY);
         Matcher ready = READY.matcher(firstLine(peer));

@@ -218,6 +218,7 @@ class ConsoleAdminTest {
     }
 
     @Test
+    @Tag("long")
     void the_plots_show_the_statements_of_their_database_and_fit_a_narrow_screen(ConsoleBrowser browser, Site site) {
         browser.open(site, "/admin");
         browser.find("canvas");

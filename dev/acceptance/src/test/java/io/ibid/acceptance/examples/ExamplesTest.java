@@ -77,6 +77,7 @@ class ExamplesTest {
     }
 
     @Test
+    @Tag("long")
     void tasks_are_shared_by_terminals() throws Exception {
         Example ann = start(commands("tasks").get(0));
         Example bob = start(commands("tasks").get(1));

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Processes on a virtual network are given {@code --lan} and a credential, and no address. */
-@Tag("slow")
+@Tag("long")
 final class LanTest {
     private static final Path SHOPS = Path.of("../../examples/shops").toAbsolutePath();
 
@@ -89,7 +89,6 @@ final class LanTest {
     }
 
     @Test
-    @Tag("long")
     void avahi_sees_the_service_but_neither_the_database_nor_the_device() throws Exception {
         Host till = network.host();
         Host browser = network.host();
@@ -105,7 +104,6 @@ final class LanTest {
     }
 
     @Test
-    @Tag("long")
     void eight_peers_agree_through_splits_and_changes_of_their_interfaces() throws Exception {
         String key = newKey();
         List<Host> hosts = new ArrayList<>();
@@ -152,7 +150,6 @@ final class LanTest {
     }
 
     @Test
-    @Tag("long")
     void a_device_takes_another_port_on_another_network() throws Exception {
         String key = newKey();
         Host moving = network.host();
@@ -175,7 +172,6 @@ final class LanTest {
     }
 
     @Test
-    @Tag("long")
     void a_shop_goes_on_without_its_server_and_one_device_brings_everything_back() throws Exception {
         Node server = startServer();
         order(server, "north");

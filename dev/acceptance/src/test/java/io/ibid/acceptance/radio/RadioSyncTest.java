@@ -106,6 +106,7 @@ final class RadioSyncTest {
     }
 
     @Test
+    @Tag("long")
     void turning_the_lan_off_keeps_a_radio_link_and_turning_bluetooth_off_ends_it() {
         Tablet one = cabin.tablet("one", 0).start();
         Tablet two = cabin.tablet("two", 5).start();

@@ -222,7 +222,7 @@ class IndexEntriesTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("long")
     void documents_whose_keys_begin_alike_for_a_thousand_bytes_are_sorted_in_bounded_memory() {
         try (TestStore store = new TestStore(1)) {
             IndexShape byText = store.createIndex("t", true, "-t", "u");

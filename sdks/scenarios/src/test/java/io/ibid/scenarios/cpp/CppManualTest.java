@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Builds the guide's code and the example in a new folder, from the package. */
-@Tag("slow")
+@Tag("long")
 final class CppManualTest {
     private static final GuidePage GUIDE = GuidePage.of("cpp");
     private static final Path EXAMPLE = Checkout.ROOT.resolve("examples/cpp");
@@ -39,7 +39,6 @@ final class CppManualTest {
     }
 
     @Test
-    @Tag("long")
     void the_guide_runs_with_the_sdk_compiled_from_source_as_cpp17() throws Exception {
         String project = """
                 cmake_minimum_required(VERSION 3.14)
@@ -62,7 +61,6 @@ final class CppManualTest {
     }
 
     @Test
-    @Tag("long")
     void the_example_shares_its_list_with_java() throws Exception {
         int port = FreePort.choose();
         Path screen = folder.resolve("screen.txt");

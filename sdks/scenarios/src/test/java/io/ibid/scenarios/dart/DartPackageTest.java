@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Follows the guide and the example's page in a new folder, which has only the package. */
-@Tag("slow")
+@Tag("long")
 final class DartPackageTest {
     private static final GuidePage GUIDE = GuidePage.of("dart");
     private static final Path EXAMPLE = Checkout.ROOT.resolve("examples/dart");
@@ -92,7 +92,6 @@ final class DartPackageTest {
     }
 
     @Test
-    @Tag("long")
     void an_executable_runs_with_only_the_library_beside_it() throws Exception {
         Files.writeString(
                 app.resolve("main.dart"), server.withPort(GUIDE.blocks("dart").getFirst()));
@@ -110,7 +109,6 @@ final class DartPackageTest {
     }
 
     @Test
-    @Tag("long")
     void the_example_shares_its_list_with_java() throws Exception {
         Files.copy(EXAMPLE.resolve("pubspec.yaml"), app.resolve("pubspec.yaml"));
         Files.copy(EXAMPLE.resolve("bin/tasks.dart"), app.resolve("tasks.dart"));

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Follows the guide and the example's page in a new folder, which has only the package. */
-@Tag("slow")
+@Tag("long")
 final class GoPackageTest {
     private static final GuidePage GUIDE = GuidePage.of("go");
 
@@ -92,7 +92,6 @@ final class GoPackageTest {
     }
 
     @Test
-    @Tag("long")
     void a_vendored_app_runs_with_only_the_library_beside_it() throws Exception {
         Files.writeString(
                 app.resolve("main.go"), server.withPort(GUIDE.blocks("go").getFirst()));
@@ -107,7 +106,6 @@ final class GoPackageTest {
     }
 
     @Test
-    @Tag("long")
     void the_example_shares_its_list_with_java() throws Exception {
         for (String file : List.of("go.mod", "go.sum", "main.go")) {
             Files.copy(Checkout.ROOT.resolve("examples/go").resolve(file), app.resolve(file));

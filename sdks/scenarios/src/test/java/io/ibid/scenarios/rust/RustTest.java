@@ -34,7 +34,7 @@ final class RustTest extends ScenarioSuite {
     }
 
     @Test
-    void the_sources_pass_rustfmt_clippy_and_rustdoc() throws Exception {
+    void the_sources_pass_rustfmt_and_clippy() throws Exception {
         Command.of(Programs.require("cargo"), "fmt", "--check")
                 .in(rust.sources())
                 .output();
@@ -43,6 +43,11 @@ final class RustTest extends ScenarioSuite {
                 .in(Checkout.ROOT)
                 .output();
         rust.cargo("clippy", "--all-targets", "--", "-D", "warnings").output();
+    }
+
+    @Test
+    @Tag("long")
+    void the_documentation_passes_rustdoc() throws Exception {
         rust.cargo("doc", "--no-deps").with("RUSTDOCFLAGS", "-D warnings").output();
     }
 

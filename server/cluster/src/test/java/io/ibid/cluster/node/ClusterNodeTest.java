@@ -250,6 +250,7 @@ class ClusterNodeTest {
     }
 
     @Test
+    @Tag("long")
     void the_operator_key_is_generated_once_and_a_given_one_replaces_it_everywhere() {
         Node a = cluster.start(cluster.options("a", "demo"), null);
         String generated = a.server.generatedApiKey();

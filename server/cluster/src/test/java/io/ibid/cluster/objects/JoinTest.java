@@ -156,6 +156,7 @@ class JoinTest {
     }
 
     @Test
+    @Tag("long")
     void aTakenIdRefusesAllDatabasesAndLeavesNothingBehind() {
         ClusterObjects objects = cluster.objects(RARELY);
         Join.Cluster racing = observed(step -> {

@@ -80,7 +80,7 @@ public class TlsTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("long")
     void a_client_that_trusts_any_earlier_ca_accepts_the_listener_after_rotations(@TempDir Path folder)
             throws Exception {
         try (RealServer server =
