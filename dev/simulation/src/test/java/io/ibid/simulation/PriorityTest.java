@@ -114,6 +114,7 @@ class PriorityTest extends SessionFixture {
     }
 
     @Test
+    @Tag("slow")
     void urgent_documents_beside_10_mb_take_at_most_1_3_times_their_time_alone() {
         assertOvertakes(Release.CURRENT, -1, 0, 1_000, 60_000);
     }

@@ -48,6 +48,7 @@ class WrongClockTest extends DegradationFixture {
     }
 
     @Test
+    @Tag("slow")
     void redated_changes_count_once_keep_their_order_and_lose_to_later_writes() {
         connect();
         lab.write(device, t -> Lab.insert(t, "cars", "a", "x", 1, "y", 1));

@@ -253,6 +253,7 @@ class SyncingDataTest {
     }
 
     @Test
+    @Tag("slow")
     void orders_are_synced_until_they_are_complete() throws Exception {
         ditto.startSync();
         DittoSubscription query =

@@ -218,6 +218,7 @@ public class TlsTest {
     }
 
     @Test
+    @Tag("slow")
     public void plain_http_is_told_to_use_tls_and_stalled_handshakes_are_closed(@TempDir Path folder) throws Exception {
         try (RealServer server =
                 new RealServer(folder, options -> options.tls(new TlsChoice.FromOwnAuthority(List.of())))) {

@@ -159,6 +159,7 @@ public final class MdnsDiscoveryTest {
 
     /** The listener is a plain socket, because a second peer would sleep too and could miss the goodbye. */
     @Test
+    @Tag("slow")
     public void after_sleep_the_service_is_published_afresh() throws Exception {
         try (DatagramSocket listener = sender(GROUP.getPort());
                 Peer sleeper = new Peer()) {

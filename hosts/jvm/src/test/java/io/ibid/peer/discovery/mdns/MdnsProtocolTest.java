@@ -228,6 +228,7 @@ public final class MdnsProtocolTest {
     }
 
     @Test
+    @Tag("slow")
     public void a_flood_of_names_leaves_queries_small_and_keeps_no_neighbour_out() throws IOException {
         start(1);
         multicast(0, records("no label").announcement());

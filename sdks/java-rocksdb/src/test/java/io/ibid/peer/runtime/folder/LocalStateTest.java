@@ -14,6 +14,7 @@ import io.ibid.peer.rocksdb.RocksStorage;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.statement.BlockingLocalState;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -47,6 +48,7 @@ class LocalStateTest {
     }
 
     @Test
+    @Tag("slow")
     void entries_survive_a_new_store_id_and_a_salvage_which_drops_only_a_damaged_one() throws Exception {
         try (OpenDatabase database = OpenDatabase.open(DatabaseOptions.peer(temporary.resolve("first"), "t"))) {
             database.localState().put("keys", "a", ONE);
