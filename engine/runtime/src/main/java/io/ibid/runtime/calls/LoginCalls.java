@@ -54,8 +54,8 @@ public final class LoginCalls {
     /**
      * Sends the status to a watch now, and whenever a login takes effect, ends or expires.
      *
-     * @param checkMs the longest time between two checks. A check notices a changed clock, and the machine's sleep,
-     *     which a timer does not count
+     * @param checkMs the longest time between two checks while there is a login, even an expired one. A check notices a
+     *     changed clock, and the machine's sleep, which a timer does not count
      * @param status returns {@link #status} with the host's own fields
      */
     public void watchStatus(Call watch, long checkMs, Supplier<Value> status) {
@@ -65,6 +65,9 @@ public final class LoginCalls {
     }
 
     private long untilNextCheckMs(long checkMs) {
+        if (!logins.view().hasLoginAt(server)) {
+            return PolledWatch.NEVER;
+        }
         ServerLogin login = logins.view().current(server);
         return login == null ? checkMs : Math.min(login.left().toMillis() + 1, checkMs);
     }

@@ -7,6 +7,9 @@ import java.util.function.Supplier;
 
 /** Sends the first value of a source to a watch, and then each change, until the watch is cancelled. */
 final class PolledWatch {
+    /** The delay that sets no timer, so that only a call of {@link #poll} reads the source again. */
+    static final long NEVER = -1;
+
     private final Call watch;
     private final Timers timers;
     private final LongSupplier delayMs;
@@ -21,7 +24,7 @@ final class PolledWatch {
         this.source = source;
     }
 
-    /** @param delayMs returns the time until the next poll */
+    /** @param delayMs returns the time until the next poll, or {@link #NEVER} */
     static PolledWatch start(Call watch, Timers timers, LongSupplier delayMs, Supplier<Value> source) {
         PolledWatch polled = new PolledWatch(watch, timers, delayMs, source);
         polled.poll();
@@ -32,7 +35,8 @@ final class PolledWatch {
     /** Reads the source now, and again after the delay. The watch must not be cancelled. */
     void poll() {
         timer.cancel();
-        timer = timers.after(delayMs.getAsLong(), this::poll);
+        long nextMs = delayMs.getAsLong();
+        timer = nextMs == NEVER ? () -> {} : timers.after(nextMs, this::poll);
         Value now = source.get();
         if (!now.equals(sent)) {
             sent = now;

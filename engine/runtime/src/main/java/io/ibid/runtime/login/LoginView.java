@@ -70,7 +70,7 @@ public final class LoginView {
     }
 
     /** Returns whether there is a login at the server, even an expired one. */
-    boolean hasLoginAt(ServerAddress server) {
+    public boolean hasLoginAt(ServerAddress server) {
         return logins.containsKey(server.toString());
     }
 

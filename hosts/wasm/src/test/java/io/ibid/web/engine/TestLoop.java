@@ -16,10 +16,16 @@ public final class TestLoop implements Loop.Host {
     private final Loop loop = new Loop(this);
     private long nowMs;
     private long skippedMs;
+    private long turns;
     private long wakeAtMs = Long.MAX_VALUE;
 
     public Loop loop() {
         return loop;
+    }
+
+    /** Returns how many turns the loop has run. */
+    public long turns() {
+        return turns;
     }
 
     /** Any thread. Runs the task between two turns, as an event of the host. */
@@ -36,6 +42,7 @@ public final class TestLoop implements Loop.Host {
             return false;
         }
         wakeAtMs = Long.MAX_VALUE;
+        turns++;
         loop.turn();
         return true;
     }

@@ -166,6 +166,24 @@ class SyncCallsTest {
     }
 
     @Test
+    void a_watch_of_the_status_does_not_wake_a_client_without_a_login() {
+        engine.host.advance(60_000);
+        long unwatched = turnsOfAMinute();
+        Sent status = call("b", "auth.status", "{}");
+        assertThat(turnsOfAMinute()).isLessThanOrEqualTo(unwatched + 1);
+
+        call("a", "auth.logout", "{'sinceMs': 7}");
+        assertThat(status.events())
+                .containsExactly(struct("{'userID': null, 'logoutMs': 0}"), struct("{'userID': null, 'logoutMs': 7}"));
+    }
+
+    private long turnsOfAMinute() {
+        long before = engine.host.turns();
+        engine.host.advance(60_000);
+        return engine.host.turns() - before;
+    }
+
+    @Test
     void a_slow_renewal_does_not_bring_the_former_user_back() {
         logIn("ann");
         Sent renewal = beginLogin();
