@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks the position that a restore of one database would reach, and the waiters for later ones. A restore begins with
- * the main database, so no other one advances while that is not restorable. Thread-safe.
+ * the main database, so no write of another one counts as archived while that is not restorable. Thread-safe: an
+ * instance may lock that of the main database, which locks no other.
  */
 final class Progress {
     /** Beyond this many futures, callers share the last one, which then waits for the newest write. */
@@ -39,7 +40,7 @@ final class Progress {
     }
 
     synchronized CompletableFuture<Void> whenArchived(long wanted) {
-        if (wanted <= write) {
+        if (wanted <= write && !awaitsMain()) {
             return CompletableFuture.completedFuture(null);
         }
         if (isClosed) {
@@ -53,7 +54,7 @@ final class Progress {
 
     /** @param newCommit 0 if it is unknown */
     void advance(long newWrite, long newCommit, long timeUs) {
-        if (main != null && !main.isRestorable()) {
+        if (awaitsMain()) {
             return;
         }
         List<CompletableFuture<Void>> served;
@@ -76,17 +77,23 @@ final class Progress {
     }
 
     synchronized boolean isRestorable() {
-        return write >= 0;
+        return write >= 0 && !awaitsMain();
+    }
+
+    private boolean awaitsMain() {
+        return main != null && !main.isRestorable();
     }
 
     synchronized long commit() {
-        return commit;
+        return awaitsMain() ? 0 : commit;
     }
 
     synchronized Duration lag(long written) {
-        return written <= write
+        Duration own = written <= write
                 ? Duration.ZERO
                 : Duration.of(Math.max(1, Micros.now() - completeUs), ChronoUnit.MICROS);
+        Duration ofMain = main == null ? Duration.ZERO : main.lag(0); // zero once the main database is restorable
+        return own.compareTo(ofMain) >= 0 ? own : ofMain;
     }
 
     void close() {

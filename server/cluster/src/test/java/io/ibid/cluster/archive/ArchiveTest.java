@@ -755,6 +755,40 @@ final class ArchiveTest {
     }
 
     @Test
+    @Tag("long")
+    void an_idle_further_database_lags_while_the_main_one_is_lost() throws Exception {
+        try (ArchivedServer server = serve("data")) {
+            server.server.databases().create("north");
+            server.order("north", 1);
+            server.flush();
+            DatabaseArchive north = server.archive("north");
+            slowBases = MAIN;
+            try {
+                loseMainDescriptor(server);
+                Wait.until(() -> server.archive(MAIN).archivedCommit() == 0);
+                Duration lagOfMain = server.archive(MAIN).status().lag();
+                assertThat(north.status().lag()).isGreaterThanOrEqualTo(lagOfMain);
+                assertThat(north.flush()).isNotDone();
+                assertThat(north.archivedCommit()).isZero();
+            } finally {
+                slowBases = null;
+            }
+            server.flush();
+            assertThat(north.archivedCommit()).isPositive();
+        }
+    }
+
+    /** Deletes the main database's descriptor until the server notices, since a rewrite may undo a deletion. */
+    private void loseMainDescriptor(ArchivedServer server) throws Exception {
+        Path descriptor = files("generations/shop.0").getLast();
+        for (int number = 1; files("generations/shop.0").stream().allMatch(descriptor::equals); number++) {
+            Files.deleteIfExists(descriptor);
+            server.order(MAIN, number);
+            Wait.until(() -> server.archive(MAIN).status().pendingBytes() == 0);
+        }
+    }
+
+    @Test
     void a_restore_that_is_not_whole_must_be_accepted() throws Exception {
         try (ArchivedServer server = serve("data")) {
             slowBases = "north";
