@@ -43,17 +43,19 @@ final class ArchiveBarrier {
      * writes that an earlier process has not confirmed. Reads work meanwhile.
      *
      * @param patience how long the opening waits for an archive that does not fail
+     * @return whether the archive has got that state in time
      */
-    void guardOpening(OpenDatabase database, RecordingStorage storage, Duration patience) {
+    boolean guardOpening(OpenDatabase database, RecordingStorage storage, Duration patience) {
         CompletableFuture<Void> opening = archive.flush();
         long deadlineNs = System.nanoTime() + patience.toNanos();
-        while (!tryAwait(opening, POLL)) {
+        while (!tryAwait(opening, patience.isZero() ? patience : POLL)) {
             if (isFailing() || System.nanoTime() - deadlineNs >= 0) {
                 holdBackPeers(database, opening);
                 holdBackWrites(database, storage);
-                return;
+                return false;
             }
         }
+        return true;
     }
 
     /** The resume tokens would tell devices that the unconfirmed writes are delivered. */

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * The thread that archives one database: it runs the rounds of a {@link Shipper}, retries them, and reports their
  * outcome. It is never interrupted, because it uses the store.
  */
-final class Archiver implements DatabaseArchive {
+final class Archiver implements DatabaseArchive, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Archiver.class);
 
     private static final long ROUND_MS = 500;
@@ -56,7 +56,7 @@ final class Archiver implements DatabaseArchive {
     }
 
     void start() {
-        storage.beforeClose(this::close);
+        storage.beforeClose(this::stop);
         thread.start();
     }
 
@@ -145,8 +145,19 @@ final class Archiver implements DatabaseArchive {
         return own != null || main == null || main.progress.isRestorable() ? own : main.error;
     }
 
+    /**
+     * Runs when the server releases the database, before that drains its writes. Fails the writes that wait for a base,
+     * because each database would otherwise wait for them in turn. Archiving continues until the store closes.
+     */
+    @Override
+    public void close() {
+        if (!progress.isRestorable()) {
+            progress.close();
+        }
+    }
+
     /** Archives the last writes, unless the archive is unreachable. The spool keeps the others for the next start. */
-    private void close() {
+    private void stop() {
         if (isClosing.getAndSet(true)) {
             return;
         }

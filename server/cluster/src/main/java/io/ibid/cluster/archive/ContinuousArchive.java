@@ -37,9 +37,6 @@ public final class ContinuousArchive implements Archive, StoreRecorder, AutoClos
 
     private static final long FIRST_RETENTION_US = TimeUnit.MINUTES.toMicros(1);
 
-    /** How long a start waits for a synchronous archive. The creation of a database waits as long as a write. */
-    private static final Duration OPENING_PATIENCE = Duration.ofSeconds(1);
-
     /**
      * What the databases of a server have in common, once the main one is open.
      *
@@ -61,6 +58,12 @@ public final class ContinuousArchive implements Archive, StoreRecorder, AutoClos
 
     private @Nullable Shared shared;
     private @Nullable Archiver mainArchiver;
+
+    /**
+     * How long the start of a database waits for a synchronous archive. The databases start in series, so once one has
+     * waited in vain, the others do not wait. The creation of a database waits as long as a write.
+     */
+    private Duration openingPatience = Duration.ofSeconds(1);
 
     private ContinuousArchive(ArchiveSettings settings, DatabaseOptions main) {
         this.settings = settings;
@@ -126,7 +129,9 @@ public final class ContinuousArchive implements Archive, StoreRecorder, AutoClos
         if (syncTimeout != null) {
             ArchiveBarrier barrier = new ArchiveBarrier(archiver, syncTimeout);
             storage.afterSync(barrier::await);
-            barrier.guardOpening(database.open(), storage, storage.isNew() ? syncTimeout : OPENING_PATIENCE);
+            if (!barrier.guardOpening(database.open(), storage, storage.isNew() ? syncTimeout : openingPatience)) {
+                openingPatience = Duration.ZERO;
+            }
         }
         return archiver;
     }

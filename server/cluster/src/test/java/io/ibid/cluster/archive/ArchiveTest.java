@@ -18,6 +18,7 @@ import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.folder.Salvage;
 import io.ibid.runtime.encryption.EncryptionKey;
 import io.ibid.runtime.statement.ExecuteOptions;
+import io.ibid.runtime.threshold.SdkThreshold;
 import io.ibid.server.backup.BackupFile;
 import io.ibid.server.backup.BackupWriter;
 import io.ibid.server.backup.Restore;
@@ -785,6 +786,39 @@ final class ArchiveTest {
             Files.deleteIfExists(descriptor);
             server.order(MAIN, number);
             Wait.until(() -> server.archive(MAIN).status().pendingBytes() == 0);
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void with_archive_sync_further_databases_delay_neither_the_start_nor_the_stop_during_the_main_base()
+            throws Exception {
+        Path data = root.resolve("data");
+        List<String> ids = Stream.of(1, 2, 3, 4, 5, 6, 7, 8).map(n -> "north" + n).toList();
+        try (ArchivedServer server = new ArchivedServer(data, null, null)) {
+            for (String id : ids) {
+                server.server.databases().create(id);
+            }
+        }
+        slowBases = MAIN;
+        Instant starting = Instant.now();
+        try (ArchivedServer server = serveSynchronously(data, Wait.LIMIT)) {
+            try {
+                assertThat(Duration.between(starting, Instant.now())).isLessThan(Duration.ofSeconds(ids.size()));
+                Instant stopping = Instant.now();
+                server.server.close();
+                assertThat(Duration.between(stopping, Instant.now()).toMillis())
+                        .isLessThan(SdkThreshold.CLOSE_DRAIN_MS.value());
+            } finally {
+                slowBases = null;
+            }
+        }
+        try (ArchivedServer server = serveSynchronously(data, Wait.LIMIT)) {
+            server.order(ids.getLast(), 1);
+            server.flush();
+            try (ArchivedServer restored = restored(null)) {
+                assertThat(restored.orders(ids.getLast())).containsExactly(1);
+            }
         }
     }
 
