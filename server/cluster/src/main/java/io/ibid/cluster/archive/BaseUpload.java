@@ -23,7 +23,6 @@ final class BaseUpload {
      * Starts the upload.
      *
      * @param source closed when the upload ends
-     * @param isTiny whether the database has only just been created
      * @param onEnd runs on the upload's thread
      */
     BaseUpload(
@@ -32,12 +31,12 @@ final class BaseUpload {
             int drops,
             String generation,
             BackupSource source,
-            boolean isTiny,
+            Destination.BaseKind kind,
             Runnable onEnd) {
         DatabaseFiles files = destination.filesOf(databaseId, drops, () -> isCancelled);
         Thread.ofPlatform().daemon().name("ibid-archive-base-" + databaseId).start(() -> {
             try (source;
-                    Destination.Permit permit = destination.permitBase(isTiny, () -> isCancelled)) {
+                    Destination.Permit permit = destination.permitBase(kind, () -> isCancelled)) {
                 SealedFiles.Output out = files.files().create(files.name(DatabaseFiles.BASES, generation));
                 BackupWriter.write(List.of(source), out, this::requireWanted);
                 out.finishWithTrailer();

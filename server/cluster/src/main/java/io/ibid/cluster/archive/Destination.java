@@ -34,8 +34,18 @@ final class Destination implements AutoCloseable {
     private final UsedLocation used;
 
     // Each upload holds one part of a file in memory, so these bound the memory of any number of databases.
+    private final Semaphore mainBase = new Semaphore(1);
     private final Semaphore bases = new Semaphore(2, true);
     private final Semaphore segments = new Semaphore(8, true);
+
+    /** Decides behind which uploads a base queues. */
+    enum BaseKind {
+        /** No write of any database is restorable without this base, so it waits for no other. */
+        MAIN,
+        /** The base of a new database is tiny, and must not wait for those of large ones. */
+        NEW,
+        OTHER
+    }
 
     interface Permit extends AutoCloseable {
         @Override
@@ -126,9 +136,13 @@ final class Destination implements AutoCloseable {
         return new DatabaseFiles(files(isCancelled), databaseId, drops);
     }
 
-    /** @param isTiny whether it is the base of a new database, which must not wait for those of large ones */
-    Permit permitBase(boolean isTiny, BooleanSupplier isCancelled) {
-        return acquire(isTiny ? segments : bases, isCancelled);
+    Permit permitBase(BaseKind kind, BooleanSupplier isCancelled) {
+        Semaphore permits = switch (kind) {
+            case MAIN -> mainBase;
+            case NEW -> segments;
+            case OTHER -> bases;
+        };
+        return acquire(permits, isCancelled);
     }
 
     Permit permitSegment(BooleanSupplier isCancelled) {

@@ -186,8 +186,15 @@ final class Shipper {
                 files.drops(),
                 shipping.generation.id(),
                 source,
-                storage.isNew() && state.cut().write() == 0,
+                baseKind(state.cut()),
                 wake);
+    }
+
+    private Destination.BaseKind baseKind(RecordingStorage.Cut cut) {
+        if (files.id().equals(shared.marker().database())) {
+            return Destination.BaseKind.MAIN;
+        }
+        return storage.isNew() && cut.write() == 0 ? Destination.BaseKind.NEW : Destination.BaseKind.OTHER;
     }
 
     private Phase.Shipping begin(String previous, Generation.Point start, @Nullable Generation base) {

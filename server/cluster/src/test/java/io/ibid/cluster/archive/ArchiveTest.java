@@ -630,10 +630,11 @@ final class ArchiveTest {
     void a_new_database_does_not_wait_for_the_bases_of_others() throws Exception {
         try (ArchivedServer server = new ArchivedServer(root.resolve("data"), null, null)) {
             server.server.databases().create("south");
+            server.server.databases().create("southwest");
         }
         slowBases = "s";
         try (ArchivedServer server = serve("data")) {
-            Wait.until(() -> files("generations").size() == 2);
+            Wait.until(() -> files("generations").size() == 3);
             server.server.databases().create("north");
             server.order("north", 1);
             Wait.until(
@@ -818,6 +819,27 @@ final class ArchiveTest {
             server.flush();
             try (ArchivedServer restored = restored(null)) {
                 assertThat(restored.orders(ids.getLast())).containsExactly(1);
+            }
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void the_main_database_does_not_wait_for_the_bases_of_others() throws Exception {
+        try (ArchivedServer server = new ArchivedServer(root.resolve("data"), null, null)) {
+            server.server.databases().create("south");
+            server.server.databases().create("southwest");
+        }
+        slowBases = "south";
+        try (ArchivedServer server = serve("data")) {
+            try {
+                server.archive(MAIN).flush().get(Wait.LIMIT_SECONDS, TimeUnit.SECONDS);
+                Wait.until(() -> files("generations").size() == 3);
+                loseMainDescriptor(server);
+                server.archive(MAIN).flush().get(Wait.LIMIT_SECONDS, TimeUnit.SECONDS);
+                assertThat(files("bases")).hasSize(2).isEqualTo(files("bases/shop.0"));
+            } finally {
+                slowBases = null;
             }
         }
     }
