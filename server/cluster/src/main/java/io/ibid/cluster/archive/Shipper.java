@@ -242,8 +242,9 @@ final class Shipper {
             writeDescriptor(shipping, shipping.reached, true);
             shipping.upload = null;
             shipping.base = shipping.generation;
-            shipping.check = null; // a restore no longer needs the chain that it checks
-            chainCheckedUs = Micros.now();
+            // A check of the new chain replaces a running one. The segments that followed meanwhile are part of both.
+            shipping.check = null;
+            chainCheckedUs = 0;
             lastBase = Micros.toInstant(shipping.generation.start().timeUs());
             baseFailure = null;
             backoffUs = FIRST_BACKOFF_US;

@@ -845,6 +845,24 @@ final class ArchiveTest {
     }
 
     @Test
+    @Tag("long")
+    void a_segment_that_is_lost_during_the_upload_of_its_base_brings_another_base() throws Exception {
+        slowBases = "";
+        try (ArchivedServer server = serve("data")) {
+            try {
+                server.order(MAIN, 1);
+                Wait.until(() -> !files("segments").isEmpty());
+                Files.delete(files("segments").getFirst());
+            } finally {
+                slowBases = null;
+            }
+            Wait.until(() -> files("bases").size() == 2);
+            server.flush();
+        }
+        assertThat(restoredOrders(null)).containsExactly(1);
+    }
+
+    @Test
     void a_restore_that_is_not_whole_must_be_accepted() throws Exception {
         try (ArchivedServer server = serve("data")) {
             slowBases = "north";
