@@ -49,9 +49,14 @@ record Segment(String name, long first, long last, long timeUs) {
 
     private static final int ABANDONED = -1;
 
-    /** Returns the finished segments of a generation, by their first write. A repeated upload counts once. */
+    /** Returns the finished segments of a generation, by their first write. Of repeated uploads, a whole one counts. */
     static NavigableMap<Long, Segment> list(DatabaseFiles database, String generation) {
-        return byFirstWrite(database.files().list(database.name(DatabaseFiles.SEGMENTS, generation) + "/"));
+        List<String> files = database.files().list(database.name(DatabaseFiles.SEGMENTS, generation) + "/");
+        NavigableMap<Long, Segment> segments = byFirstWrite(files);
+        if (segments.size() < files.size()) {
+            segments.putAll(listWhole(database, generation));
+        }
+        return segments;
     }
 
     /** Works like {@link #list}, but leaves out the segments that have lost a part. */

@@ -127,6 +127,28 @@ final class ArchiveObjectsTest {
         }
     }
 
+    @Test
+    void a_restore_chooses_the_whole_copy_of_a_segment_that_was_uploaded_twice() throws Exception {
+        Generation generation = archived(0, 100, 1, 200);
+        try (Tuning.Scope scope =
+                Tuning.production().with(OBJECT_PART_BYTES, 100).install()) {
+            uploadWrites(generation, 1, 1, 150);
+            uploadWrites(generation, 1, 1, 150);
+        }
+        List<String> copies = database().files().list(DatabaseFiles.SEGMENTS);
+        assertThat(copies).hasSize(2);
+
+        for (String damaged : copies) {
+            Path part = root.resolve("archive").resolve(damaged).resolve("0");
+            Files.move(part, root.resolve("lost"));
+            assertThat(Segment.list(database(), generation.id()).values())
+                    .singleElement()
+                    .extracting(Segment::name)
+                    .isNotEqualTo(damaged);
+            Files.move(root.resolve("lost"), part);
+        }
+    }
+
     private void uploadWrites(Generation generation, long first, long last, int bytes) throws Exception {
         Spool spool = new Spool(root.resolve("spool"), DataCipher.NONE, 1 << 30);
         for (long write = first; write <= last; write++) {
