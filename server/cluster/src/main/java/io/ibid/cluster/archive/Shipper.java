@@ -390,8 +390,20 @@ final class Shipper {
         descriptorCheckedUs = Micros.now();
         if (!isThere) {
             onArchiveLost(shipping.base, "the descriptor " + files.name(DatabaseFiles.DESCRIPTORS, id) + " is missing");
+            rewriteLostDescriptor(shipping.generation);
         }
         return isThere;
+    }
+
+    /**
+     * The retention finds the objects of a generation only by its descriptor. A descriptor whose base is gone too stays
+     * lost, because the retention would delete older bases in favour of that one.
+     */
+    private void rewriteLostDescriptor(Generation lost) {
+        if (files.exists(DatabaseFiles.BASES, lost.id())
+                || (!lost.hasBase() && files.exists(DatabaseFiles.SEGMENTS, lost.id()))) {
+            files.write(lost);
+        }
     }
 
     /** Takes the outcome of a check, or starts one that is due. It has another thread, so no write waits for it. */

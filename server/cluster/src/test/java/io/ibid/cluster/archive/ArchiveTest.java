@@ -863,6 +863,26 @@ final class ArchiveTest {
     }
 
     @Test
+    @Tag("long")
+    void the_retention_deletes_a_generation_whose_descriptor_was_lost_while_it_was_written() throws Exception {
+        try (ArchivedServer server = serve("data")) {
+            server.flush();
+            loseMainDescriptor(server);
+            server.flush();
+        }
+        List<Path> bases = files("bases");
+        assertThat(bases).hasSize(2);
+        List<Integer> orders = restoredOrders(null);
+
+        retention = Duration.ofSeconds(1);
+        try (ArchivedServer server = serve("data")) {
+            Wait.until(() -> !Files.exists(bases.getFirst()));
+            server.flush();
+        }
+        assertThat(restoredOrders(null)).isEqualTo(orders);
+    }
+
+    @Test
     void a_restore_that_is_not_whole_must_be_accepted() throws Exception {
         try (ArchivedServer server = serve("data")) {
             slowBases = "north";
