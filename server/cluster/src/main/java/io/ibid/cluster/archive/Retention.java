@@ -18,8 +18,11 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Deletes the generations that no restore within the retention needs. Every timeline of every database is trimmed to
- * its newest base before the cutoff, so neither a drop nor a restore prolongs the life of erased data. The rest of
- * another timeline or of a dropped database goes once a later state from before the cutoff is archived. Used once.
+ * its newest base before the cutoff, so neither a drop nor a restore prolongs the life of erased data. Used once.
+ *
+ * <p>Another server's timeline, or that of a dropped database, loses that last base too once it is superseded: it has
+ * ended before the cutoff, and a timeline with a base before the cutoff has outlived it by more than two upkeep
+ * intervals. For a dropped database, the timelines of the main one count.
  */
 final class Retention {
     private static final Logger LOG = LoggerFactory.getLogger(Retention.class);
@@ -73,8 +76,8 @@ final class Retention {
     }
 
     /**
-     * Returns the latest time, up to the cutoff, at which a timeline with a base is known to have outlived the others.
-     * An idle database rewrites its descriptor only at intervals, so a shorter lead proves nothing.
+     * Returns the time before which a timeline must have ended to be superseded. The lead is two upkeep intervals,
+     * because an idle database rewrites its descriptor only once in each, and so may seem to have ended earlier.
      */
     private long supersededBeforeUs(List<Generation> generations) {
         return byTimeline(generations).stream()

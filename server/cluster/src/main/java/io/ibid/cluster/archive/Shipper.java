@@ -20,8 +20,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Decides what one database uploads: the spool's files as segments, a base after a gap and at intervals, and the
  * descriptor of its generation. A round that fails can be repeated. It needs neither the database's loop nor its write
- * lock, so a writer may wait for it. Confined to the archiver's thread, but for {@link #lastBase}
- * and {@link #findLoss}.
+ * lock, so a writer may wait for it. Confined to the archiver's thread, but any thread may call {@link #lastBase}, and
+ * the checks of the chain run on the archive's upkeep thread.
  */
 final class Shipper {
     private static final Logger LOG = LoggerFactory.getLogger(Shipper.class);

@@ -26,9 +26,9 @@ import java.util.stream.Stream;
 /**
  * Replaces the store of a damaged folder with a new one that holds its intact data. Used once.
  *
- * <p>Nothing is deleted: the old store moves to {@code ibid_damaged-N}, together with links to the attachment files.
- * The new store is built beside the old one and replaces it last, so a salvage that fails or is killed can be run
- * again.
+ * <p>The old store moves to {@code ibid_damaged-N}, together with links to the attachment files. The archive's spool is
+ * deleted, because the new store does not continue its writes. The new store is built beside the old one and replaces
+ * it last, so a salvage that fails or is killed can be run again.
  */
 public final class Salvage {
     private static final String STORE = DatabaseDirectory.STORE;
