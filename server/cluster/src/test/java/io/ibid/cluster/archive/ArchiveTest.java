@@ -73,6 +73,9 @@ final class ArchiveTest {
     /** While this is not null, the uploads of the bases whose names begin with it hang. */
     private volatile @Nullable String slowBases;
 
+    /** This object is deleted just before the server next lists its file, so that no rewrite undoes the loss. */
+    private volatile @Nullable Path doomed;
+
     /** A folder that can fail and hang. */
     private final class Unreliable implements ObjectStore {
         private final FolderStore folder = new FolderStore(root.resolve("archive"));
@@ -108,6 +111,11 @@ final class ArchiveTest {
 
         @Override
         public Page list(String prefix, String position) {
+            Path lost = doomed;
+            if (lost != null && lost.getParent().endsWith(prefix)) {
+                doomed = null;
+                folder.delete(prefix + lost.getFileName());
+            }
             return reach().list(prefix, position);
         }
 
@@ -767,7 +775,6 @@ final class ArchiveTest {
             slowBases = MAIN;
             try {
                 loseMainDescriptor(server);
-                Wait.until(() -> server.archive(MAIN).archivedCommit() == 0);
                 Duration lagOfMain = server.archive(MAIN).status().lag();
                 assertThat(north.status().lag()).isGreaterThanOrEqualTo(lagOfMain);
                 assertThat(north.flush()).isNotDone();
@@ -780,14 +787,12 @@ final class ArchiveTest {
         }
     }
 
-    /** Deletes the main database's descriptor until the server notices, since a rewrite may undo a deletion. */
+    /** Deletes the main database's descriptor, and waits until the server has begun the next generation. */
     private void loseMainDescriptor(ArchivedServer server) throws Exception {
         Path descriptor = files("generations/shop.0").getLast();
-        for (int number = 1; files("generations/shop.0").stream().allMatch(descriptor::equals); number++) {
-            Files.deleteIfExists(descriptor);
-            server.order(MAIN, number);
-            Wait.until(() -> server.archive(MAIN).status().pendingBytes() == 0);
-        }
+        doomed = descriptor;
+        server.order(MAIN, 1);
+        Wait.until(() -> !files("generations/shop.0").stream().allMatch(descriptor::equals));
     }
 
     @Test
@@ -795,7 +800,8 @@ final class ArchiveTest {
     void with_archive_sync_further_databases_delay_neither_the_start_nor_the_stop_during_the_main_base()
             throws Exception {
         Path data = root.resolve("data");
-        List<String> ids = Stream.of(1, 2, 3, 4, 5, 6, 7, 8).map(n -> "north" + n).toList();
+        List<String> ids =
+                Stream.of(1, 2, 3, 4, 5, 6, 7, 8).map(n -> "north" + n).toList();
         try (ArchivedServer server = new ArchivedServer(data, null, null)) {
             for (String id : ids) {
                 server.server.databases().create(id);
@@ -872,14 +878,13 @@ final class ArchiveTest {
         }
         List<Path> bases = files("bases");
         assertThat(bases).hasSize(2);
-        List<Integer> orders = restoredOrders(null);
 
         retention = Duration.ofSeconds(1);
         try (ArchivedServer server = serve("data")) {
             Wait.until(() -> !Files.exists(bases.getFirst()));
             server.flush();
         }
-        assertThat(restoredOrders(null)).isEqualTo(orders);
+        assertThat(restoredOrders(null)).containsExactly(1);
     }
 
     @Test
