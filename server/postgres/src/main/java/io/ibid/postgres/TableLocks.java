@@ -13,6 +13,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
 
 /** The last resort of a commit that can neither be divided, nor pass the other writers of its tables. Stateless. */
@@ -30,42 +31,55 @@ final class TableLocks {
             WHERE database = (SELECT oid FROM pg_catalog.pg_database WHERE datname = pg_catalog.current_database())
               AND mode IN ('RowShareLock', 'RowExclusiveLock') AND pid IS DISTINCT FROM pg_catalog.pg_backend_pid()""";
 
+    private record Watched(boolean haveAllEnded, long lastEndMs) {}
+
     private TableLocks() {}
 
     /**
      * Keeps other writers out of the tables until the open transaction ends; readers continue. New writers queue behind
      * the request, so this first watches the present ones end, and locks nothing if one of them stays. Their duration
-     * also limits each later wait of the transaction for a lock.
+     * alone limits the wait for the tables.
      *
-     * @param othersMs how long to watch the writers of other tables. Those that end meanwhile count for that limit too,
-     *     so that the transaction outlasts the queue for a row that a trigger needs
+     * @param othersMs how long to watch the writers of all tables before that. Those that end meanwhile raise the limit
+     *     of each later wait for a lock, so that the transaction outlasts the queue for a row that a trigger needs
      */
     static void acquireUnlessHeld(Connection sql, Collection<Table> tables, long othersMs)
             throws SQLException, InterruptedException {
         Object oids = tables.stream().map(table -> Long.toString(table.oid())).toArray(String[]::new);
-        long startNs = System.nanoTime();
-        long waitedMs = 0;
-        long longestMs = 0;
-        Set<String> writers = new HashSet<>(Sql.strings(sql, WRITERS, oids));
-        Set<String> others = new HashSet<>(Sql.strings(sql, ALL_WRITERS));
-        while (!writers.isEmpty() || (!others.isEmpty() && waitedMs < othersMs)) {
-            if (CONNECTOR_PATIENCE_MS.isExceededBy(waitedMs)) {
-                return;
-            }
-            Thread.sleep(POLL_MS);
-            boolean hasWriterEnded = writers.retainAll(Sql.strings(sql, WRITERS, oids));
-            boolean hasOtherEnded = others.retainAll(Sql.strings(sql, ALL_WRITERS));
-            waitedMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
-            longestMs = hasWriterEnded || hasOtherEnded ? waitedMs : longestMs;
+        Watched all = watch(sql, waitedMs -> waitedMs >= othersMs, ALL_WRITERS);
+        Watched own = watch(sql, CONNECTOR_PATIENCE_MS::isExceededBy, WRITERS, oids);
+        if (!own.haveAllEnded()) {
+            return;
         }
         // A fixed order could be the opposite of the application's, and deadlock in every attempt.
         List<Table> shuffled = new ArrayList<>(tables);
         Collections.shuffle(shuffled);
-        Sql.execute(sql, "SET LOCAL lock_timeout = " + (Pusher.LOCK_TIMEOUT_MS + 2 * longestMs));
+        outlast(sql, own.lastEndMs());
         Sql.execute(
                 sql,
                 shuffled.stream()
                         .map(Table::sqlName)
                         .collect(Collectors.joining(", ", "LOCK TABLE ", " IN EXCLUSIVE MODE")));
+        outlast(sql, Math.max(own.lastEndMs(), all.lastEndMs()));
+    }
+
+    /** Waits until the transactions that a query returns now have ended, or the time is up. */
+    private static Watched watch(Connection sql, LongPredicate isTimeUp, String query, Object... arguments)
+            throws SQLException, InterruptedException {
+        long startNs = System.nanoTime();
+        long waitedMs = 0;
+        long lastEndMs = 0;
+        Set<String> open = new HashSet<>(Sql.strings(sql, query, arguments));
+        while (!open.isEmpty() && !isTimeUp.test(waitedMs)) {
+            Thread.sleep(POLL_MS);
+            boolean hasOneEnded = open.retainAll(Sql.strings(sql, query, arguments));
+            waitedMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
+            lastEndMs = hasOneEnded ? waitedMs : lastEndMs;
+        }
+        return new Watched(open.isEmpty(), lastEndMs);
+    }
+
+    private static void outlast(Connection sql, long transactionMs) throws SQLException {
+        Sql.execute(sql, "SET LOCAL lock_timeout = " + (Pusher.LOCK_TIMEOUT_MS + 2 * transactionMs));
     }
 }
