@@ -11,7 +11,8 @@ import java.util.List;
  *
  * @param uploads in a first copy, the collections whose documents become rows
  * @param startedMs tells the rejections of this resync from those of others
- * @param lastKeys in a first copy, the key of the last copied row of each table that has one, by collection
+ * @param lastKeys in a first copy, the last copied key of each table that has one, with the version of its order, by
+ *     collection
  */
 record CopyPlan(Kind kind, List<String> uploads, long startedMs, Value.Struct lastKeys) {
 

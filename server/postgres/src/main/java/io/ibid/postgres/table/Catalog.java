@@ -27,6 +27,11 @@ public final class Catalog {
             JOIN pg_catalog.pg_attribute ON attrelid = conrelid AND attnum = ANY (conkey)
             WHERE contype = 'p' AND conrelid = ?::oid ORDER BY pg_catalog.array_position(conkey, attnum)""";
 
+    /** A new key or collation replaces the constraint. REINDEX, which follows an update of a collation, replaces the file. */
+    private static final String KEY_VERSION = """
+            SELECT pg_catalog.concat(oid, '/', pg_catalog.pg_relation_filenode(conindid)) FROM pg_catalog.pg_constraint
+            WHERE contype = 'p' AND conrelid = ?::oid""";
+
     /** A default partition without siblings has no constraint. */
     private static final String PARTITION_CONSTRAINTS = """
             SELECT coalesce(pg_catalog.pg_get_partition_constraintdef(oid), 'true') FROM pg_catalog.pg_class
@@ -129,6 +134,11 @@ public final class Catalog {
         return table.key().stream()
                 .sorted(Comparator.comparingInt(column -> names.indexOf(column.name())))
                 .toList();
+    }
+
+    /** Returns a string that changes whenever the order of a table's keys may have changed. */
+    public static String keyVersion(Connection connection, Table table) throws SQLException {
+        return String.join("", Sql.strings(connection, KEY_VERSION, table.oid()));
     }
 
     /** Returns the SQL, as PostgreSQL spells it, that selects the rows of the partitions with these files. */

@@ -47,7 +47,8 @@ public final class Copy {
         /**
          * Settles the differences between these rows and their documents, durably.
          *
-         * @param lastKey the {@link Table#keyTexts} of the last row, or none if the rows are absent
+         * @param lastKey the {@link Table#keyTexts} of the last row and then the {@link Catalog#keyVersion}, or none
+         *     if the rows are absent
          */
         void reconcile(Table table, List<RowImage> rows, List<String> lastKey)
                 throws SQLException, InterruptedException;
@@ -121,15 +122,20 @@ public final class Copy {
     /** Uses COPY, which delivers row by row. A cursor would fetch a fixed number of rows, whatever their size. */
     private static void reportRows(Connection sql, Table table, Documents documents)
             throws SQLException, InterruptedException {
-        CopyReader lines =
-                lines(sql, table, table.selectAfter("true", Catalog.keyOrder(sql, table), documents.lastKey(table)));
+        String version = Catalog.keyVersion(sql, table);
+        List<String> earlier = documents.lastKey(table);
+        // In another order, the rows before the last key are not those that were copied.
+        boolean resumes = !earlier.isEmpty() && earlier.getLast().equals(version);
+        List<String> after = resumes ? earlier.subList(0, earlier.size() - 1) : List.of();
+        CopyReader lines = lines(sql, table, table.selectAfter("true", Catalog.keyOrder(sql, table), after));
         List<String> lastKey = List.of();
         List<RowImage> batch = new ArrayList<>();
         long batchBytes = 0;
         for (byte[] line = lines.read(true); line != null; line = lines.read(true)) {
             List<@Nullable String> values = values(line);
             batch.add(table.image(values));
-            lastKey = table.keyTexts(values);
+            lastKey = new ArrayList<>(table.keyTexts(values));
+            lastKey.add(version);
             batchBytes += line.length;
             if (batch.size() == BATCH_ROWS || batchBytes >= BATCH_BYTES) {
                 report(table, batch, lastKey, documents);

@@ -16,6 +16,7 @@ public final class Pages {
     private final Table table;
     private final String condition;
     private final List<Column> order;
+    private String keyVersion;
     private List<String> lastKey = List.of();
 
     /** Follows the size of the last page, since rows beyond the limit of bytes are transferred in vain. */
@@ -27,9 +28,10 @@ public final class Pages {
         this.table = table;
         this.condition = condition;
         this.order = Catalog.keyOrder(sql, table);
+        this.keyVersion = Catalog.keyVersion(sql, table);
     }
 
-    /** Returns the next rows, or none at the end. */
+    /** Returns the next rows, or none at the end. The rows begin again if the order of the keys may have changed. */
     public List<RowImage> next() throws SQLException {
         String query = table.selectAfter(condition, order, lastKey) + " LIMIT " + rowsMax;
         CopyReader lines = Copy.lines(sql, table, query);
@@ -42,6 +44,12 @@ public final class Pages {
                 lastKey = table.keyTexts(values);
                 bytes += line.length;
             }
+        }
+        String version = Catalog.keyVersion(sql, table);
+        if (!version.equals(keyVersion)) {
+            keyVersion = version;
+            lastKey = List.of();
+            return next();
         }
         rowsMax = Math.clamp(2L * rows.size(), 1, Copy.BATCH_ROWS);
         return rows;
