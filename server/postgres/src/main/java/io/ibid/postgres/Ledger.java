@@ -47,9 +47,6 @@ final class Ledger {
     /** An actor begins with its author, which outlasts a restart. */
     private static final int AUTHOR_BYTES = 12;
 
-    /** The next byte tells a connector's actors from those of the same author's statements; see {@link Author}. */
-    private static final int CONNECTOR_BYTES = AUTHOR_BYTES + 1;
-
     private static final String END_SHARED_ACTORS =
             "UPDATE ibid.ledger SET hlc = ? WHERE connector = ? AND key = ? AND hlc = " + Long.MAX_VALUE;
 
@@ -144,8 +141,7 @@ final class Ledger {
 
     /** Whether the entry of one of the connector's present actors covers this actor. */
     private boolean isOfConnector(Actor actor) {
-        return store.actors().stream()
-                .anyMatch(own -> Arrays.equals(own.bytes(), 0, CONNECTOR_BYTES, actor.bytes(), 0, CONNECTOR_BYTES));
+        return store.actors().stream().map(Author::prefixOf).anyMatch(Author.prefixOf(actor)::equals);
     }
 
     /** Returns the changes without the writes that earlier transactions have pushed. Only a merge can bring those. */
@@ -159,7 +155,7 @@ final class Ledger {
                     keys.add(keyOf(event.key(), write));
                     keys.addAll(authors.computeIfAbsent(
                             write.dot().actor(),
-                            actor -> List.of(keyOf(actor, CONNECTOR_BYTES), keyOf(actor, AUTHOR_BYTES))));
+                            actor -> List.of(keyOf(actor, AUTHOR_BYTES))));
                 }
             }
         }
@@ -234,7 +230,7 @@ final class Ledger {
         Set<Actor> actors = new HashSet<>(store.actors());
         actors.removeAll(recordedActors);
         Map<UUID, Entry> entries = new HashMap<>();
-        actors.forEach(actor -> entries.put(keyOf(actor, CONNECTOR_BYTES), Entry.EVERYTHING));
+        actors.forEach(actor -> entries.put(keyOf(actor, AUTHOR_BYTES), Entry.EVERYTHING));
         upsert(sql, entries, false);
         for (Actor actor : actors) {
             endSharedActors(sql, actor);
@@ -251,7 +247,7 @@ final class Ledger {
             try (PreparedStatement update = sql.prepareStatement(END_SHARED_ACTORS)) {
                 update.setLong(1, HybridClock.at(store.latestClockMs()));
                 update.setString(2, slot);
-                update.setObject(3, keyOf(actor, AUTHOR_BYTES));
+                update.setObject(3, keyOf(new Author(actor).connector().name(), AUTHOR_BYTES));
                 update.executeUpdate();
             }
         }

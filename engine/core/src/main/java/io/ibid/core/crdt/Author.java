@@ -24,8 +24,8 @@ import java.util.function.Predicate;
  *       an earlier one ({@link #actorFor}).
  * </ul>
  *
- * <p>A server's connectors write under actors of their own ({@link #connectorActorFor}). When a device brings lost writes
- * back, a connector can thus tell the values of its source from those of the server's statements.
+ * <p>A server's connectors write under a name of their own ({@link #connector}). When a device brings lost writes back, a
+ * connector can thus tell the values of its source from those of the server's statements.
  *
  * <p>See docs/internals/decisions/rollbacks.md.
  *
@@ -34,8 +34,8 @@ import java.util.function.Predicate;
 public record Author(Actor name) {
     private static final long OPENING_BITS = 0xffff_ffffL;
 
-    /** These bits of the opening's id are all set in a connector's actor, and in no other. */
-    private static final int CONNECTOR_MARK = 0xff00_0000;
+    /** The last bit of an author's 12 bytes. Its connectors have the opposite value there. */
+    private static final long CONNECTOR_BIT = OPENING_BITS + 1;
 
     /** Returns the author of a device's store in one epoch. It differs whenever one of the three arguments does. */
     public static Author derive(byte[] devicePublicKey, byte[] storeId, long epoch) {
@@ -52,6 +52,14 @@ public record Author(Actor name) {
     }
 
     /**
+     * Returns the name under which this author's connectors write, or the reverse. The two names have a share of actors
+     * each. Otherwise they count as one author, and have one stub.
+     */
+    public Author connector() {
+        return new Author(new Actor(name.high(), name.low() ^ CONNECTOR_BIT));
+    }
+
+    /**
      * Returns a test for the actors of a device's store: those of its first epochs, each with the given number of
      * successors.
      */
@@ -60,10 +68,15 @@ public record Author(Actor name) {
         for (long epoch = 0; epoch < epochs; epoch++) {
             Author author = derive(devicePublicKey, storeId, epoch);
             for (int i = 0; i <= successors; i++, author = author.successor()) {
-                prefixes.add(prefixOf(author.name));
+                prefixes.add(leastOwned(author.name));
             }
         }
-        return actor -> prefixes.contains(prefixOf(actor));
+        return actor -> prefixes.contains(leastOwned(actor));
+    }
+
+    /** Returns the least actor that this one's author {@link #owns}. */
+    private static Actor leastOwned(Actor actor) {
+        return new Actor(actor.high(), actor.low() & ~(OPENING_BITS | CONNECTOR_BIT));
     }
 
     /** Returns the bytes that an actor shares with all other actors of its author, padded with zeros. */
@@ -78,20 +91,18 @@ public record Author(Actor name) {
 
     /** Returns this author's actor in one opening of its store. */
     public Actor actor(int opening) {
-        return withId((opening & CONNECTOR_MARK) == CONNECTOR_MARK ? opening & Integer.MAX_VALUE : opening);
+        return Ablation.ONEACTOR.isOn()
+                ? name
+                : new Actor(name.high(), name.low() & ~OPENING_BITS | opening & OPENING_BITS);
     }
 
-    /** Returns the actor of this author's connectors in one opening of its store. */
-    public Actor connectorActor(int opening) {
-        return withId(opening | CONNECTOR_MARK);
-    }
-
-    private Actor withId(int id) {
-        return Ablation.ONEACTOR.isOn() ? name : new Actor(name.high(), name.low() & ~OPENING_BITS | id & OPENING_BITS);
-    }
-
+    /** Whether an actor is one of this author or of its {@link #connector}. */
     public boolean owns(Actor actor) {
-        return actor.high() == name.high() && ((actor.low() ^ name.low()) & ~OPENING_BITS) == 0;
+        return matches(actor, OPENING_BITS | CONNECTOR_BIT);
+    }
+
+    private boolean matches(Actor actor, long ignoredBits) {
+        return actor.high() == name.high() && ((actor.low() ^ name.low()) & ~ignoredBits) == 0;
     }
 
     /**
@@ -102,19 +113,13 @@ public record Author(Actor name) {
      * the same actor.
      */
     public Actor actorFor(VersionVector document, int opening) {
-        return ownOrDrawn(document, actor(opening), opening, firstIndex(document), connectorIndex(document));
-    }
-
-    /** Like {@link #actorFor}, for a connector. The two kinds of actors have a share each, and never mix. */
-    public Actor connectorActorFor(VersionVector document, int opening) {
-        int first = connectorIndex(document);
-        return ownOrDrawn(document, connectorActor(opening), opening, first, endIndex(document, first));
-    }
-
-    private static Actor ownOrDrawn(VersionVector document, Actor own, int opening, int first, int end) {
-        int count = end - first;
-        return document.indexOf(own) < 0
-                        && StoreThreshold.OWN_ACTORS_TIMES_ALL.isReachedBy((long) count * document.size())
+        Actor own = actor(opening);
+        if (document.indexOf(own) >= 0) {
+            return own;
+        }
+        int first = firstIndex(document);
+        int count = endIndex(document, first) - first;
+        return StoreThreshold.OWN_ACTORS_TIMES_ALL.isReachedBy((long) count * document.size())
                 ? document.actor(first + (int) ((opening & OPENING_BITS) % count))
                 : own;
     }
@@ -125,19 +130,21 @@ public record Author(Actor name) {
      * one can only come from a copy of the store.
      */
     public long lastEvent(VersionVector document, int opening) {
-        int connectors = connectorIndex(document);
+        Author connector = connector();
+        boolean hasOwnEvent = document.get(actor(opening)) != 0 || document.get(connector.actor(opening)) != 0;
         return HybridClock.max(
-                ownOrLatest(document, actor(opening), firstIndex(document), connectors),
-                ownOrLatest(document, connectorActor(opening), connectors, endIndex(document, connectors)));
+                lastEventOfName(document, opening, hasOwnEvent),
+                connector.lastEventOfName(document, opening, hasOwnEvent));
     }
 
-    private static long ownOrLatest(VersionVector document, Actor own, int first, int end) {
-        long last = document.get(own);
-        if (last != 0) {
-            return last;
+    /** An opening that draws its actor under one name may have written any of that name's events. */
+    private long lastEventOfName(VersionVector document, int opening, boolean hasOwnEvent) {
+        if (hasOwnEvent && actorFor(document, opening).equals(actor(opening))) {
+            return document.get(actor(opening));
         }
-        for (int i = first; i < end; i++) {
-            last = HybridClock.max(last, document.hlc(i));
+        long last = 0;
+        for (int first = firstIndex(document), end = endIndex(document, first); first < end; first++) {
+            last = HybridClock.max(last, document.hlc(first));
         }
         return last;
     }
@@ -146,12 +153,16 @@ public record Author(Actor name) {
      * Whether the document has the event that {@link #lastEvent} has returned for another version of it; true for 0.
      */
     public boolean hasEvent(VersionVector document, long hlc) {
+        return hlc == 0 || hasEventOfName(document, hlc) || connector().hasEventOfName(document, hlc);
+    }
+
+    private boolean hasEventOfName(VersionVector document, long hlc) {
         for (int first = firstIndex(document), end = endIndex(document, first); first < end; first++) {
             if (document.hlc(first) == hlc) {
                 return true;
             }
         }
-        return hlc == 0;
+        return false;
     }
 
     /**
@@ -165,22 +176,13 @@ public record Author(Actor name) {
 
     /** A version vector is sorted, so the actors of one author are adjacent. */
     private int firstIndex(VersionVector document) {
-        return indexFrom(document, prefixOf(name));
-    }
-
-    /** The actors of an author's connectors are its last ones. */
-    private int connectorIndex(VersionVector document) {
-        return indexFrom(document, new Actor(name.high(), prefixOf(name).low() | CONNECTOR_MARK & OPENING_BITS));
-    }
-
-    private static int indexFrom(VersionVector document, Actor least) {
-        int index = document.indexOf(least);
+        int index = document.indexOf(prefixOf(name));
         return index < 0 ? -index - 1 : index;
     }
 
     private int endIndex(VersionVector document, int first) {
         int end = first;
-        while (end < document.size() && owns(document.actor(end))) {
+        while (end < document.size() && matches(document.actor(end), OPENING_BITS)) {
             end++;
         }
         return end;

@@ -61,6 +61,30 @@ class AuthorTest {
     }
 
     @Test
+    void without_a_connector_no_id_of_an_opening_is_special() {
+        for (int firstByte = 0; firstByte < 256; firstByte++) {
+            int id = firstByte << 24 | 7;
+            Actor earlier = new Actor(
+                    AUTHOR.name().high(), Author.prefixOf(AUTHOR.name()).low() | id & 0xffff_ffffL);
+            VersionVector ofCopy = VersionVector.of(earlier, 20);
+            VersionVector both = ofCopy.with(new Dot(10, AUTHOR.actor(1)));
+            VersionVector full = ofCopy;
+            for (int opening = 1; opening < 128; opening++) {
+                full = full.with(new Dot(20 + opening, AUTHOR.actor(opening << 8)));
+            }
+            Set<Actor> drawn = new HashSet<>();
+            for (int opening = 1_000_000; opening < 1_000_128; opening++) {
+                drawn.add(AUTHOR.actorFor(full, opening));
+            }
+
+            assertThat(AUTHOR.lastEvent(both, 1)).isEqualTo(10);
+            assertThat(AUTHOR.lastEvent(both, 2)).isEqualTo(20);
+            assertThat(AUTHOR.actorFor(VersionVector.EMPTY, id)).isEqualTo(earlier);
+            assertThat(drawn).hasSize(128).contains(earlier);
+        }
+    }
+
+    @Test
     void a_sole_writer_adds_128_actors_and_then_draws_among_all_of_them() {
         VersionVector document = afterOpenings(1, 300);
         Set<Actor> drawn = new HashSet<>();
@@ -82,7 +106,7 @@ class AuthorTest {
             Actor statement = AUTHOR.actorFor(document, opening);
             document = document.with(new Dot(document.maxHlc() + 1, statement));
             assertThat(AUTHOR.lastEvent(document, opening)).isEqualTo(document.maxHlc());
-            Actor connector = AUTHOR.connectorActorFor(document, opening);
+            Actor connector = AUTHOR.connector().actorFor(document, opening);
             document = document.with(new Dot(document.maxHlc() + 1, connector));
             assertThat(AUTHOR.lastEvent(document, opening)).isEqualTo(document.maxHlc());
             ofStatements.add(statement);
@@ -90,8 +114,25 @@ class AuthorTest {
         }
 
         assertThat(document.size()).isBetween(180, 184);
-        assertThat(ofConnector).allMatch(actor -> AUTHOR.owns(actor) && actor.bytes()[12] == -1);
-        assertThat(ofStatements).allMatch(actor -> AUTHOR.owns(actor) && actor.bytes()[12] != -1);
+        assertThat(ofConnector).allMatch(AUTHOR::owns).allMatch(Author.actorsOf(new byte[] {1}, STORE, 1, 0));
+        assertThat(ofConnector)
+                .map(Author::prefixOf)
+                .containsOnly(Author.prefixOf(AUTHOR.connector().name()));
+        assertThat(ofStatements).map(Author::prefixOf).containsOnly(Author.prefixOf(AUTHOR.name()));
+        assertThat(ofStatements).doesNotContainAnyElementsOf(ofConnector);
+    }
+
+    @Test
+    void an_author_and_its_connector_have_one_last_event() {
+        VersionVector ofStatement = VersionVector.of(AUTHOR.actor(1), 10);
+        VersionVector both = ofStatement.with(new Dot(20, AUTHOR.connector().actor(1)));
+        VersionVector withCopy = ofStatement.with(new Dot(20, AUTHOR.connector().actor(2)));
+
+        assertThat(AUTHOR.needsSuccessor(ofStatement, AUTHOR.lastEvent(both, 1)))
+                .isTrue();
+        assertThat(AUTHOR.needsSuccessor(both, AUTHOR.lastEvent(both, 1))).isFalse();
+        assertThat(AUTHOR.lastEvent(withCopy, 1)).isEqualTo(10);
+        assertThat(AUTHOR.lastEvent(withCopy, 3)).isEqualTo(20);
     }
 
     @Test

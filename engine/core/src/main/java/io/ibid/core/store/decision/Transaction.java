@@ -520,7 +520,7 @@ public final class Transaction implements Target {
     }
 
     private Actor actorFor(Author writing, VersionVector vv) {
-        return isOfConnector ? writing.connectorActorFor(vv, opening) : writing.actorFor(vv, opening);
+        return (isOfConnector ? writing.connector() : writing).actorFor(vv, opening);
     }
 
     /** Returns the actor of the event that was begun last. Before the first, it is the actor for a new document. */

@@ -22,23 +22,32 @@ final class Authors {
     static List<Value.Struct> rows(Published now, List<PeerStatus> remotePeers) {
         List<Value.Struct> rows = new ArrayList<>();
         Metadata.Identity local = now.image().identity();
+        Set<Actor> present = prefixes(now.image().names().actors);
         for (long epoch = 0; epoch <= local.epoch(); epoch++) {
             Author author = Author.derive(local.deviceKey(), local.storeId().bytes(), epoch);
             rows.add(row(author, PeerKey.of(local.deviceKey()), true));
+            if (isAmong(present, author.connector())) {
+                rows.add(row(author.connector(), PeerKey.of(local.deviceKey()), true));
+            }
         }
-        Set<Actor> present = prefixes(now.image().names().actors);
         for (PeerStatus peer : remotePeers) {
             // A remote peer does not report its epoch. The list ends before the first later epoch that has written
             // nothing here.
             for (long epoch = 0; ; epoch++) {
                 Author author = Author.derive(peer.key().bytes(), peer.storeId().bytes(), epoch);
-                if (epoch > 0 && !present.contains(Author.prefixOf(author.name()))) {
+                if (isAmong(present, author.connector())) {
+                    rows.add(row(author.connector(), peer.key(), false));
+                } else if (epoch > 0 && !isAmong(present, author)) {
                     break;
                 }
                 rows.add(row(author, peer.key(), false));
             }
         }
         return rows;
+    }
+
+    private static boolean isAmong(Set<Actor> prefixes, Author author) {
+        return prefixes.contains(Author.prefixOf(author.name()));
     }
 
     private static Set<Actor> prefixes(Dictionary<Actor> actors) {
