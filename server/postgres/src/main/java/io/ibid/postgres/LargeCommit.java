@@ -16,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
@@ -30,9 +31,25 @@ import org.jspecify.annotations.Nullable;
 final class LargeCommit {
     /**
      * Limits the transaction, since its confirmation keeps the id of each document in memory. A commit has needed more
-     * of the heap for each of its documents, so only the events of a resync can reach this number.
+     * of the heap for each of its documents, so only the events of a copy and the writes made during it can
+     * reach this number.
      */
     private static final long EVENTS_MAX = Runtime.getRuntime().maxMemory() / 512;
+
+    /** Which events wait for another attempt. Each stage begins when the one before it makes no more progress. */
+    private enum Stage {
+        /** As in the next stage, and a copy's deletions wait too: they precede the events that move a child away. */
+        BEFORE_DELETIONS,
+
+        /**
+         * An event waits behind an unapplied one of its document. A write that deletes waits behind any, since its
+         * cascade may reach that event's row.
+         */
+        WAITING,
+
+        /** No event waits, so each makes an earlier refusal of its document final. */
+        FINAL
+    }
 
     private interface PartAction {
         void run(List<PendingChange> part) throws SQLException;
@@ -45,6 +62,12 @@ final class LargeCommit {
     private final long end;
     private final Set<String> collections;
     private final Map<Long, Refusal> refusals = new HashMap<>();
+
+    /** See {@link Ledger#findPushed}. It is filled before the first attempt, so that no event is its own repeat. */
+    private final Map<Long, List<Ledger.@Nullable Entry>> pushed = new HashMap<>();
+
+    /** The updates that have found no row. If the copy inserts that row later, the insert includes their values. */
+    private final Map<DocumentKey, List<Long>> withoutRow = new HashMap<>();
 
     private LargeCommit(
             Session session,
@@ -108,12 +131,18 @@ final class LargeCommit {
 
     /** Applies the events in the open transaction, retries the refused ones while that helps, and records the rest. */
     void apply(Connection sql) throws SQLException {
-        Set<Long> left = retry(sql, attempt(sql, sequence -> true, true));
-        if (!refusals.keySet().containsAll(left)) {
-            // Some events still wait behind a refusal that nothing lifts.
-            retry(sql, attempt(sql, left::contains, false));
+        forEachPart(sequence -> true, part -> {
+            pushed.putAll(session.ledger().findPushed(sql, part));
+            session.ledger().record(sql, part);
+        });
+        LongPredicate isLeft = sequence -> true;
+        for (Stage stage : Stage.values()) {
+            Set<Long> left = retry(sql, attempt(sql, isLeft, stage), stage);
+            if (refusals.keySet().containsAll(left)) {
+                break;
+            }
+            isLeft = left::contains;
         }
-        forEachPart(sequence -> true, part -> session.ledger().record(sql, part));
         forEachPart(refusals::containsKey, part -> {
             Map<PendingChange, Refusal> rejected = new HashMap<>();
             part.forEach(change -> rejected.put(change, Objects.requireNonNull(refusals.get(change.sequence()))));
@@ -122,51 +151,73 @@ final class LargeCommit {
     }
 
     /** Attempts events again while they become fewer, and returns those that are left. */
-    private Set<Long> retry(Connection sql, Set<Long> sequences) throws SQLException {
+    private Set<Long> retry(Connection sql, Set<Long> sequences, Stage stage) throws SQLException {
         Set<Long> left = sequences;
         for (int before = Integer.MAX_VALUE; !left.isEmpty() && left.size() < before; ) {
             before = left.size();
-            left = attempt(sql, left::contains, true);
+            left = attempt(sql, left::contains, stage);
         }
         return left;
     }
 
-    /**
-     * Attempts events in their order, and returns those that another attempt may apply.
-     *
-     * @param waits whether an event waits behind a refused one of its document. Otherwise it makes that refusal final
-     */
-    private Set<Long> attempt(Connection sql, LongPredicate isIncluded, boolean waits) throws SQLException {
+    /** Attempts events in their order, and returns those that another attempt may apply. */
+    private Set<Long> attempt(Connection sql, LongPredicate isIncluded, Stage stage) throws SQLException {
         Set<Long> left = new HashSet<>();
         long resyncedMs = session.store().configuration().resyncedMs();
-        Map<DocumentKey, Long> refused = new HashMap<>();
+        Map<DocumentKey, Long> unapplied = new HashMap<>();
         forEachPart(isIncluded, part -> {
             List<PendingChange> ready = new ArrayList<>();
             for (PendingChange change : part) {
-                if (waits && refused.containsKey(change.key())) {
+                refusals.remove(change.sequence());
+                if (waits(change.change().event(), stage, unapplied.keySet())) {
                     left.add(change.sequence());
+                    unapplied.putIfAbsent(change.key(), change.sequence());
                 } else {
-                    refused.remove(change.key());
-                    refusals.remove(change.sequence());
+                    unapplied.remove(change.key());
                     ready.add(change);
+                    if (change.commit() == Reconciler.COMMIT
+                            && change.change().event().before() == null) {
+                        withoutRow.getOrDefault(change.key(), List.of()).forEach(refusals::remove);
+                    }
                 }
             }
-            new PushBatch(sql, session.ledger().withoutRepeats(sql, ready), resyncedMs)
+            new PushBatch(sql, Repeats.remove(ready, pushed), resyncedMs)
                     .apply()
                     .forEach((change, refusal) -> {
                         refusals.put(change.sequence(), refusal);
                         if (refusal.mayDependOnOtherRows()) {
-                            refused.put(change.key(), change.sequence());
+                            unapplied.put(change.key(), change.sequence());
+                        } else if (refusal.equals(Refusal.NO_ROW)) {
+                            withoutRow
+                                    .computeIfAbsent(change.key(), any -> new ArrayList<>())
+                                    .add(change.sequence());
                         }
                     });
         });
-        left.addAll(refused.values());
+        left.addAll(unapplied.values());
         return left;
     }
 
-    /** A part has at most one event of each document, because a {@link PushBatch} retries events in any order. */
+    private static boolean waits(ConnectorEvent event, Stage stage, Set<DocumentKey> unapplied) {
+        if (stage == Stage.FINAL) {
+            return false;
+        }
+        if (deletesByWrite(event)) {
+            return !unapplied.isEmpty();
+        }
+        return unapplied.contains(event.key()) || (event.after() == null && stage == Stage.BEFORE_DELETIONS);
+    }
+
+    private static boolean deletesByWrite(ConnectorEvent event) {
+        return event.after() == null && event.commit() != Reconciler.COMMIT;
+    }
+
+    /**
+     * A part has at most one event of each document, because a {@link PushBatch} retries events in any order. A write
+     * that deletes shares no part with earlier commits, because it must know whether one of their events is refused.
+     */
     private void forEachPart(LongPredicate isIncluded, PartAction action) throws SQLException {
-        Map<DocumentKey, PendingChange> part = new LinkedHashMap<>();
+        SequencedMap<DocumentKey, PendingChange> part = new LinkedHashMap<>();
         long bytes = 0;
         Outbox.Position at = from.confirmed();
         while (at.sequence() < end) {
@@ -174,7 +225,11 @@ final class LargeCommit {
                 Outbox.Position next = at.after(stored);
                 if (isIncluded.test(next.sequence())) {
                     ConnectorEvent event = ConnectorEvent.decode(stored);
-                    if (part.containsKey(event.key()) || CONNECTOR_PUSH_BYTES.isReachedBy(bytes)) {
+                    boolean followsOtherCommit =
+                            !part.isEmpty() && part.firstEntry().getValue().commit() != event.commit();
+                    if (part.containsKey(event.key())
+                            || (deletesByWrite(event) && followsOtherCommit)
+                            || CONNECTOR_PUSH_BYTES.isReachedBy(bytes)) {
                         action.run(List.copyOf(part.values()));
                         part.clear();
                         bytes = 0;

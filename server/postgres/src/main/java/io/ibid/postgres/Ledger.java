@@ -44,7 +44,7 @@ final class Ledger {
 
     private static final int KEPT_DAYS = 90;
 
-    /** An actor begins with its author, which outlasts a restart. */
+    /** An actor begins with its author, which outlasts a restart. A connector has its own; see {@link Author#connector}. */
     private static final int AUTHOR_BYTES = 12;
 
     private static final String END_SHARED_ACTORS =
@@ -144,47 +144,43 @@ final class Ledger {
         return store.actors().stream().map(Author::prefixOf).anyMatch(Author.prefixOf(actor)::equals);
     }
 
-    /** Returns the changes without the writes that earlier transactions have pushed. Only a merge can bring those. */
-    List<PendingChange> withoutRepeats(Connection sql, List<PendingChange> changes) throws SQLException {
+    /**
+     * Finds the writes that earlier transactions have pushed, or that earlier ones of these changes bring. Only a merge
+     * can repeat those. Returns by sequence number an entry or null for each write, unless the event has no entry.
+     */
+    Map<Long, List<@Nullable Entry>> findPushed(Connection sql, List<PendingChange> changes) throws SQLException {
         Set<UUID> keys = new HashSet<>();
-        Map<Actor, List<UUID>> authors = new HashMap<>();
+        Map<Actor, UUID> authors = new HashMap<>();
         for (PendingChange pending : changes) {
-            ConnectorEvent event = pending.change().event();
-            if (event.origin() != ConnectorEvent.Origin.STORE) {
-                for (FieldWrite write : event.writes()) {
-                    keys.add(keyOf(event.key(), write));
-                    keys.addAll(authors.computeIfAbsent(
-                            write.dot().actor(),
-                            actor -> List.of(keyOf(actor, AUTHOR_BYTES))));
-                }
+            for (FieldWrite write : mergedWrites(pending)) {
+                keys.add(keyOf(pending.key(), write));
+                keys.add(authors.computeIfAbsent(write.dot().actor(), Ledger::keyOfAuthor));
             }
         }
-        Map<UUID, Entry> found = exists && !keys.isEmpty() ? find(sql, keys) : Map.of();
-        if (found.isEmpty()) {
-            return changes;
+        if (!exists || keys.isEmpty()) {
+            return Map.of();
         }
-        return changes.stream()
-                .map(pending -> {
-                    ConnectorEvent event = pending.change().event();
-                    if (event.origin() == ConnectorEvent.Origin.STORE) {
-                        return pending;
-                    }
-                    ConnectorEvent rest = Repeats.remove(event, write -> entryFor(found, authors, event, write));
-                    return new PendingChange(
-                            pending.sequence(), new RowChange(pending.change().table(), rest));
-                })
-                .toList();
+        Map<UUID, Entry> found = find(sql, keys);
+        Map<Long, List<@Nullable Entry>> pushed = new HashMap<>();
+        for (PendingChange pending : changes) {
+            List<@Nullable Entry> entries = new ArrayList<>();
+            for (FieldWrite write : mergedWrites(pending)) {
+                Entry ofAuthor = found.get(authors.get(write.dot().actor()));
+                boolean covers =
+                        ofAuthor != null && ofAuthor.hlc() >= write.dot().hlc();
+                entries.add(covers ? ofAuthor : found.get(keyOf(pending.key(), write)));
+            }
+            if (entries.stream().anyMatch(Objects::nonNull)) {
+                pushed.put(pending.sequence(), entries);
+            }
+            addEntries(found, pending);
+        }
+        return pushed;
     }
 
-    private static @Nullable Entry entryFor(
-            Map<UUID, Entry> found, Map<Actor, List<UUID>> authors, ConnectorEvent event, FieldWrite write) {
-        for (UUID key : Objects.requireNonNull(authors.get(write.dot().actor()))) {
-            Entry ofAuthor = found.get(key);
-            if (ofAuthor != null && ofAuthor.hlc() >= write.dot().hlc()) {
-                return ofAuthor;
-            }
-        }
-        return found.get(keyOf(event.key(), write));
+    private static List<FieldWrite> mergedWrites(PendingChange pending) {
+        ConnectorEvent event = pending.change().event();
+        return event.origin() == ConnectorEvent.Origin.STORE ? List.of() : event.writes();
     }
 
     private Map<UUID, Entry> find(Connection sql, Set<UUID> keys) throws SQLException {
@@ -201,18 +197,20 @@ final class Ledger {
         return found;
     }
 
-    /** Records the writes of changes in the transaction of their push, after the last {@link #withoutRepeats}. */
+    /** Records the writes of changes in the transaction of their push, after their {@link #findPushed}. */
     void record(Connection sql, List<PendingChange> changes) throws SQLException {
         Map<UUID, Entry> entries = new HashMap<>();
-        for (PendingChange pending : changes) {
-            ConnectorEvent event = pending.change().event();
-            // The dot of a loss would cover the same actor's earlier writes, which the next push may still bring.
-            if (!pending.change().isLoss()) {
-                event.writes()
-                        .forEach(write -> entries.merge(keyOf(event.key(), write), Entry.of(write), Entry::newer));
+        changes.forEach(pending -> addEntries(entries, pending));
+        upsert(sql, entries, true);
+    }
+
+    private static void addEntries(Map<UUID, Entry> entries, PendingChange pending) {
+        // The dot of a loss would cover the same actor's earlier writes, which a later event may still bring.
+        if (!pending.change().isLoss()) {
+            for (FieldWrite write : pending.change().event().writes()) {
+                entries.merge(keyOf(pending.key(), write), Entry.of(write), Entry::newer);
             }
         }
-        upsert(sql, entries, true);
     }
 
     /** Records the writes that no push will record, because a resync has dropped their events. */
@@ -230,7 +228,7 @@ final class Ledger {
         Set<Actor> actors = new HashSet<>(store.actors());
         actors.removeAll(recordedActors);
         Map<UUID, Entry> entries = new HashMap<>();
-        actors.forEach(actor -> entries.put(keyOf(actor, AUTHOR_BYTES), Entry.EVERYTHING));
+        actors.forEach(actor -> entries.put(keyOfAuthor(actor), Entry.EVERYTHING));
         upsert(sql, entries, false);
         for (Actor actor : actors) {
             endSharedActors(sql, actor);
@@ -247,7 +245,7 @@ final class Ledger {
             try (PreparedStatement update = sql.prepareStatement(END_SHARED_ACTORS)) {
                 update.setLong(1, HybridClock.at(store.latestClockMs()));
                 update.setString(2, slot);
-                update.setObject(3, keyOf(new Author(actor).connector().name(), AUTHOR_BYTES));
+                update.setObject(3, keyOfAuthor(new Author(actor).connector().name()));
                 update.executeUpdate();
             }
         }
@@ -301,7 +299,7 @@ final class Ledger {
         return UUID.nameUUIDFromBytes(name.toByteArray());
     }
 
-    private static UUID keyOf(Actor actor, int bytes) {
-        return UUID.nameUUIDFromBytes(Arrays.copyOf(actor.bytes(), bytes));
+    private static UUID keyOfAuthor(Actor actor) {
+        return UUID.nameUUIDFromBytes(Arrays.copyOf(actor.bytes(), AUTHOR_BYTES));
     }
 }

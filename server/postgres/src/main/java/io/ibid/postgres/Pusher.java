@@ -153,7 +153,7 @@ final class Pusher {
         if (changesAddedColumn(changes)) {
             changes = changes(from, events, session.reloadTables(sql));
         }
-        changes = session.ledger().withoutRepeats(sql, changes);
+        changes = Repeats.remove(changes, session.ledger().findPushed(sql, changes));
         // The events are converted before the transaction, which must not be idle for long.
         PushBatch batch =
                 new PushBatch(sql, changes, session.store().configuration().resyncedMs());
@@ -165,7 +165,9 @@ final class Pusher {
         long end = from.confirmed().sequence() + events.size();
         if (session.positions().advance(sql, from, end)) {
             Map<PendingChange, Refusal> refusals = batch.apply();
-            boolean mayNeedLaterRows = refusals.values().stream().anyMatch(Refusal::mayDependOnOtherRows);
+            boolean mayNeedLaterRows = refusals.values().stream().anyMatch(Refusal::mayDependOnOtherRows)
+                    || (refusals.containsValue(Refusal.NO_ROW)
+                            && from.confirmed().sequence() < from.copyEnd());
             LargeCommit large = mayNeedLaterRows ? LargeCommit.beyond(session, sql, from, events) : null;
             if (large != null) {
                 sql.rollback();

@@ -26,15 +26,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Settles each difference that a first copy or a resync finds. Where the row wins, the document is written. Where the
- * document wins, an event is added to the feed, and the push delivers it like any other. Either way, the
- * {@link Ledger} learns which writes a winning document includes. Used for one attempt.
+ * document wins, an event is added to the feed, and the push delivers it like any other. The {@link Ledger} learns
+ * which writes a winning document includes, even if it needs no event. Used for one attempt.
  */
 final class Reconciler implements Copy.Documents {
     /**
      * The commit number of all events of a copy, which no write has. So the push treats them as one commit, and retries
      * a refused one after the others: the deletion of a row comes before those of the rows that reference it.
      */
-    private static final long COMMIT = 0;
+    static final long COMMIT = 0;
 
     private final Session session;
     private final ConnectorStore store;

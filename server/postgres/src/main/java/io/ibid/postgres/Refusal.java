@@ -9,8 +9,8 @@ import org.postgresql.util.ServerErrorMessage;
 record Refusal(@Nullable String sqlState, @Nullable String constraint, String message) {
     static final Refusal NO_ROW = new Refusal("02000", null, "the row does not exist");
     static final Refusal READ_ONLY = new Refusal("25006", null, "the table is read-only");
-    static final Refusal LOST =
-            new Refusal("40001", null, "the write was made before a resync, and a later value has won");
+    static final Refusal LOST = new Refusal(
+            "40001", null, "the write was made before or shortly after a resync, and a later value has won");
 
     private static final int MESSAGE_CHARS_MAX = 1_000;
 

@@ -6,6 +6,7 @@ import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
@@ -16,10 +17,6 @@ import org.jspecify.annotations.Nullable;
 final class Repeats {
     /** Differs from every value of a column, since PostgreSQL's text has no NUL. */
     private static final Value UNKNOWN = Value.of("\0");
-
-    interface Entries {
-        Ledger.@Nullable Entry of(FieldWrite write);
-    }
 
     private final ConnectorEvent event;
 
@@ -38,9 +35,25 @@ final class Repeats {
         this.event = event;
     }
 
-    static ConnectorEvent remove(ConnectorEvent event, Entries entries) {
+    /** @param pushed see {@link Ledger#findPushed} */
+    static List<PendingChange> remove(List<PendingChange> changes, Map<Long, List<Ledger.@Nullable Entry>> pushed) {
+        return changes.stream()
+                .map(pending -> {
+                    List<Ledger.@Nullable Entry> entries = pushed.get(pending.sequence());
+                    RowChange change = pending.change();
+                    return entries == null
+                            ? pending
+                            : new PendingChange(
+                                    pending.sequence(), new RowChange(change.table(), remove(change.event(), entries)));
+                })
+                .toList();
+    }
+
+    private static ConnectorEvent remove(ConnectorEvent event, List<Ledger.@Nullable Entry> entries) {
         Repeats repeats = new Repeats(event);
-        event.writes().forEach(write -> repeats.add(write, entries.of(write)));
+        for (int i = 0; i < entries.size(); i++) {
+            repeats.add(event.writes().get(i), entries.get(i));
+        }
         return repeats.repeated.isEmpty() || event.isHusk() ? event : repeats.rest();
     }
 
@@ -76,17 +89,17 @@ final class Repeats {
 
     /** Returns the document that the new writes alone would have made. */
     private Value.Struct withoutRepeats(Value.Struct before, Value.Struct after) {
-        Value.Struct rest = after;
+        Map<Path, Value> rest = new HashMap<>();
         for (Path path : repeated) {
             Long increment = increments.get(path);
             Path outermost = outermostWithoutNewWrite(path);
             if (increment != null) {
-                rest = path.setIn(rest, Value.of(number(path.valueIn(before)) + increment));
+                rest.put(path, Value.of(number(path.valueIn(before)) + increment));
             } else if (outermost != null) {
-                rest = outermost.setIn(rest, outermost.valueIn(before));
+                rest.put(outermost, outermost.valueIn(before));
             }
         }
-        return rest;
+        return Path.setAll(after, rest);
     }
 
     private @Nullable Path outermostWithoutNewWrite(Path path) {
@@ -103,17 +116,17 @@ final class Repeats {
 
     /** Returns a document that differs from this one in the new writes alone, which makes an update of an insert. */
     private Value.Struct withoutNewWrites(Value.Struct after) {
-        Value.Struct earlier = after;
+        Map<Path, Value> earlier = new HashMap<>();
         for (Path path : assigned) {
-            earlier = path.setIn(earlier, UNKNOWN);
+            earlier.put(path, UNKNOWN);
         }
         for (Map.Entry<Path, Long> increment : increments.entrySet()) {
             Path path = increment.getKey();
             boolean isAssigned = assigned.contains(path) || (restarted.contains(path) && !repeated.contains(path));
             Value start = isAssigned ? UNKNOWN : Value.of(number(path.valueIn(after)) - increment.getValue());
-            earlier = path.setIn(earlier, start);
+            earlier.put(path, start);
         }
-        return earlier;
+        return Path.setAll(after, earlier);
     }
 
     private static long number(Value value) {

@@ -7,9 +7,18 @@ import static io.ibid.postgres.ConnectorThreshold.CONNECTOR_PULL_ROWS;
 import static io.ibid.postgres.ConnectorThreshold.CONNECTOR_PUSH_BYTES;
 import static io.ibid.postgres.ConnectorThreshold.CONNECTOR_RETAINED_WAL_BYTES;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ibid.core.crdt.Actor;
+import io.ibid.core.crdt.Author;
+import io.ibid.core.crdt.Dot;
 import io.ibid.core.crdt.HybridClock;
+import io.ibid.core.store.change.Change;
+import io.ibid.core.store.change.FeedStep;
+import io.ibid.core.store.image.ConnectorEvent;
+import io.ibid.core.store.image.FeedEvent;
+import io.ibid.core.store.image.FieldWrite;
 import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.FeedKeys;
@@ -605,34 +614,129 @@ class ConnectorTest {
             dql("DELETE FROM lines");
             dql("DELETE FROM orders");
             dql("INSERT INTO orders DOCUMENTS ({'_id': 2, 'code': 'a', 'note': 'first'})");
-            allowed = new FeedHosts(List.of());
-            AtomicBoolean hasWritten = new AtomicBoolean();
-            // The copy checks the host before each batch, and its first two batches each add one event.
-            connectors = new Connectors(database, () -> {
-                long pending = database.feeds()
-                        .feeds()
-                        .outboxes()
-                        .firstEntry()
-                        .getValue()
-                        .pendingEvents();
-                if (pending == 2 && !hasWritten.getAndSet(true)) {
-                    dql("UPDATE orders SET note = 'second'");
-                    dql("INSERT INTO lines DOCUMENTS ({'_id': 3, 'parent': 2})");
-                    dql("UPDATE lines SET parent = 9");
-                    dql("UPDATE lines SET note = 'last'");
-                }
-                return allowed;
+            keepIbidWhileWriting(2, () -> {
+                dql("UPDATE orders SET note = 'second'");
+                dql("INSERT INTO lines DOCUMENTS ({'_id': 3, 'parent': 2})");
+                dql("UPDATE lines SET parent = 9");
+                dql("UPDATE lines SET note = 'last'");
             });
-            connectors.resync("shop", Connector.Keep.IBID);
-            allowed = new FeedHosts(List.of("*"));
-            awaitState(Connector.State.STREAMING);
-            awaitConfirmation();
 
             assertThat(sql("SELECT orders::text FROM orders; SELECT lines::text FROM lines"))
                     .containsExactly("(2,a,second)", "(3,2,last)");
             assertThat(dql("SELECT `values` AS lost FROM connector_rejections WHERE operation != 'resync'"))
                     .containsExactly(json("{'lost':{'parent':9}}"));
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @Tag("long")
+    void a_cascade_during_a_resync_spares_a_row_whose_move_is_delayed(boolean movesDuringCopy) throws Exception {
+        sql("""
+                CREATE TABLE orders (id int PRIMARY KEY);
+                CREATE TABLE lines (id int PRIMARY KEY, parent int REFERENCES orders ON DELETE CASCADE, code text UNIQUE);
+                CREATE TABLE notes (id int PRIMARY KEY, line int REFERENCES lines); INSERT INTO orders VALUES (1), (2);
+                INSERT INTO lines VALUES (1, 1, 'a'), (2, 2, 'b'); INSERT INTO notes VALUES (1)""");
+        connect("orders", "lines", "notes");
+        connectors.close();
+        dql("UPDATE lines SET code = 'b', parent = %d WHERE _id = 1".formatted(movesDuringCopy ? 1 : 2));
+        keepIbidWhileWriting(1, () -> {
+            if (movesDuringCopy) {
+                dql("UPDATE lines SET parent = 2 WHERE _id = 1");
+            }
+            dql("DELETE FROM orders WHERE _id = 1");
+            dql("UPDATE lines SET code = 'c' WHERE _id = 2");
+        });
+
+        assertThat(sql("TABLE orders; SELECT lines::text FROM lines ORDER BY id"))
+                .containsExactly("2", "(1,2,b)", "(2,2,c)");
+        assertThat(dql("SELECT * FROM lines")).hasSize(2);
+    }
+
+    @Test
+    @Tag("long")
+    void keeping_ibid_moves_a_row_before_the_deletion_of_its_parent_cascades() throws Exception {
+        sql("""
+                CREATE TABLE orders (id int PRIMARY KEY);
+                CREATE TABLE lines (id int PRIMARY KEY, parent int REFERENCES orders ON DELETE CASCADE);
+                INSERT INTO orders VALUES (1), (2); INSERT INTO lines VALUES (1, 1)""");
+        connect("orders", "lines");
+        connectors.close();
+        dql("UPDATE lines SET parent = 2");
+        dql("DELETE FROM orders WHERE _id = 1");
+        keepIbidWhileWriting(1, () -> {});
+
+        assertThat(sql("TABLE orders; SELECT lines::text FROM lines")).containsExactly("2", "(1,2)");
+    }
+
+    @Test
+    @Tag("long")
+    void an_update_is_not_rejected_if_a_resync_inserts_its_row_afterwards() throws Exception {
+        sql("""
+                CREATE TABLE orders (id int PRIMARY KEY); INSERT INTO orders VALUES (1);
+                CREATE TABLE lines (id int PRIMARY KEY, parent int REFERENCES orders, note text)""");
+        connect("orders", "lines");
+        connectors.close();
+        dql("INSERT INTO orders DOCUMENTS ({'_id': 2})");
+        dql("INSERT INTO lines DOCUMENTS ({'_id': 1})");
+        keepIbidWhileWriting(1, () -> dql("UPDATE lines SET note = 'late'"));
+
+        assertThat(sql("SELECT note FROM lines")).containsExactly("late");
+        assertThat(dql("SELECT * FROM connector_rejections")).isEmpty();
+    }
+
+    @Test
+    @Tag("long")
+    void a_merge_during_a_resync_counts_once_although_it_is_retried_and_comes_again() throws Exception {
+        sql(STOCK + """
+                ALTER TABLE stock ADD UNIQUE (note); INSERT INTO stock VALUES (1, 10, 'a'), (2, 10, 'b');
+                CREATE TABLE holds (id int PRIMARY KEY, item int REFERENCES stock); INSERT INTO holds VALUES (1)""");
+        connect("stock", "holds");
+        connectors.close();
+        dql("UPDATE stock SET note = 'b' WHERE _id = 1");
+        FieldWrite increment = new FieldWrite(
+                io.ibid.core.value.Path.of("shelf"), new Dot(5, new Actor(1, 1)), new FieldWrite.Share(0, 0, 0, -1));
+        FeedEvent merge = new ConnectorEvent(
+                        1_000,
+                        new DocumentKey("stock", DocumentId.of(Value.of(1))),
+                        json("{'shelf':10}"),
+                        json("{'shelf':9}"),
+                        false,
+                        ConnectorEvent.Origin.MERGE,
+                        List.of(increment))
+                .encode(System.currentTimeMillis());
+        int feed = database.feeds().feeds().definitions().firstKey();
+        keepIbidWhileWriting(1, () -> {
+            assertThatCode(() -> database.feeds()
+                            .write(head -> new Change.Feeds(
+                                    HybridClock.at(merge.timeMs()),
+                                    new FeedStep.Backfill(feed, List.of(merge, merge), null))))
+                    .doesNotThrowAnyException();
+            dql("UPDATE stock SET note = 'c' WHERE _id = 2");
+        });
+
+        assertThat(sql("SELECT stock::text FROM stock ORDER BY id")).containsExactly("(1,9,b)", "(2,10,c)");
+    }
+
+    /** Resyncs the stopped connector, and writes between two batches, when the copy has added this many events. */
+    private void keepIbidWhileWriting(int events, Runnable writes) throws Exception {
+        FeedHosts none = new FeedHosts(List.of());
+        allowed = none;
+        AtomicBoolean hasWritten = new AtomicBoolean();
+        // The copy checks the host before each batch.
+        connectors = new Connectors(database, () -> {
+            long pending =
+                    database.feeds().feeds().outboxes().firstEntry().getValue().pendingEvents();
+            if (!allowed.equals(none) && pending == events && !hasWritten.getAndSet(true)) {
+                writes.run();
+            }
+            return allowed;
+        });
+        connectors.resync("shop", Connector.Keep.IBID);
+        allowed = new FeedHosts(List.of("*"));
+        awaitState(Connector.State.STREAMING);
+        awaitConfirmation();
+        assertThat(hasWritten).isTrue();
     }
 
     @Test
@@ -710,6 +814,22 @@ class ConnectorTest {
         finishFirstCopy();
 
         assertThat(dql("SELECT DISTINCT shelf FROM stock")).containsExactly(json("{'shelf':2}"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "ALTER TABLE stock DROP CONSTRAINT stock_pkey, ADD PRIMARY KEY (n, shop)",
+                "ALTER TABLE stock ALTER shop TYPE text COLLATE \"POSIX\"",
+                "REINDEX TABLE stock"
+            })
+    @Tag("long")
+    void an_interrupted_first_copy_reads_a_table_again_whose_order_may_have_changed(String change) throws Exception {
+        interruptFirstCopy();
+        sql("INSERT INTO stock VALUES (0, 'till', 1);" + change);
+        finishFirstCopy();
+
+        assertThat(progress().copiedRows()).isEqualTo(2_501);
     }
 
     @Test
@@ -791,13 +911,13 @@ class ConnectorTest {
         connect("stock");
         connectors.close();
         DocumentKey key = new DocumentKey("stock", DocumentId.of(Value.of(1)));
-        byte[] actor = database.feeds()
+        Actor actor = database.feeds()
                 .readPublished(
                         published -> Objects.requireNonNull(published.image().record(key))
                                 .vv()
-                                .actor(0)
-                                .bytes());
-        UUID author = UUID.nameUUIDFromBytes(Arrays.copyOf(actor, 12));
+                                .actor(0));
+        byte[] ofStatements = new Author(actor).connector().name().bytes();
+        UUID author = UUID.nameUUIDFromBytes(Arrays.copyOf(ofStatements, 12));
         sql("INSERT INTO ibid.ledger SELECT slot_name, '%s', %d, 0, 0 FROM pg_replication_slots"
                 .formatted(author, Long.MAX_VALUE));
         long beforeMs = System.currentTimeMillis();
@@ -806,6 +926,19 @@ class ConnectorTest {
         String query = "SELECT hlc FROM ibid.ledger WHERE key = '" + author + "'";
         long hlc = Wait.until(() -> Long.parseLong(sql(query).getFirst()), found -> found != Long.MAX_VALUE);
         assertThat(HybridClock.milliseconds(hlc) - 5 * 60_000).isBetween(beforeMs, System.currentTimeMillis());
+    }
+
+    @Test
+    @Tag("long")
+    void the_author_of_a_pulled_value_is_listed_as_local() throws Exception {
+        sql(STOCK + "INSERT INTO stock VALUES (1, 1, 'a')");
+        connect("stock");
+        Value.Struct sibling = (Value.Struct)
+                dql("SELECT siblings(note)[0].author AS id FROM stock").getFirst();
+
+        assertThat(dql("SELECT _id AS id FROM system:authors WHERE isLocal"))
+                .hasSize(2)
+                .contains(sibling);
     }
 
     @Test

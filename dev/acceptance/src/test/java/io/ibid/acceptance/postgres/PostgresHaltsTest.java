@@ -378,6 +378,26 @@ class PostgresHaltsTest {
     }
 
     @Test
+    void an_increment_counts_once_although_its_evicted_document_returns_before_the_push() {
+        connect();
+        shop.link.cut();
+        till.execute("UPDATE stock APPLY shelf INCREMENT BY -2 WHERE _id = 'tea'");
+        shop.awaitDelivery(till);
+        shop.administer("dql", "UPDATE stock APPLY shelf INCREMENT BY -1 WHERE _id = 'tea'");
+        shop.awaitDocument(till, "SELECT shelf FROM stock WHERE _id = 'tea'", "{\"shelf\":7}");
+        shop.administer("dql", "EVICT FROM stock WHERE _id = 'tea'");
+        till.execute("UPDATE stock APPLY shelf INCREMENT BY -4 WHERE _id = 'tea'");
+        shop.waiting()
+                .untilValue(
+                        () -> shop.administer("dql", "SELECT shelf * 1000 AS n FROM stock"),
+                        rows -> rows.contains("3000"));
+        shop.link.reconnect();
+        shop.settle();
+
+        assertThat(shop.sql("SELECT shelf FROM stock WHERE id = 'tea'")).containsExactly("3");
+    }
+
+    @Test
     void a_connector_without_a_ledger_keeps_working() {
         connect();
         shop.sql("DROP TABLE ibid.ledger; TRUNCATE products");

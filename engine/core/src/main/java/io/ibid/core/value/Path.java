@@ -2,6 +2,8 @@ package io.ibid.core.value;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,15 +44,31 @@ public record Path(List<String> keys) implements Comparable<Path> {
         return value;
     }
 
-    /** Returns the document with a value at this path, which must not be the root. Each parent becomes an object. */
-    public Value.Struct setIn(Value.Struct document, Value value) {
-        return setIn(document, 0, value);
+    /** Returns the document with values at these paths, of which none is the root. Each parent becomes an object. */
+    public static Value.Struct setAll(Value.Struct document, Map<Path, Value> values) {
+        return setAll(document, 0, List.copyOf(values.entrySet()));
     }
 
-    private Value.Struct setIn(Value parent, int level, Value value) {
-        Value.Struct fields = parent instanceof Value.Struct present ? present : Value.Struct.EMPTY;
-        String key = key(level);
-        return fields.with(key, level + 1 == depth() ? value : setIn(fields.get(key), level + 1, value));
+    private static Value.Struct setAll(Value parent, int level, List<Map.Entry<Path, Value>> values) {
+        Map<String, Value> fields = new TreeMap<>();
+        if (parent instanceof Value.Struct present) {
+            for (int i = 0; i < present.size(); i++) {
+                fields.put(present.name(i), present.value(i));
+            }
+        }
+        Map<String, List<Map.Entry<Path, Value>>> deeper = new TreeMap<>();
+        for (Map.Entry<Path, Value> entry : values) {
+            Path path = entry.getKey();
+            if (path.depth() == level + 1) {
+                fields.put(path.key(level), entry.getValue());
+            } else {
+                deeper.computeIfAbsent(path.key(level), any -> new ArrayList<>())
+                        .add(entry);
+            }
+        }
+        deeper.forEach((key, below) ->
+                fields.put(key, setAll(fields.getOrDefault(key, Value.MISSING), level + 1, below)));
+        return Value.Struct.of(fields);
     }
 
     public int depth() {

@@ -19,7 +19,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -82,13 +81,11 @@ public record ConnectorEvent(
 
     /** Returns an event for each dot of which a merge has brought values that readers do not see. */
     public static Collection<ConnectorEvent> ofLosses(long commit, @Nullable Record old, Record now) {
-        Map<Dot, ConnectorEvent> losses = new TreeMap<>();
         if (old == null || !old.isVisible(true) || !now.isVisible(true)) {
-            return losses.values();
+            return List.of();
         }
         Value.Struct shown = now.row().document();
-        ConnectorEvent empty = new ConnectorEvent(
-                commit, now.key(), Value.Struct.EMPTY, Value.Struct.EMPTY, false, Origin.LOSS, List.of());
+        Map<Dot, Map<Path, Value>> lost = new TreeMap<>();
         VersionVector known = old.vv();
         Slots slots = now.document().slots();
         for (int i = 0; i < slots.size(); i++) {
@@ -98,20 +95,23 @@ public record ConnectorEvent(
                 Dot dot = slot.dot(cell);
                 Value wanted = known.covers(dot) || path.depth() == 0 ? null : assignedValue(slot, cell);
                 if (wanted != null && !wanted.equals(path.valueIn(shown))) {
-                    FieldWrite write = new FieldWrite(path, dot, null);
-                    losses.put(dot, losses.getOrDefault(dot, empty).withLoss(write, path.valueIn(shown), wanted));
+                    lost.computeIfAbsent(dot, any -> new TreeMap<>()).put(path, wanted);
                 }
             }
         }
-        return losses.values();
-    }
-
-    private ConnectorEvent withLoss(FieldWrite write, Value winner, Value loser) {
-        List<FieldWrite> all = new ArrayList<>(writes);
-        all.add(write);
-        Value.Struct shown = write.path().setIn(Objects.requireNonNull(before), winner);
-        Value.Struct wanted = write.path().setIn(Objects.requireNonNull(after), loser);
-        return new ConnectorEvent(commit, key, shown, wanted, false, origin, all);
+        List<ConnectorEvent> losses = new ArrayList<>();
+        lost.forEach((dot, losers) -> {
+            Map<Path, Value> winners = new TreeMap<>();
+            List<FieldWrite> writes = new ArrayList<>();
+            for (Path path : losers.keySet()) {
+                winners.put(path, path.valueIn(shown));
+                writes.add(new FieldWrite(path, dot, null));
+            }
+            Value.Struct before = Path.setAll(Value.Struct.EMPTY, winners);
+            Value.Struct after = Path.setAll(Value.Struct.EMPTY, losers);
+            losses.add(new ConnectorEvent(commit, now.key(), before, after, false, Origin.LOSS, writes));
+        });
+        return losses;
     }
 
     /** Returns null for a cell that cannot lose, such as a share, or the removal of a type that another replaces. */
