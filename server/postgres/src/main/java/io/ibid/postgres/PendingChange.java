@@ -13,6 +13,10 @@ record PendingChange(long sequence, RowChange change) {
         return change.event().key();
     }
 
+    boolean isDeletion() {
+        return change.event().after() == null;
+    }
+
     long commit() {
         return change.event().commit();
     }

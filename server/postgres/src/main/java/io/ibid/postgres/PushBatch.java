@@ -53,12 +53,27 @@ final class PushBatch {
     PushBatch(Connection sql, List<PendingChange> changes, long resyncedMs) {
         this.sql = sql;
         this.resyncedMs = resyncedMs;
-        for (PendingChange change : changes) {
+        for (PendingChange change : withDeletionsLast(changes)) {
             RowStatement statement = change.change().concernsRow() ? statementFor(change) : null;
             if (statement != null) {
                 all.add(statement);
             }
         }
+    }
+
+    /** Moves the deletions of each commit to its end, because a cascade may reach a row that the commit moves away. */
+    private static List<PendingChange> withDeletionsLast(List<PendingChange> changes) {
+        List<PendingChange> ordered = new ArrayList<>();
+        List<PendingChange> deletions = new ArrayList<>();
+        for (PendingChange change : changes) {
+            if (!deletions.isEmpty() && deletions.getFirst().commit() != change.commit()) {
+                ordered.addAll(deletions);
+                deletions.clear();
+            }
+            (change.isDeletion() ? deletions : ordered).add(change);
+        }
+        ordered.addAll(deletions);
+        return ordered;
     }
 
     /** Returns the rejected events. Any other failure is thrown, and the transaction must then be rolled back. */
@@ -120,19 +135,37 @@ final class PushBatch {
     }
 
     /**
-     * A commit has one event for each document, in no meaningful order. So its failed events are retried as long as
-     * others succeed: a row may have come before the row that it references.
+     * If a commit does not pass at once, its deletions wait until its other events make no more progress. The events
+     * that still fail are then tried again, because they may need a deletion.
      */
     private void applyCommit(List<RowStatement> statements) throws SQLException {
+        int others = (int) statements.stream()
+                .takeWhile(statement -> !statement.pending().isDeletion())
+                .count();
+        if (others == 0 || others == statements.size()) {
+            applyWhileProgressing(statements);
+        } else if (!attempt(statements)) {
+            List<RowStatement> left = applyWhileProgressing(statements.subList(0, others));
+            applyWhileProgressing(Stream.concat(statements.stream().skip(others), left.stream())
+                    .toList());
+        }
+    }
+
+    /**
+     * A commit has one event for each document, in no meaningful order. So its failed events are retried as long as
+     * others succeed: a row may have come before the row that it references. Returns the events that still fail.
+     */
+    private List<RowStatement> applyWhileProgressing(List<RowStatement> statements) throws SQLException {
         List<RowStatement> left = statements;
         while (!left.isEmpty()) {
             List<RowStatement> failed = new ArrayList<>();
             applyOrCollect(left, failed);
             if (failed.size() == left.size()) {
-                return;
+                break;
             }
             left = failed.reversed();
         }
+        return left;
     }
 
     private void applyOrCollect(List<RowStatement> statements, List<RowStatement> failed) throws SQLException {

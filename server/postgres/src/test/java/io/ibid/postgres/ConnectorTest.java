@@ -258,6 +258,31 @@ class ConnectorTest {
         awaitDocuments("SELECT _id.id AS id, sqlState FROM connector_rejections", "{'id':3,'sqlState':'23503'}");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_cascade_spares_a_row_that_its_commit_moves_away(boolean isParentNew) throws Exception {
+        sql("""
+                CREATE TABLE nodes (id int PRIMARY KEY, parent int REFERENCES nodes ON DELETE CASCADE, code text UNIQUE);
+                INSERT INTO nodes VALUES (1, NULL, 'a'), (2, 1, 'b'), (3, NULL, 'c')""");
+        connect("nodes");
+        int parent = isParentNew ? 4 : 3;
+        database.transaction(scope -> {
+            for (String statement : List.of(
+                    "DELETE FROM nodes WHERE _id = 1",
+                    "UPDATE nodes SET parent = " + parent + " WHERE _id = 2",
+                    "INSERT INTO nodes DOCUMENTS ({'_id': 4})",
+                    "INSERT INTO nodes DOCUMENTS ({'_id': 5, 'code': '%s'})".formatted(isParentNew ? "a" : "e"))) {
+                scope.execute(statement, Value.Struct.EMPTY, ExecuteOptions.STANDARD).close();
+            }
+            return true;
+        });
+        awaitConfirmation();
+
+        assertThat(sql("SELECT id FROM nodes ORDER BY id")).containsExactly("2", "3", "4", "5");
+        assertThat(sql("SELECT parent FROM nodes WHERE id = 2")).containsExactly(String.valueOf(parent));
+        assertThat(dql("SELECT * FROM connector_rejections")).isEmpty();
+    }
+
     @Test
     void a_field_reaches_a_column_that_was_added_just_before() throws Exception {
         sql(STOCK + "INSERT INTO stock VALUES (1)");
