@@ -272,7 +272,8 @@ class ConnectorTest {
                     "UPDATE nodes SET parent = " + parent + " WHERE _id = 2",
                     "INSERT INTO nodes DOCUMENTS ({'_id': 4})",
                     "INSERT INTO nodes DOCUMENTS ({'_id': 5, 'code': '%s'})".formatted(isParentNew ? "a" : "e"))) {
-                scope.execute(statement, Value.Struct.EMPTY, ExecuteOptions.STANDARD).close();
+                scope.execute(statement, Value.Struct.EMPTY, ExecuteOptions.STANDARD)
+                        .close();
             }
             return true;
         });

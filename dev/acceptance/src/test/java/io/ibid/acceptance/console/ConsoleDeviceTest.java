@@ -22,7 +22,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
@@ -129,7 +128,6 @@ class ConsoleDeviceTest {
 
     @Test
     @Order(3)
-    @Tag("long")
     void the_log_is_requested_and_shown(ConsoleBrowser browser) {
         browser.open(server, page + "?tab=logs");
         browser.press("Request the log");
@@ -175,7 +173,6 @@ class ConsoleDeviceTest {
 
     @Test
     @Order(6)
-    @Tag("long")
     void an_offline_device_shows_its_last_report_whatever_it_holds(ConsoleBrowser browser) throws IOException {
         device.process().close();
         browser.open(server, page);
