@@ -17,8 +17,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A write that a merge or a statement has brought, with its dot. A connector recognizes by the dot what PostgreSQL has already, even
- * if the store has lost that write meanwhile. Immutable.
+ * A write that a merge or a statement has brought, with its dot. A connector recognizes by the dot what PostgreSQL has
+ * already, even if the store has lost that write meanwhile. Immutable.
  *
  * @param path the root stands for an insert or a deletion
  * @param share null unless the write is to a counter of integers
