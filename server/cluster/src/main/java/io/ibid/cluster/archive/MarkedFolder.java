@@ -29,8 +29,8 @@ record MarkedFolder(ObjectStore folder, UsedLocation used) implements ObjectStor
     }
 
     @Override
-    public Page list(String prefix, String position) {
-        return folder.list(prefix, position);
+    public Page list(String prefix, String after, String position) {
+        return folder.list(prefix, after, position);
     }
 
     @Override

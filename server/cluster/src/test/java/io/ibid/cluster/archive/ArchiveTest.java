@@ -110,13 +110,13 @@ final class ArchiveTest {
         }
 
         @Override
-        public Page list(String prefix, String position) {
+        public Page list(String prefix, String after, String position) {
             Path lost = doomed;
             if (lost != null && lost.getParent().endsWith(prefix)) {
                 doomed = null;
                 folder.delete(prefix + lost.getFileName());
             }
-            return reach().list(prefix, position);
+            return reach().list(prefix, after, position);
         }
 
         @Override

@@ -45,8 +45,8 @@ final class HangingStore implements ObjectStore {
     }
 
     @Override
-    public Page list(String prefix, String position) {
-        return folder().list(prefix, position);
+    public Page list(String prefix, String after, String position) {
+        return folder().list(prefix, after, position);
     }
 
     @Override

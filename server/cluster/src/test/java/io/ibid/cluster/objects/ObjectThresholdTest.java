@@ -3,7 +3,9 @@ package io.ibid.cluster.objects;
 import static io.ibid.cluster.objects.store.ObjectThreshold.OBJECT_PART_BYTES;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.cluster.objects.store.FileListingTest;
 import io.ibid.cluster.objects.store.ObjectThreshold;
+import io.ibid.cluster.objects.store.ReadAheadTest;
 import io.ibid.cluster.objects.store.S3StoreTest;
 import io.ibid.core.threshold.Tuning;
 import java.io.IOException;
@@ -37,6 +39,10 @@ class ObjectThresholdTest {
             } finally {
                 database.close();
             }
+
+            new FileListingTest().filesWhoseObjectsInterleaveAreListedAfterAnyString(folder.resolve("listed"));
+            new ReadAheadTest().thirtyTwoRequestsAreInFlightAndNoneIsInVain();
+            new ReadAheadTest().slowResponsesShrinkTheWindowToOnePart();
 
             S3StoreTest s3 = new S3StoreTest();
             s3.start();

@@ -1,5 +1,7 @@
 package io.ibid.cluster.objects.store;
 
+import static io.ibid.cluster.objects.store.ObjectThreshold.FOLDER_LIST_NAMES;
+
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.peer.disk.DurableDirectory;
@@ -11,12 +13,14 @@ import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
-import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.NavigableSet;
+import java.util.TreeSet;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -73,21 +77,47 @@ public final class FolderStore implements ObjectStore {
 
     /**
      * Lists one folder. Each name is returned as a longer prefix, and turns out to be an object or a folder when it is
-     * listed itself.
+     * listed itself. A position is the last prefix of the page before.
      */
     @Override
-    public Page list(String prefix, String position) {
-        List<String> below = new ArrayList<>();
-        try (DirectoryStream<Path> entries = Files.newDirectoryStream(root.resolve(prefix))) {
-            entries.forEach(entry -> below.add(prefix + entry.getFileName() + "/"));
-        } catch (NotDirectoryException object) {
-            return new Page(List.of(prefix.substring(0, prefix.length() - 1)), List.of(), "");
+    public Page list(String prefix, String after, String position) {
+        try {
+            Path path = root.resolve(prefix);
+            BasicFileAttributes file = Files.readAttributes(path, BasicFileAttributes.class);
+            if (file.isDirectory()) {
+                return listFolder(prefix, after, position);
+            }
+            String key = prefix.substring(0, prefix.length() - 1);
+            String version =
+                    file.lastModifiedTime().to(TimeUnit.NANOSECONDS) + " " + file.size() + " " + file.fileKey();
+            return new Page(
+                    key.compareTo(after) > 0 ? List.of(new Entry(key, file.size(), version)) : List.of(),
+                    List.of(),
+                    "");
         } catch (NoSuchFileException empty) {
             // A folder exists only while it holds objects.
+            return new Page(List.of(), List.of(), "");
         } catch (IOException | DirectoryIteratorException e) {
             throw failure("list", prefix, e);
         }
-        return new Page(List.of(), below, "");
+    }
+
+    private Page listFolder(String prefix, String after, String position) throws IOException {
+        NavigableSet<String> first = new TreeSet<>();
+        boolean hasMore = false;
+        try (DirectoryStream<Path> names = Files.newDirectoryStream(root.resolve(prefix))) {
+            for (Path name : names) {
+                String longer = prefix + name.getFileName() + "/";
+                if (longer.compareTo(position) > 0 && (longer.compareTo(after) > 0 || after.startsWith(longer))) {
+                    first.add(longer);
+                    if (FOLDER_LIST_NAMES.isExceededBy(first.size())) {
+                        first.pollLast();
+                        hasMore = true;
+                    }
+                }
+            }
+        }
+        return new Page(List.of(), List.copyOf(first), hasMore ? first.last() : "");
     }
 
     @Override

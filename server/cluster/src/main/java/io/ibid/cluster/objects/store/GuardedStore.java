@@ -37,7 +37,9 @@ import org.slf4j.LoggerFactory;
 public final class GuardedStore implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(GuardedStore.class);
 
-    private static final int THREADS = 32;
+    /** Twice the requests of a {@link ReadAhead}, so that writes do not queue behind it. */
+    private static final int THREADS = 64;
+
     private static final long FIRST_BACKOFF_MS = 100;
     private static final long MAX_BACKOFF_MS = 4_000;
     private static final long CANCEL_CHECK_MS = 100;
@@ -77,6 +79,11 @@ public final class GuardedStore implements AutoCloseable {
 
     public String location() {
         return store.location();
+    }
+
+    /** See {@link ObjectStore#advice}. */
+    public @Nullable String advice() {
+        return store.advice();
     }
 
     /** Returns the latest failure during an outage, and otherwise null. */
@@ -151,8 +158,8 @@ public final class GuardedStore implements AutoCloseable {
         }
 
         @Override
-        public Page list(String prefix, String position) {
-            return call("list " + prefix, () -> store.list(prefix, position));
+        public Page list(String prefix, String after, String position) {
+            return call("list " + prefix, () -> store.list(prefix, after, position));
         }
 
         @Override
@@ -163,6 +170,11 @@ public final class GuardedStore implements AutoCloseable {
         @Override
         public String location() {
             return store.location();
+        }
+
+        @Override
+        public @Nullable String advice() {
+            return store.advice();
         }
 
         private <T extends @Nullable Object> T call(String operation, Callable<T> request) {

@@ -12,6 +12,16 @@ public enum ObjectThreshold implements Threshold {
 
     /** The keys that one request lists from S3. */
     S3_LIST_KEYS(Range.tunable(1_000, 1, 5)),
+    /** The names that one call lists from a folder. Each call scans the whole folder. */
+    FOLDER_LIST_NAMES(Range.tunable(50_000, 1, 5)),
+
+    /** The requests that a {@link ReadAhead} has in flight. */
+    READ_AHEAD_REQUESTS(Range.tunable(32, 1, 3)),
+    /** The bytes that a {@link ReadAhead} holds or has requested. It always allows one part. */
+    READ_AHEAD_BYTES(Range.tunable(64 << 20, 1, 256 << 10)),
+    /** A {@link ReadAhead} halves its window when a part took this long, well before requests time out. */
+    READ_AHEAD_SLOW_MS(Range.tunable(5_000, 0, 5)),
+
     /** The timeout of a request to the object store, including the transfer of its body and its response. */
     OBJECT_REQUEST_MS(Range.limit(30_000)),
     /** A request is retried for this long. After the same time without any response, calls fail immediately. */

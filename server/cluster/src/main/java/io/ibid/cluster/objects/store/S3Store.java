@@ -119,24 +119,36 @@ public final class S3Store implements ObjectStore {
     }
 
     @Override
-    public Page list(String prefix, String position) {
-        XmlElement page = listPage(prefix, position);
-        List<String> keys = page.childrenWithName("Contents").stream()
-                .map(object -> text(object, "Key"))
-                .filter(key -> !key.endsWith("/")) // some servers list folders as objects
-                .map(key -> key.substring(bucket.prefix().length()))
+    public Page list(String prefix, String after, String position) {
+        XmlElement page = listPage(prefix, after, position);
+        List<Entry> entries = page.childrenWithName("Contents").stream()
+                .filter(object -> !text(object, "Key").endsWith("/")) // some servers list folders as objects
+                .map(object -> entry(prefix, object))
+                .filter(entry -> entry.key().compareTo(after) > 0)
                 .toList();
         String next = text(page, "NextContinuationToken");
-        return new Page(keys, List.of(), S3_LIST_KEYS.observe(!next.isEmpty()) ? next : "");
+        return new Page(entries, List.of(), S3_LIST_KEYS.observe(!next.isEmpty()) ? next : "");
     }
 
-    private XmlElement listPage(String prefix, String token) {
+    private Entry entry(String prefix, XmlElement object) {
+        String key = text(object, "Key").substring(bucket.prefix().length());
+        try {
+            return new Entry(key, Long.parseLong(text(object, "Size")), text(object, "ETag"));
+        } catch (NumberFormatException e) {
+            throw rejection("list", prefix, "the response lacks the size of " + key);
+        }
+    }
+
+    private XmlElement listPage(String prefix, String after, String token) {
         Response response = call("list", prefix, s3 -> {
             Request request = s3.url(bucket.url())
                     .query("list-type", "2")
                     .query("max-keys", Long.toString(S3_LIST_KEYS.value()))
                     .query("prefix", bucket.prefix() + prefix);
-            return token.isEmpty() ? request : request.query("continuation-token", token);
+            if (!token.isEmpty()) {
+                return request.query("continuation-token", token);
+            }
+            return after.compareTo(prefix) > 0 ? request.query("start-after", bucket.prefix() + after) : request;
         });
         XmlElement page = xml(requireOk("list", prefix, response));
         if (page == null || !page.name().equals("ListBucketResult")) {

@@ -5,17 +5,14 @@ import static io.ibid.cluster.objects.store.ObjectThreshold.OBJECT_PART_BYTES;
 import io.ibid.cluster.ClusterKey;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
-import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Files of any size in an object store, encrypted and authenticated with the cluster key. A name is written only once.
@@ -26,7 +23,7 @@ import java.util.function.Predicate;
  * damaged, missing or from elsewhere is detected.
  */
 public final class SealedFiles {
-    private static final String LAST_PART = "end";
+    static final String LAST_PART = "end";
 
     private final ObjectStore store;
     private final ClusterKey key;
@@ -35,6 +32,16 @@ public final class SealedFiles {
         this.store = store;
         this.key = key;
     }
+
+    /**
+     * A finished file, as a listing shows it.
+     *
+     * @param parts the number of its objects, including the last one
+     * @param bytes the size of those objects, including their seals
+     * @param isTruncated whether the names and sizes of the objects prove that the file is damaged
+     * @param version the {@linkplain ObjectStore.Entry#version version} of the last object
+     */
+    public record Listed(String name, int parts, long bytes, boolean isTruncated, String version) {}
 
     /** Begins a file, which exists once {@link Output#finish} has returned. */
     public Output create(String name) {
@@ -46,7 +53,82 @@ public final class SealedFiles {
      * is damaged, unfinished or missing.
      */
     public InputStream open(String name) {
-        return new Input(name);
+        return new PartStream() {
+            private long number;
+            private boolean hasEnded;
+
+            @Override
+            byte @Nullable [] nextPart() {
+                if (hasEnded) {
+                    return null;
+                }
+                byte[] part = readIfPresent(name, number, false);
+                if (part == null) {
+                    part = readPart(name, number, true);
+                    hasEnded = true;
+                }
+                number++;
+                return part;
+            }
+        };
+    }
+
+    /** Opens a file like {@link #open(String)}, but makes only one request for each part. */
+    public InputStream open(Listed file) {
+        return new PartStream() {
+            private int number;
+
+            @Override
+            byte @Nullable [] nextPart() {
+                if (number == file.parts()) {
+                    return null;
+                }
+                byte[] part = readPart(file, number);
+                number++;
+                return part;
+            }
+        };
+    }
+
+    /**
+     * Reads a file of one part with one request, or returns null if there is no such file.
+     *
+     * @throws IbidException {@code store/corrupt} if the file is damaged, or has more parts
+     */
+    public byte @Nullable [] readSmall(String name) {
+        return readIfPresent(name, 0, true);
+    }
+
+    /** Returns whether a file is finished. It reads the last part, which costs less than a listing. */
+    public boolean exists(String name) {
+        return store.get(name + "/" + LAST_PART) != null;
+    }
+
+    byte[] readPart(Listed file, int number) {
+        return readPart(file.name(), number, number == file.parts() - 1);
+    }
+
+    private byte[] readPart(String name, long number, boolean isLast) {
+        byte[] part = readIfPresent(name, number, isLast);
+        if (part == null) {
+            throw damaged(name, number);
+        }
+        return part;
+    }
+
+    private byte @Nullable [] readIfPresent(String name, long number, boolean isLast) {
+        requireNotInterrupted(name);
+        byte[] sealed = store.get(objectKey(name, number, isLast));
+        return sealed == null
+                ? null
+                : key.open(purpose(name, number, isLast), sealed).orElseThrow(() -> damaged(name, number));
+    }
+
+    private IbidException damaged(String name, long number) {
+        return new IbidException(
+                ErrorCode.STORE_CORRUPT,
+                "part " + number + " of " + name + " in the object store " + store.location()
+                        + " is damaged or missing");
     }
 
     /** Returns the names of the finished files below a prefix. */
@@ -56,23 +138,24 @@ public final class SealedFiles {
         return names;
     }
 
-    /**
-     * Returns the names of the finished files below a prefix that lack no part. Of a file with several parts it reads
-     * the last one, whose seal confirms their number. A file of which only the last part is left counts as whole. After
-     * {@link Output#finishWithTrailer}, the loss of one object cannot leave such a file.
-     */
+    /** Returns the names of the finished files below a prefix that are {@linkplain #isWhole whole}. */
     public List<String> listWhole(String prefix) {
         List<String> names = new ArrayList<>();
-        Map<String, Long> numbered = new HashMap<>();
-        forEachPart(prefix, (name, part) -> {
-            if (part.equals(LAST_PART)) {
-                names.add(name);
-            } else if (part.chars().allMatch(Character::isDigit)) {
-                numbered.merge(name, 1L, Long::sum);
+        forEachListed(prefix, "", file -> {
+            if (isWhole(file)) {
+                names.add(file.name());
             }
         });
-        names.removeIf(name -> numbered.containsKey(name) && !endsAfter(name, numbered.get(name)));
         return names;
+    }
+
+    /**
+     * Returns whether a file lacks no part. Of a file with several parts it reads the last one, whose seal confirms
+     * their number. A file of which only the last part is left counts as whole. After {@link Output#finishWithTrailer},
+     * the loss of one object cannot leave such a file.
+     */
+    public boolean isWhole(Listed file) {
+        return !file.isTruncated() && (file.parts() == 1 || endsAfter(file.name(), file.parts() - 1));
     }
 
     private boolean endsAfter(String name, long parts) {
@@ -82,26 +165,38 @@ public final class SealedFiles {
 
     /** Visits the names of the finished files below a prefix, which may be too many for a list. */
     public void forEach(String prefix, Consumer<String> visitor) {
-        forEachPart(prefix, (name, part) -> {
-            if (part.equals(LAST_PART)) {
-                visitor.accept(name);
+        forEachListed(prefix, "", file -> visitor.accept(file.name()));
+    }
+
+    /**
+     * Visits the finished files below a prefix in any order, in memory that does not grow with their number.
+     *
+     * @param after only files whose key {@code NAME/end} sorts after this string are visited; empty for all
+     */
+    public void forEachListed(String prefix, String after, Consumer<Listed> visitor) {
+        FileListing listing = new FileListing(file -> {
+            String folder = file.name() + "/";
+            if (after.startsWith(folder)) {
+                // The listing began among this file's objects, and may have skipped some.
+                forEachListed(folder, "", again -> {
+                    if (again.name().equals(file.name())) {
+                        visitor.accept(again);
+                    }
+                });
+            } else {
+                visitor.accept(file);
             }
         });
+        store.forEach(prefix, after, listing::add);
+        listing.finish();
     }
 
     /** Deletes the files below a prefix whose names meet a condition, finished or not. */
     public void deleteIf(String prefix, Predicate<String> condition) {
-        forEachPart(prefix, (name, part) -> {
-            if (condition.test(name)) {
-                store.delete(name + "/" + part);
-            }
-        });
-    }
-
-    private void forEachPart(String prefix, BiConsumer<String, String> visitor) {
         store.list(prefix, object -> {
-            int slash = object.lastIndexOf('/');
-            visitor.accept(object.substring(0, slash), object.substring(slash + 1));
+            if (condition.test(object.substring(0, object.lastIndexOf('/')))) {
+                store.delete(object);
+            }
         });
     }
 
@@ -161,57 +256,6 @@ public final class SealedFiles {
             store.put(objectKey(name, parts, isLast), key.seal(purpose(name, parts, isLast), part.toByteArray()));
             part.reset();
             parts++;
-        }
-    }
-
-    private final class Input extends InputStream {
-        private final String name;
-        private ByteArrayInputStream part = new ByteArrayInputStream(new byte[0]);
-        private long parts;
-        private boolean isInLastPart;
-
-        Input(String name) {
-            this.name = name;
-        }
-
-        @Override
-        public int read() {
-            return current().read();
-        }
-
-        @Override
-        public int read(byte[] into, int offset, int count) {
-            return count == 0 ? 0 : current().read(into, offset, count);
-        }
-
-        private ByteArrayInputStream current() {
-            while (part.available() == 0 && !isInLastPart) {
-                readPart();
-            }
-            return part;
-        }
-
-        private void readPart() {
-            requireNotInterrupted(name);
-            byte[] sealed = store.get(objectKey(name, parts, false));
-            boolean isLast = sealed == null;
-            if (sealed == null) {
-                sealed = store.get(objectKey(name, parts, true));
-            }
-            if (sealed == null) {
-                throw damaged();
-            }
-            part = new ByteArrayInputStream(
-                    key.open(purpose(name, parts, isLast), sealed).orElseThrow(this::damaged));
-            isInLastPart = isLast;
-            parts++;
-        }
-
-        private IbidException damaged() {
-            return new IbidException(
-                    ErrorCode.STORE_CORRUPT,
-                    "part " + parts + " of " + name + " in the object store " + store.location()
-                            + " is damaged or missing");
         }
     }
 

@@ -139,9 +139,9 @@ public class S3StoreTest {
     public void aListingFollowsItsContinuationToken() {
         reply(
                 200,
-                "<ListBucketResult><Contents><Key>ibid/d/a</Key></Contents>"
+                "<ListBucketResult><Contents><Key>ibid/d/a</Key><Size>1</Size></Contents>"
                         + "<NextContinuationToken>x+/=</NextContinuationToken></ListBucketResult>");
-        reply(200, "<ListBucketResult><Contents><Key>ibid/d/b</Key></Contents></ListBucketResult>");
+        reply(200, "<ListBucketResult><Contents><Key>ibid/d/b</Key><Size>1</Size></Contents></ListBucketResult>");
         List<String> keys = new ArrayList<>();
 
         store.list("d/", keys::add);
