@@ -112,14 +112,19 @@ public final class SeaweedFs implements AutoCloseable {
         return new ArrayList<>(ports);
     }
 
-    private void awaitWritableBucket() throws InterruptedException {
-        Client s3 = Client.s3()
+    /** Returns a client for what the store does not do, such as setting up a bucket. */
+    static Client administrator() {
+        return Client.s3()
                 .region(REGION)
                 .accessKey(ACCESS_KEY)
                 .secretKey(SECRET_KEY)
                 .retryMaxAttempts(1)
                 .readTimeout(30, TimeUnit.SECONDS)
                 .build();
+    }
+
+    private void awaitWritableBucket() throws InterruptedException {
+        Client s3 = administrator();
         Wait.explained(() -> "waited for a writable bucket")
                 .everyMs(200)
                 .untilValue(

@@ -1,10 +1,14 @@
 package io.ibid.acceptance.objects;
 
 import static io.ibid.cluster.objects.store.ObjectThreshold.OBJECT_PART_BYTES;
+import static io.ibid.cluster.objects.store.ObjectThreshold.S3_LIFECYCLE_CHECK_MS;
 import static io.ibid.cluster.objects.store.ObjectThreshold.S3_LIST_KEYS;
+import static io.ibid.cluster.objects.store.ObjectThreshold.S3_REWRITE_MS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.github.davidmoten.aws.lw.client.Client;
+import com.github.davidmoten.aws.lw.client.HttpMethod;
 import io.ibid.cluster.ClusterKey;
 import io.ibid.cluster.archive.ArchiveRestore;
 import io.ibid.cluster.archive.ArchiveSettings;
@@ -28,8 +32,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -103,6 +111,91 @@ class SeaweedFsTest {
             assertThat(listed).isEmpty();
             assertThat(store.get("dd/other")).hasSize(1);
             assertThat(tuning.coverage().gaps(S3_LIST_KEYS)).isEmpty();
+        }
+    }
+
+    @Test
+    void aListingAfterAnyStringOmitsNothing() {
+        List<String> keys = Stream.of("a", "a-1", "a.0", "a/b", "a0", "x/001-002", "x/003-004", "x/005-009")
+                .flatMap(name -> Stream.of("d/" + name + "/0", "d/" + name + "/end"))
+                .toList();
+        try (Tuning.Scope scope = Tuning.production().with(S3_LIST_KEYS, 7).install();
+                S3Store store = s3.open("after", SeaweedFs.SECRET_KEY)) {
+            keys.forEach(key -> store.put(key, new byte[1]));
+            Set<String> starts = new TreeSet<>(List.of("c", "e", "d/w/1", "d/x/004"));
+            keys.forEach(
+                    key -> IntStream.rangeClosed(0, key.length()).forEach(end -> starts.add(key.substring(0, end))));
+            for (String after : starts) {
+                List<String> listed = new ArrayList<>();
+                store.forEach("d/", after, entry -> listed.add(entry.key()));
+                assertThat(listed)
+                        .as("after %s", after)
+                        .containsExactlyInAnyOrderElementsOf(keys.stream()
+                                .filter(key -> key.compareTo(after) > 0)
+                                .toList());
+            }
+        }
+    }
+
+    @Test
+    void aBucketWithObjectLockKeepsItsVersionsAndNeedsALifecycleRule() {
+        String url = s3.endpoint() + "/locked";
+        Client administrator = SeaweedFs.administrator();
+        administrator
+                .url(url)
+                .method(HttpMethod.PUT)
+                .header("x-amz-bucket-object-lock-enabled", "true")
+                .requestBody("")
+                .execute();
+        administrator
+                .url(url)
+                .query("object-lock", "")
+                .method(HttpMethod.PUT)
+                .requestBody("""
+                <ObjectLockConfiguration><ObjectLockEnabled>Enabled</ObjectLockEnabled>
+                <Rule><DefaultRetention><Mode>COMPLIANCE</Mode><Days>1</Days></DefaultRetention></Rule>
+                </ObjectLockConfiguration>""")
+                .execute();
+        try (Tuning.Scope scope = Tuning.production()
+                        .with(S3_REWRITE_MS, 0)
+                        .with(S3_LIFECYCLE_CHECK_MS, 1_000)
+                        .install();
+                S3Store store = new S3Store(
+                        S3Bucket.of("s3://locked/archive", SeaweedFs.REGION, s3.endpoint()),
+                        S3Credentials.fixed(SeaweedFs.ACCESS_KEY, SeaweedFs.SECRET_KEY, null))) {
+            store.put("d/a", new byte[1]);
+            String first = store.list("d/", "", "").entries().getFirst().version();
+            store.put("d/a", new byte[] {1});
+            assertThat(store.get("d/a")).containsExactly(1);
+            assertThat(store.list("d/", "", "").entries())
+                    .singleElement()
+                    .matches(entry -> entry.bytes() == 1 && !entry.version().equals(first));
+
+            store.delete("d/a");
+            assertThat(store.get("d/a")).isNull();
+            assertThat(store.list("d/", "", "").entries()).isEmpty();
+            assertThat(administrator
+                            .url(url)
+                            .query("versions", "")
+                            .responseAsXml()
+                            .childrenWithName("Version"))
+                    .hasSize(2);
+            Wait.untilAsserted(() -> assertThat(store.advice()).contains("stays there for ever"));
+
+            administrator
+                    .url(url)
+                    .query("lifecycle", "")
+                    .method(HttpMethod.PUT)
+                    .requestBody("""
+                    <LifecycleConfiguration><Rule><ID>versions</ID><Status>Enabled</Status>
+                    <Filter><Prefix>archive/</Prefix></Filter>
+                    <NoncurrentVersionExpiration><NoncurrentDays>7</NoncurrentDays></NoncurrentVersionExpiration>
+                    <Expiration><ExpiredObjectDeleteMarker>true</ExpiredObjectDeleteMarker></Expiration>
+                    </Rule></LifecycleConfiguration>""")
+                    .execute();
+            Wait.untilAsserted(() -> assertThat(store.advice()).isNull());
+            store.put("d/b", new byte[1]);
+            assertThat(store.advice()).isNull();
         }
     }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ibid.cluster.objects.store.FileListingTest;
 import io.ibid.cluster.objects.store.ObjectThreshold;
 import io.ibid.cluster.objects.store.ReadAheadTest;
+import io.ibid.cluster.objects.store.S3ProvidersTest;
 import io.ibid.cluster.objects.store.S3StoreTest;
 import io.ibid.core.threshold.Tuning;
 import java.io.IOException;
@@ -43,6 +44,15 @@ class ObjectThresholdTest {
             new FileListingTest().filesWhoseObjectsInterleaveAreListedAfterAnyString(folder.resolve("listed"));
             new ReadAheadTest().thirtyTwoRequestsAreInFlightAndNoneIsInVain();
             new ReadAheadTest().slowResponsesShrinkTheWindowToOnePart();
+
+            S3ProvidersTest providers = new S3ProvidersTest();
+            providers.start();
+            try {
+                providers.versionsNeedARuleThatExpiresAllNoncurrentOnes();
+                providers.throttlingIsAnOutageOnlyIfItLasts();
+            } finally {
+                providers.stop();
+            }
 
             S3StoreTest s3 = new S3StoreTest();
             s3.start();

@@ -2,6 +2,7 @@ package io.ibid.cluster.objects.store;
 
 import static io.ibid.cluster.objects.store.ObjectThreshold.OBJECT_REQUEST_MS;
 import static io.ibid.cluster.objects.store.ObjectThreshold.OBJECT_RETRY_MS;
+import static io.ibid.cluster.objects.store.ObjectThreshold.OBJECT_THROTTLED_MS;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
@@ -30,6 +31,7 @@ import org.slf4j.LoggerFactory;
  *     interrupts, blocks only threads of this pool.
  * <li>A timeout or a {@link TransientFailure} is retried with exponential backoff and jitter. When the retries run out,
  *     the call fails with {@code cluster/unavailable}.
+ * <li>Brief throttling is retried too, but is no outage.
  * <li>A circuit breaker opens once no request has had a response for the whole retry period. Calls then fail
  *     immediately, until a {@link #probe} succeeds.
  * </ul>
@@ -110,6 +112,8 @@ public final class GuardedStore implements AutoCloseable {
             try {
                 byte[] unused =
                         new Client(BRIEF_MS, () -> false).attempt("read " + key, () -> store.get(key), BRIEF_MS);
+            } catch (TransientFailure failure) {
+                onFailure(failure, nowMs());
             } catch (IbidException e) {
                 LOG.debug("The probe of the object store has failed: {}", e.getMessage());
             }
@@ -122,12 +126,11 @@ public final class GuardedStore implements AutoCloseable {
         }
     }
 
-    private TransientFailure failed(TransientFailure failure, long startMs) {
+    private void onFailure(TransientFailure failure, long startMs) {
         String text = String.valueOf(failure.getMessage());
         if (outage.getAndUpdate(earlier -> new Outage(earlier == null ? startMs : earlier.sinceMs(), text)) == null) {
             LOG.warn("A request to the object store has failed, and will be retried: {}", text);
         }
-        return failure;
     }
 
     private static IbidException unavailable(@Nullable String failure, @Nullable Throwable cause) {
@@ -178,12 +181,20 @@ public final class GuardedStore implements AutoCloseable {
         }
 
         private <T extends @Nullable Object> T call(String operation, Callable<T> request) {
-            long deadlineMs = nowMs() + Math.min(retryMs, OBJECT_RETRY_MS.value());
+            long startMs = nowMs();
+            long deadlineMs = startMs + Math.min(retryMs, OBJECT_RETRY_MS.value());
             for (long backoffMs = FIRST_BACKOFF_MS; ; backoffMs = Math.min(2 * backoffMs, MAX_BACKOFF_MS)) {
                 requireAvailable();
+                long attemptMs = nowMs();
                 try {
                     return attempt(operation, request, deadlineMs - nowMs());
                 } catch (TransientFailure failure) {
+                    if (failure instanceof TransientFailure.Throttled
+                            && !OBJECT_THROTTLED_MS.isReachedBy(nowMs() - startMs)) {
+                        LOG.debug("The object store throttles a request: {}", failure.getMessage());
+                    } else {
+                        onFailure(failure, attemptMs);
+                    }
                     long pauseMs = ThreadLocalRandom.current().nextLong(backoffMs / 2, backoffMs);
                     if (nowMs() + 2 * pauseMs >= deadlineMs) {
                         throw unavailable(failure.getMessage(), failure);
@@ -204,11 +215,10 @@ public final class GuardedStore implements AutoCloseable {
                 return result;
             } catch (TimeoutException e) {
                 OBJECT_REQUEST_MS.expired();
-                throw failed(
-                        new TransientFailure(describe(operation, "no response within " + limitMs + " ms"), e), startMs);
+                throw new TransientFailure(describe(operation, "no response within " + limitMs + " ms"), e);
             } catch (ExecutionException e) {
                 if (e.getCause() instanceof TransientFailure failure) {
-                    throw failed(failure, startMs);
+                    throw failure;
                 }
                 onResponse();
                 throw e.getCause() instanceof IbidException rejection

@@ -12,6 +12,10 @@ public enum ObjectThreshold implements Threshold {
 
     /** The keys that one request lists from S3. */
     S3_LIST_KEYS(Range.tunable(1_000, 1, 5)),
+    /** The pause between two writes of one key in S3. */
+    S3_REWRITE_MS(Range.tunable(1_100, 0, 5)),
+    /** How often the lifecycle rules of a bucket with versions are read. */
+    S3_LIFECYCLE_CHECK_MS(Range.limit(300_000)),
     /** The names that one call lists from a folder. Each call scans the whole folder. */
     FOLDER_LIST_NAMES(Range.tunable(50_000, 1, 5)),
 
@@ -26,6 +30,8 @@ public enum ObjectThreshold implements Threshold {
     OBJECT_REQUEST_MS(Range.limit(30_000)),
     /** A request is retried for this long. After the same time without any response, calls fail immediately. */
     OBJECT_RETRY_MS(Range.limit(60_000)),
+    /** A call that the store throttles for this long counts as an outage. Until then its retries are silent. */
+    OBJECT_THROTTLED_MS(Range.limit(10_000)),
 
     /**
      * A database that has not changed gets a checkpoint once this many records follow the last one. Reads add such

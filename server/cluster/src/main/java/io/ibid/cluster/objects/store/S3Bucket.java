@@ -12,12 +12,13 @@ import org.jspecify.annotations.Nullable;
  * The address of objects in S3.
  *
  * @param prefix empty, or segments that each end with {@code /}
- * @param endpoint the server of another provider, without a final {@code /}; null for AWS
+ * @param endpoint the server of another provider, with any path but without a final {@code /}; null for AWS
  */
 public record S3Bucket(
         String name, String prefix, String region, @Nullable String endpoint) {
     private static final Pattern URL =
             Pattern.compile("s3://([a-z0-9][a-z0-9._-]{1,62})((?:/(?!\\.\\.?(?:/|$))[A-Za-z0-9._-]+)*)/?");
+    private static final Pattern ENDPOINT_PATH = Pattern.compile("((?:/(?!\\.\\.?(?:/|$))[A-Za-z0-9._-]+)*)/?");
     private static final Pattern REGION = Pattern.compile("[A-Za-z0-9_-]{1,64}");
 
     /**
@@ -36,15 +37,17 @@ public record S3Bucket(
             throw invalid("'" + region + "' is not an S3 region, such as eu-west-1");
         }
         String prefix = parts.group(2).isEmpty() ? "" : parts.group(2).substring(1) + "/";
-        return new S3Bucket(parts.group(1), prefix, region, endpoint == null ? null : normalized(endpoint));
+        return new S3Bucket(
+                parts.group(1), prefix, region, endpoint == null ? null : normalized(endpoint, parts.group(1)));
     }
 
     /**
      * Validates an endpoint and removes a default port, because a request's signature covers its Host header, which
      * omits that port.
      */
-    private static String normalized(String endpoint) {
-        String expected = "the S3 endpoint must be http://HOST[:PORT] or https://HOST[:PORT]";
+    private static String normalized(String endpoint, String bucket) {
+        String expected = "the S3 endpoint must be http://HOST[:PORT][/PATH] or https://HOST[:PORT][/PATH], where PATH"
+                + " has letters, digits and . _ - /";
         try {
             URI uri = new URI(endpoint);
             boolean isTls = "https".equals(uri.getScheme());
@@ -53,11 +56,19 @@ public record S3Bucket(
                     || uri.getPort() > 65535
                     || uri.getUserInfo() != null
                     || uri.getQuery() != null
-                    || uri.getPath().length() > 1) {
+                    || uri.getFragment() != null) {
                 throw invalid(expected);
             }
+            Matcher path = ENDPOINT_PATH.matcher(uri.getRawPath());
+            if (!path.matches()) {
+                throw invalid(expected);
+            }
+            if (path.group(1).equals("/" + bucket)) {
+                // Writes would succeed under other keys, which no listing finds.
+                throw invalid("the S3 endpoint must not include the bucket; remove /" + bucket + " from it");
+            }
             boolean hasPort = uri.getPort() >= 0 && uri.getPort() != (isTls ? 443 : 80);
-            return uri.getScheme() + "://" + uri.getHost() + (hasPort ? ":" + uri.getPort() : "");
+            return uri.getScheme() + "://" + uri.getHost() + (hasPort ? ":" + uri.getPort() : "") + path.group(1);
         } catch (URISyntaxException e) {
             throw invalid(expected);
         }

@@ -1,244 +1,161 @@
 package io.ibid.cluster.objects.store;
 
 import static io.ibid.cluster.objects.store.ObjectThreshold.S3_LIST_KEYS;
+import static io.ibid.cluster.objects.store.S3Response.text;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.github.davidmoten.aws.lw.client.Client;
-import com.github.davidmoten.aws.lw.client.Credentials;
-import com.github.davidmoten.aws.lw.client.HttpMethod;
-import com.github.davidmoten.aws.lw.client.Request;
-import com.github.davidmoten.aws.lw.client.Response;
-import com.github.davidmoten.aws.lw.client.ResponseInputStream;
 import com.github.davidmoten.aws.lw.client.xml.XmlElement;
-import com.github.davidmoten.aws.lw.client.xml.XmlParseException;
-import io.ibid.core.error.ErrorCode;
-import io.ibid.core.error.IbidException;
-import java.io.ByteArrayInputStream;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.InterruptedIOException;
-import java.net.ConnectException;
-import java.net.URI;
-import java.net.URL;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
-import java.time.Duration;
+import java.net.URLDecoder;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
-import java.util.function.Function;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Objects in a bucket of S3 or of a compatible server. Each call makes one request, and waits for the response or an
- * interrupt.
+ * Objects in a bucket of S3 or of a compatible server. A call waits for the response or an interrupt, and leaves
+ * retries to {@link GuardedStore}.
+ *
+ * <p>It never deletes a version of an object. Versions are what protects a backup from whoever has stolen the server's
+ * credentials, so their expiry is left to the bucket, whose rules {@link LifecycleCheck} examines.
  */
 public final class S3Store implements ObjectStore {
-    private static final Set<Integer> TRANSIENT_STATUSES = Set.of(408, 429, 500, 502, 503, 504);
-
-    /** The error codes of outdated credentials. Any status 403 may mean the same. */
-    private static final Set<String> REJECTED_TOKEN = Set.of("ExpiredToken", "InvalidToken", "TokenRefreshRequired");
-
-    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
-
-    /** The JDK's client sets these itself. */
-    private static final Set<String> AUTOMATIC_HEADERS = Set.of("host", "content-length");
-
     private final S3Bucket bucket;
-    private final HttpClient http;
-    private final S3Credentials.Source credentials;
+    private final S3Client client;
+    private final LifecycleCheck lifecycle;
+    private final RewriteLimiter rewrites = new RewriteLimiter();
 
     public S3Store(S3Bucket bucket, S3Credentials.Source credentials) {
         this.bucket = bucket;
-        this.credentials = credentials;
-        this.http = HttpClient.newBuilder()
-                .version(HttpClient.Version.HTTP_1_1)
-                .connectTimeout(CONNECT_TIMEOUT)
-                .build();
-    }
-
-    private Client signer(S3Credentials keys) {
-        return Client.s3()
-                .region(bucket.region())
-                .credentials(
-                        keys.sessionToken() == null
-                                ? Credentials.of(keys.accessKey(), keys.secretKey())
-                                : Credentials.of(keys.accessKey(), keys.secretKey(), keys.sessionToken()))
-                .httpClient((url, method, headers, body, connectMs, readMs) -> send(url, method, headers, body))
-                .retryMaxAttempts(1)
-                .build();
-    }
-
-    /**
-     * Sends a request with the JDK's HTTP client. The library's own client has no timeout for sending, and ignores
-     * interrupts.
-     */
-    private ResponseInputStream send(URL url, String method, Map<String, String> headers, byte @Nullable [] body)
-            throws IOException {
-        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(url.toString()))
-                .method(method, body == null ? BodyPublishers.noBody() : BodyPublishers.ofByteArray(body));
-        headers.forEach((name, value) -> {
-            if (!AUTOMATIC_HEADERS.contains(name.toLowerCase(Locale.ROOT))) {
-                request.header(name, value);
-            }
-        });
-        Future<HttpResponse<byte[]>> pending = http.sendAsync(request.build(), BodyHandlers.ofByteArray());
-        try {
-            HttpResponse<byte[]> response = pending.get();
-            InputStream content = new ByteArrayInputStream(response.body());
-            return new ResponseInputStream(
-                    content, response.statusCode(), response.headers().map(), content);
-        } catch (ExecutionException e) {
-            throw new IOException(
-                    e.getCause() instanceof ConnectException ? "cannot connect" : String.valueOf(e.getCause()), e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("interrupted");
-        } finally {
-            pending.cancel(true);
-        }
+        this.client = new S3Client(bucket, credentials);
+        this.lifecycle = new LifecycleCheck(bucket, client);
     }
 
     @Override
     public void put(String key, byte[] content) {
-        requireOk(
-                "write",
-                key,
-                call("write", key, s3 -> object(s3, key).method(HttpMethod.PUT).requestBody(content)));
+        S3Response response;
+        try (RewriteLimiter.Permit permit = rewrites.acquire(key)) {
+            response = client.put(key, content);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw client.rejection("write " + key, "interrupted");
+        }
+        lifecycle.onWritten(key, requireOk("write " + key, response));
     }
 
     @Override
     public byte @Nullable [] get(String key) {
-        Response response = call("read", key, s3 -> object(s3, key));
-        return isMissingKey(response) ? null : requireOk("read", key, response).content();
+        S3Response response = client.get(key);
+        if (response.isMissingKey()) {
+            return null;
+        }
+        lifecycle.observe(requireOk("read " + key, response));
+        return response.http().content();
     }
 
     @Override
     public Page list(String prefix, String after, String position) {
-        XmlElement page = listPage(prefix, after, position);
-        List<Entry> entries = page.childrenWithName("Contents").stream()
-                .filter(object -> !text(object, "Key").endsWith("/")) // some servers list folders as objects
-                .map(object -> entry(prefix, object))
-                .filter(entry -> entry.key().compareTo(after) > 0)
-                .toList();
-        String next = text(page, "NextContinuationToken");
-        return new Page(entries, List.of(), S3_LIST_KEYS.observe(!next.isEmpty()) ? next : "");
-    }
-
-    private Entry entry(String prefix, XmlElement object) {
-        String key = text(object, "Key").substring(bucket.prefix().length());
-        try {
-            return new Entry(key, Long.parseLong(text(object, "Size")), text(object, "ETag"));
-        } catch (NumberFormatException e) {
-            throw rejection("list", prefix, "the response lacks the size of " + key);
+        Map<String, String> parameters = new TreeMap<>(Map.of("max-keys", Long.toString(S3_LIST_KEYS.value())));
+        String start = startAfter(prefix, after);
+        if (!position.isEmpty()) {
+            parameters.put("continuation-token", position);
+        } else if (!start.equals(prefix)) {
+            parameters.put("start-after", bucket.prefix() + start);
         }
+        XmlElement page =
+                requireOk("list " + prefix, client.list(prefix, parameters)).xml("ListBucketResult");
+        if (page == null) {
+            throw client.rejection("list " + prefix, "the response is not from an S3 server");
+        }
+        return new Page(entries(prefix, after, page), List.of(), nextPosition(prefix, position, page));
     }
 
-    private XmlElement listPage(String prefix, String after, String token) {
-        Response response = call("list", prefix, s3 -> {
-            Request request = s3.url(bucket.url())
-                    .query("list-type", "2")
-                    .query("max-keys", Long.toString(S3_LIST_KEYS.value()))
-                    .query("prefix", bucket.prefix() + prefix);
-            if (!token.isEmpty()) {
-                return request.query("continuation-token", token);
+    /**
+     * Returns a string shortly before {@code after} from which every server lists all keys after it, or else the prefix.
+     * SeaweedFS compares paths segment by segment: it lists {@code a/0} before {@code a-1}, and skips it after {@code a}.
+     */
+    private static String startAfter(String prefix, String after) {
+        if (!after.startsWith(prefix)) {
+            return prefix;
+        }
+        int end = prefix.length();
+        while (end < after.length() && after.charAt(end) >= '/') {
+            end++;
+        }
+        do {
+            end--;
+        } while (end > prefix.length() && after.charAt(end) == '/');
+        return after.substring(0, Math.max(end, prefix.length()));
+    }
+
+    private List<Entry> entries(String prefix, String after, XmlElement page) {
+        boolean isEncoded = text(page, "EncodingType").equals("url");
+        List<Entry> entries = new ArrayList<>();
+        for (XmlElement object : page.childrenWithName("Contents")) {
+            String path = isEncoded ? URLDecoder.decode(text(object, "Key"), UTF_8) : text(object, "Key");
+            if (path.endsWith("/")) {
+                continue; // some servers list folders as objects
             }
-            return after.compareTo(prefix) > 0 ? request.query("start-after", bucket.prefix() + after) : request;
-        });
-        XmlElement page = xml(requireOk("list", prefix, response));
-        if (page == null || !page.name().equals("ListBucketResult")) {
-            throw rejection("list", prefix, "the response is not from an S3 server");
+            String size = text(object, "Size");
+            if (!path.startsWith(bucket.prefix() + prefix) || !size.matches("[0-9]{1,18}")) {
+                throw client.rejection(
+                        "list " + prefix, "the response has '" + path + "' outside the prefix, or without a size");
+            }
+            String key = path.substring(bucket.prefix().length());
+            String tag = text(object, "ETag");
+            if (key.compareTo(after) > 0) {
+                String version = tag.isEmpty() ? text(object, "LastModified") + " " + size : tag;
+                entries.add(new Entry(key, Long.parseLong(size), version));
+            }
         }
-        return page;
+        return entries;
+    }
+
+    /** Rejects a listing that cannot be continued, because it would pass for a complete one, or never end. */
+    private String nextPosition(String prefix, String position, XmlElement page) {
+        String token = text(page, "NextContinuationToken");
+        String isTruncated = text(page, "IsTruncated");
+        if (!S3_LIST_KEYS.observe(isTruncated.isEmpty() ? !token.isEmpty() : Boolean.parseBoolean(isTruncated))) {
+            return "";
+        }
+        if (token.isEmpty() || token.equals(position)) {
+            throw client.rejection(
+                    "list " + prefix,
+                    "the listing is incomplete, but has no new continuation token; the server must support"
+                            + " ListObjectsV2");
+        }
+        return token;
     }
 
     @Override
     public void delete(String key) {
-        Response response = call("delete", key, s3 -> object(s3, key).method(HttpMethod.DELETE));
-        if (!isMissingKey(response)) {
-            requireOk("delete", key, response);
+        S3Response response = client.delete(key);
+        if (response.status() == 403 || response.errorCode().contains("Lock")) {
+            throw client.rejection(
+                    "delete " + key,
+                    response.reason() + "; the object stays until the credentials have s3:DeleteObject, and no policy"
+                            + " or lock of the bucket protects it");
+        }
+        if (!response.isMissingKey()) {
+            lifecycle.onDeleted(requireOk("delete " + key, response));
         }
     }
 
-    private Request object(Client s3, String key) {
-        return s3.url(bucket.url() + bucket.prefix() + key);
-    }
-
-    /**
-     * Signs and sends one request.
-     *
-     * @throws TransientFailure if a retry might get a different response
-     */
-    private Response call(String operation, String key, Function<Client, Request> request) {
-        S3Credentials keys = credentials.get();
-        Response response;
-        try {
-            response = request.apply(signer(keys)).response();
-        } catch (RuntimeException e) {
-            // The library wraps the failure.
-            Throwable cause = e.getCause() == null ? e : e.getCause();
-            throw new TransientFailure(describe(operation, key, String.valueOf(cause.getMessage())), e);
-        }
-        int status = response.statusCode();
-        String code = status == 400 ? errorCode(response) : "";
-        if (TRANSIENT_STATUSES.contains(status)
-                || code.equals("RequestTimeout")
-                || ((status == 403 || REJECTED_TOKEN.contains(code)) && credentials.onRejected(keys))) {
-            throw new TransientFailure(describe(operation, key, reason(response)), null);
-        }
-        return response;
-    }
-
-    /** Checks the error code as well as the status, because a missing bucket or a proxy responds with 404 too. */
-    private static boolean isMissingKey(Response response) {
-        return response.statusCode() == 404 && errorCode(response).equals("NoSuchKey");
-    }
-
-    private Response requireOk(String operation, String key, Response response) {
+    private S3Response requireOk(String operation, S3Response response) {
         if (response.isOk()) {
             return response;
         }
-        throw rejection(operation, key, reason(response));
+        String region = response.header("x-amz-bucket-region");
+        boolean isElsewhere = !region.isEmpty() && !region.equals(bucket.region());
+        throw client.rejection(
+                operation,
+                response.reason()
+                        + (isElsewhere ? "; the bucket's region is " + region + ", not " + bucket.region() : ""));
     }
 
-    private static String errorCode(Response response) {
-        XmlElement error = xml(response);
-        return error == null ? "" : text(error, "Code");
-    }
-
-    private static String reason(Response response) {
-        XmlElement error = xml(response);
-        return "status " + response.statusCode()
-                + (error == null ? "" : " " + text(error, "Code") + ": " + text(error, "Message"));
-    }
-
-    /** Parses the body, or returns null if it is not XML. */
-    private static @Nullable XmlElement xml(Response response) {
-        try {
-            return response.content().length == 0 ? null : XmlElement.parse(response.contentUtf8());
-        } catch (XmlParseException e) {
-            return null;
-        }
-    }
-
-    private static String text(XmlElement parent, String name) {
-        return parent.childrenWithName(name).stream()
-                .map(XmlElement::content)
-                .findFirst()
-                .orElse("");
-    }
-
-    private IbidException rejection(String operation, String key, String reason) {
-        return new IbidException(ErrorCode.STORE_BACKEND, describe(operation, key, reason));
-    }
-
-    private String describe(String operation, String key, String reason) {
-        return "cannot " + operation + " " + key + " in the object store " + bucket + ": " + reason;
+    @Override
+    public @Nullable String advice() {
+        return lifecycle.advice();
     }
 
     @Override
@@ -248,6 +165,6 @@ public final class S3Store implements ObjectStore {
 
     @Override
     public void close() {
-        http.shutdownNow();
+        client.close();
     }
 }

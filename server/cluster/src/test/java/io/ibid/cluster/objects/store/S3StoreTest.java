@@ -2,6 +2,7 @@ package io.ibid.cluster.objects.store;
 
 import static io.ibid.cluster.objects.store.ObjectThreshold.OBJECT_REQUEST_MS;
 import static io.ibid.cluster.objects.store.ObjectThreshold.OBJECT_RETRY_MS;
+import static io.ibid.cluster.objects.store.ObjectThreshold.S3_REWRITE_MS;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -10,15 +11,24 @@ import com.sun.net.httpserver.HttpServer;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.threshold.Tuning;
+import io.ibid.testkit.Wait;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
@@ -96,7 +106,8 @@ public class S3StoreTest {
 
     @Test
     void aBusyServerIsAskedAgainAndARefusalIsFinal() {
-        try (GuardedStore guarded = new GuardedStore(store)) {
+        try (Tuning.Scope scope = Tuning.production().with(S3_REWRITE_MS, 0).install();
+                GuardedStore guarded = new GuardedStore(store)) {
             reply(503, error("SlowDown"));
             reply(500, "");
             reply(400, error("RequestTimeout"));
@@ -148,6 +159,100 @@ public class S3StoreTest {
 
         assertThat(keys).containsExactly("d/a", "d/b");
         assertThat(requests.getLast()).contains("continuation-token=x%2B%2F%3D");
+    }
+
+    private void replyWithPage(String content) {
+        reply(200, "<ListBucketResult>" + content + "</ListBucketResult>");
+    }
+
+    @Test
+    void aListingThatCannotBeContinuedIsNotTakenForComplete() {
+        replyWithPage("<IsTruncated>true</IsTruncated><NextContinuationToken/>");
+        assertThatThrownBy(() -> store.list("d/", "", "")).hasMessageContaining("must support ListObjectsV2");
+        replyWithPage("<IsTruncated>true</IsTruncated><NextContinuationToken>x</NextContinuationToken>");
+        assertThatThrownBy(() -> store.list("d/", "", "x")).hasMessageContaining("no new continuation token");
+        replyWithPage("<IsTruncated>false</IsTruncated><NextContinuationToken>x</NextContinuationToken>");
+        assertThat(store.list("d/", "", "").next()).isEmpty();
+    }
+
+    @Test
+    void aListingMayEncodeKeysAndOmitTagsButNotLeaveThePrefix() {
+        replyWithPage("<EncodingType>url</EncodingType><Contents><Key>ibid%2Fd%2F</Key></Contents>"
+                + "<Contents><Key>ibid%2Fd%2Fa</Key><Size>3</Size><LastModified>noon</LastModified></Contents>");
+        assertThat(store.list("d/", "", "").entries()).containsExactly(new ObjectStore.Entry("d/a", 3, "noon 3"));
+
+        replyWithPage("<Contents><Key>other/d/a</Key><Size>3</Size></Contents>");
+        assertThatThrownBy(() -> store.list("d/", "", "")).hasMessageContaining("'other/d/a' outside the prefix");
+    }
+
+    @Test
+    void aListingStartsShortlyBeforeItsKeyAndNeverOutsideItsPrefix() {
+        for (String after : List.of("d/123-456/end", "d/123/", "c", "d/")) {
+            replyWithPage("");
+            store.list("d/", after, "");
+        }
+        assertThat(requests.subList(0, 2)).allMatch(request -> request.contains("start-after=ibid%2Fd%2F12 "));
+        assertThat(requests.subList(2, 4)).noneMatch(request -> request.contains("start-after"));
+    }
+
+    @Test
+    void theRegionOfABucketElsewhereIsNamed() {
+        server.createContext("/data/ibid/far", exchange -> {
+            exchange.getResponseHeaders().set("x-amz-bucket-region", "us-west-2");
+            exchange.sendResponseHeaders(301, -1);
+            exchange.close();
+        });
+        assertThatThrownBy(() -> store.get("far")).hasMessageContaining("region is us-west-2, not eu-west-1");
+    }
+
+    @Test
+    void signaturesFollowTheServersClock() throws IOException {
+        try (ServerSocket socket = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
+                S3Store skewed = at(socket.getLocalPort())) {
+            for (Duration skew : List.of(Duration.ofDays(-365), Duration.ZERO)) {
+                CompletableFuture<Void> deletions = CompletableFuture.runAsync(() -> {
+                    skewed.delete("a");
+                    skewed.delete("b");
+                });
+                Instant now = Instant.now().plus(skew);
+                assertThat(acceptIfSignedAround(now, socket)).isFalse();
+                assertThat(acceptIfSignedAround(now, socket)).isTrue();
+                assertThat(acceptIfSignedAround(now, socket)).isTrue();
+                deletions.join();
+            }
+        }
+    }
+
+    /** Serves one request on a socket, because the JDK's server always sends its own date. */
+    private static boolean acceptIfSignedAround(Instant now, ServerSocket socket) throws IOException {
+        socket.setSoTimeout(Wait.LIMIT_MS);
+        try (Socket client = socket.accept()) {
+            String signed = new BufferedReader(new InputStreamReader(client.getInputStream(), UTF_8))
+                    .lines()
+                    .takeWhile(line -> !line.isEmpty())
+                    .filter(line -> line.startsWith("x-amz-date: "))
+                    .toList()
+                    .getFirst();
+            Instant time = DateTimeFormatter.ofPattern("'x-amz-date: 'yyyyMMdd'T'HHmmssX")
+                    .parse(signed, Instant::from);
+            boolean isTimely = Duration.between(time, now).abs().toMinutes() < 15;
+            String body = isTimely ? "" : error("RequestTimeTooSkewed");
+            String response = "HTTP/1.1 %d .\r\nDate: %s\r\nConnection: close\r\nContent-Length: %d\r\n\r\n%s"
+                    .formatted(
+                            isTimely ? 200 : 403,
+                            DateTimeFormatter.RFC_1123_DATE_TIME.format(now.atOffset(ZoneOffset.UTC)),
+                            body.length(),
+                            body);
+            client.getOutputStream().write(response.getBytes(UTF_8));
+            return isTimely;
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/a//b", "/a/../b", "/a%20b", "/a?b", "/a#b", "/data", "/data/"})
+    void anEndpointWithAnOddPathOrWithTheBucketIsRefused(String path) {
+        assertThatThrownBy(() -> S3Bucket.of("s3://data", "auto", "https://s3.example" + path))
+                .hasMessageContaining(path.startsWith("/data") ? "remove /data" : "https://HOST[:PORT][/PATH]");
     }
 
     @Test
