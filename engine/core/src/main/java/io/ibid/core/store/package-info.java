@@ -16,6 +16,7 @@
  *
  * <ul>
  * <li>{@code check} verifies that the tables agree with each other, and rebuilds them.
+ * <li>{@code undo} finds what a span of archived commits has changed.
  * <li>{@code decision} decides a write.
  * <li>{@code change} applies it.
  * <li>{@code read} serves the reads of statements.

@@ -12,6 +12,7 @@ import io.ibid.core.query.data.Target;
 import io.ibid.core.query.data.Typing;
 import io.ibid.core.storage.MemoryStorage;
 import io.ibid.core.storage.Snapshot;
+import io.ibid.core.storage.Storage;
 import io.ibid.core.storage.file.DamageReport;
 import io.ibid.core.store.change.Change;
 import io.ibid.core.store.check.Check;
@@ -59,8 +60,13 @@ public final class TestStore implements AutoCloseable {
     }
 
     TestStore(int device, MemoryStorage storage) {
+        this(device, storage, storage);
+    }
+
+    /** @param wrapper passes its calls on to the storage */
+    TestStore(int device, MemoryStorage storage, Storage wrapper) {
         this.storage = storage;
-        this.store = Store.open(storage, identity(device), clock, randomness(device));
+        this.store = Store.open(wrapper, identity(device), clock, randomness(device));
     }
 
     static StoreIdentity identity(int device) {

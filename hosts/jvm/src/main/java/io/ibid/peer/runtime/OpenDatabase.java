@@ -14,6 +14,8 @@ import io.ibid.core.query.plan.StatementOptions;
 import io.ibid.core.revocation.Revocations;
 import io.ibid.core.salvage.SalvagingStorage;
 import io.ibid.core.settings.ParameterValues;
+import io.ibid.core.storage.Storage;
+import io.ibid.core.store.decision.Decision;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.sync.subscription.Priority;
@@ -327,6 +329,26 @@ public final class OpenDatabase implements AutoCloseable {
      */
     public <T> Committed<T> transaction(TransactionOptions how, Function<TransactionScope, T> callback) {
         return statements.transaction(how, callback);
+    }
+
+    /**
+     * Writes a change that no statement can express, such as an undo. No permissions apply.
+     *
+     * @param who names the writer in the log
+     * @return the commit, which is durable, or the newest one if nothing changed
+     */
+    public long write(String who, Decision decision) {
+        return statements.writeChange(who, decision);
+    }
+
+    /** Returns the newest published state. The caller closes it before the database closes. */
+    public Published published() {
+        return database.published();
+    }
+
+    /** Returns the storage for temporary data. It is encrypted if the database is, and empty after each opening. */
+    public Storage scratch() {
+        return directory.scratch();
     }
 
     /**

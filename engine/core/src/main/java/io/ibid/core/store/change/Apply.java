@@ -1,12 +1,16 @@
 package io.ibid.core.store.change;
 
+import io.ibid.core.crdt.Actor;
 import io.ibid.core.crdt.Arrivals;
 import io.ibid.core.crdt.Author;
 import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.Document;
+import io.ibid.core.crdt.Dot;
 import io.ibid.core.crdt.HybridClock;
 import io.ibid.core.crdt.Known;
+import io.ibid.core.crdt.LateEdits;
 import io.ibid.core.crdt.MergeOutcome;
+import io.ibid.core.crdt.UndoActors;
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.env.Logs;
 import io.ibid.core.storage.Batch;
@@ -40,6 +44,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -427,12 +432,14 @@ public final class Apply {
             throw new AssertionError("a delta of " + staged.key() + " was accepted that builds on more than is here");
         }
         Delta deletion = purgedDeletion(staged, document);
+        Delta local = settlesLateEdits(document.vv(), delta.vv()) ? document.extract(Known.NOTHING) : null;
         MergeOutcome outcome = document.merge(delta, commit);
+        boolean isAmended = local != null && outcome.changed() && LateEdits.settle(local, delta, document, commit);
         if (deletion != null) {
             document.merge(deletion, commit);
             staleCopies++;
         }
-        if (outcome.receiverKnewMore() || deletion != null) {
+        if (outcome.receiverKnewMore() || deletion != null || isAmended) {
             addRepair(staged.key());
         }
         if (outcome.isForked() && !StoreThreshold.LOSS_ROWS.isReachedBy(forks.size())) {
@@ -486,6 +493,25 @@ public final class Apply {
             return retained.toMerge(key) == null ? 0 : commit;
         }
         return ChangeValue.of(base, before).lastOwnCommit(before);
+    }
+
+    private boolean settlesLateEdits(VersionVector local, VersionVector remote) {
+        if (local.isEmpty() || !(UndoActors.occurIn(local) || UndoActors.occurIn(remote))) {
+            return false;
+        }
+        return switch (((Change.Unit) change).unit().reception().settlement()) {
+            case NONE -> false;
+            case OWN_EDITS -> UndoActors.bringsUndo(remote, local) && hasOwnEditBeyond(local, remote);
+            case ALL_EDITS -> true;
+        };
+    }
+
+    private boolean hasOwnEditBeyond(VersionVector local, VersionVector remote) {
+        List<Actor> unsent = IntStream.range(0, local.size())
+                .filter(i -> !remote.covers(new Dot(local.hlc(i), local.actor(i))))
+                .mapToObj(local::actor)
+                .toList();
+        return !unsent.isEmpty() && unsent.stream().anyMatch(base.identity().actors());
     }
 
     private boolean keepsSignatures() {

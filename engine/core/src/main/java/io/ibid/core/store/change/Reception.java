@@ -70,6 +70,11 @@ public interface Reception {
         return false;
     }
 
+    /** Returns for which edits this store amends a merge with an undo ({@link io.ibid.core.crdt.LateEdits}). */
+    default Settlement settlement() {
+        return Settlement.NONE;
+    }
+
     /**
      * Whether the sender may learn which version of the document is here. Called only if the sender may not change the
      * document.
@@ -110,6 +115,14 @@ public interface Reception {
     /** Whether the whole collection has been complete here before, so that none of its documents should be missing. */
     default boolean isSettled(String collection) {
         return false;
+    }
+
+    /** The documents whose late edits a store settles. */
+    enum Settlement {
+        NONE,
+        /** Those with an edit of its own that the sender lacks. A device may not be allowed to write others. */
+        OWN_EDITS,
+        ALL_EDITS
     }
 
     /** How much of a collection is wanted. */

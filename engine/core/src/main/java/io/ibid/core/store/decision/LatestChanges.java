@@ -3,6 +3,7 @@ package io.ibid.core.store.decision;
 import io.ibid.core.crdt.Actor;
 import io.ibid.core.crdt.Author;
 import io.ibid.core.crdt.Dot;
+import io.ibid.core.crdt.UndoActors;
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.threshold.StoreThreshold;
 import java.util.TreeMap;
@@ -39,7 +40,10 @@ final class LatestChanges {
      */
     void add(VersionVector vv, long hlcMax) {
         for (int i = 0; i < vv.size(); i++) {
-            if (!vv.actor(i).isInitial() && Long.compareUnsigned(vv.hlc(i), hlcMax) <= 0) {
+            // The events of INITIAL documents and of undos are dated back.
+            if (!vv.actor(i).isInitial()
+                    && !UndoActors.contains(vv.actor(i))
+                    && Long.compareUnsigned(vv.hlc(i), hlcMax) <= 0) {
                 add(Author.prefixOf(vv.actor(i)), new Dot(vv.hlc(i), vv.actor(i)));
             }
         }

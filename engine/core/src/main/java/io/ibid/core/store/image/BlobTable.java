@@ -122,6 +122,11 @@ public final class BlobTable {
         return value(Keys.attachment(Keys.BLOB_CONTENT, id));
     }
 
+    /** As {@link #content(AttachmentId)}, in a given state. */
+    public static byte @Nullable [] content(Snapshot snapshot, AttachmentId id) {
+        return value(snapshot, Keys.attachment(Keys.BLOB_CONTENT, id));
+    }
+
     /** Returns the bitmap of the chunks that a partial blob's file has, or null. */
     public byte @Nullable [] present(AttachmentId id) {
         return value(Keys.attachment(Keys.BLOB_PRESENT, id));
@@ -140,14 +145,18 @@ public final class BlobTable {
 
     private byte @Nullable [] value(byte[] key) {
         try (Snapshot snapshot = storage.snapshot()) {
-            byte[] value = snapshot.get(key);
-            return value == null
-                    ? null
-                    : Corruption.read(key, () -> {
-                        ByteReader in = afterCommit(value);
-                        return in.bytes(in.remaining());
-                    });
+            return value(snapshot, key);
         }
+    }
+
+    private static byte @Nullable [] value(Snapshot snapshot, byte[] key) {
+        byte[] value = snapshot.get(key);
+        return value == null
+                ? null
+                : Corruption.read(key, () -> {
+                    ByteReader in = afterCommit(value);
+                    return in.bytes(in.remaining());
+                });
     }
 
     private static ByteReader afterCommit(byte[] value) {

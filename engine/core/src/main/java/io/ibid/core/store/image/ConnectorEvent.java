@@ -5,6 +5,7 @@ import io.ibid.core.crdt.Document;
 import io.ibid.core.crdt.Dot;
 import io.ibid.core.crdt.Slot;
 import io.ibid.core.crdt.Slots;
+import io.ibid.core.crdt.UndoActors;
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
@@ -93,7 +94,8 @@ public record ConnectorEvent(
             Slot slot = slots.slot(i);
             for (int cell = 0; cell < slot.size(); cell++) {
                 Dot dot = slot.dot(cell);
-                Value wanted = known.covers(dot) || path.depth() == 0 ? null : assignedValue(slot, cell);
+                boolean isNewEdit = !known.covers(dot) && !UndoActors.contains(dot.actor());
+                Value wanted = !isNewEdit || path.depth() == 0 ? null : assignedValue(slot, cell);
                 if (wanted != null && !wanted.equals(path.valueIn(shown))) {
                     lost.computeIfAbsent(dot, any -> new TreeMap<>()).put(path, wanted);
                 }

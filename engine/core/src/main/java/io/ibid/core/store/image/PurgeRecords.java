@@ -115,7 +115,8 @@ public final class PurgeRecords {
         return false;
     }
 
-    private @Nullable Delta find(int collection, DocumentId id) {
+    /** Returns the purged deletions of an id, or null if there is no record of any. */
+    public @Nullable Delta find(int collection, DocumentId id) {
         byte[] key = Keys.purgeRecord(collection, id);
         byte[] value = base.snapshot().get(key);
         return value == null ? null : Entry.decode(key, value).deletion();

@@ -3,9 +3,9 @@ package io.ibid.core.store.record;
 import io.ibid.core.crdt.Actor;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.Snapshot;
-import io.ibid.core.storage.Storage;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,12 +21,12 @@ public final class ActorArchive implements Dictionary.Earlier<Actor> {
 
     private record Entry(Actor actor, int number) {}
 
-    private final Storage storage;
+    private final Supplier<Snapshot> snapshots;
     private final @Nullable Entry[] byNumber = new Entry[CACHED];
     private final @Nullable Entry[] byActor = new Entry[CACHED];
 
-    ActorArchive(Storage storage) {
-        this.storage = storage;
+    ActorArchive(Supplier<Snapshot> snapshots) {
+        this.snapshots = snapshots;
     }
 
     /** Returns the greatest archived number; 0 for none. */
@@ -84,7 +84,7 @@ public final class ActorArchive implements Dictionary.Earlier<Actor> {
     }
 
     private byte @Nullable [] read(byte[] key) {
-        try (Snapshot snapshot = storage.snapshot()) {
+        try (Snapshot snapshot = snapshots.get()) {
             return snapshot.get(key);
         }
     }

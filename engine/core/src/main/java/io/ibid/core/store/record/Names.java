@@ -7,6 +7,7 @@ import io.ibid.core.storage.Snapshot;
 import io.ibid.core.storage.Storage;
 import io.ibid.core.threshold.StoreThreshold;
 import java.nio.charset.StandardCharsets;
+import java.util.function.Supplier;
 
 /**
  * The three dictionaries of a store, whose numbers keys and records use. Threads may use them as {@link Dictionary}
@@ -48,7 +49,12 @@ public final class Names {
 
     /** Returns the dictionaries of an open store, which reads its {@linkplain ActorArchive older actors} on demand. */
     public static Names open(Snapshot snapshot, Storage storage) {
-        Dictionary<Actor> actors = new Dictionary<>("actor", new ActorArchive(storage), ActorArchive.size(snapshot));
+        return open(snapshot, storage::snapshot);
+    }
+
+    /** As {@link #open(Snapshot, Storage)}, with a source of further snapshots of this state or a later one. */
+    public static Names open(Snapshot snapshot, Supplier<Snapshot> later) {
+        Dictionary<Actor> actors = new Dictionary<>("actor", new ActorArchive(later), ActorArchive.size(snapshot));
         return new Names(actors).loadResident(snapshot);
     }
 

@@ -106,6 +106,11 @@ final class AcceptancePolicy implements Reception {
     }
 
     @Override
+    public Settlement settlement() {
+        return access.isDevice() ? Settlement.OWN_EDITS : Settlement.ALL_EDITS;
+    }
+
+    @Override
     public boolean mayReveal(DocumentKey key) {
         return access.mayRead(remote, key);
     }

@@ -240,6 +240,19 @@ public final class Statements {
         }
     }
 
+    /** Writes a change that no statement can express, and returns its commit once that is durable. */
+    public long writeChange(String who, Decision decision) {
+        refuseNesting();
+        calls.enter(closedError);
+        try {
+            LocalWriter.Outcome outcome = writer.write(who, decision, null);
+            rethrow(outcome.failure());
+            return outcome.commitId();
+        } finally {
+            calls.exit();
+        }
+    }
+
     public <T> Committed<T> transaction(TransactionOptions how, Function<TransactionScope, T> callback) {
         return how.readOnly() ? reading(how, callback) : writing(how, callback);
     }
