@@ -10,6 +10,7 @@ import io.ibid.core.store.Decided;
 import io.ibid.core.store.Writer;
 import io.ibid.core.store.change.Change;
 import io.ibid.core.store.decision.Head;
+import io.ibid.core.store.image.EvictedVersion;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.Loss;
 import io.ibid.core.store.image.PurgeRecords;
@@ -127,16 +128,21 @@ final class LossResponder {
         }
     }
 
-    /** Returns whether this store has lost the version. A document that it has evicted or purged is not lost. */
+    /**
+     * Returns whether this store has lost the version. Events that it has evicted are not lost, nor is a document that
+     * it has purged. An eviction by release 0.4.0 or earlier has recorded no version, and covers all events.
+     */
     private static boolean lacks(Published state, DocumentKey key, VersionVector version) {
         Record record = state.record(key);
-        if (record != null) {
-            return !version.isAtMost(record.vv());
-        }
         Image image = state.image();
+        EvictedVersion evicted = EvictedVersion.find(image, key);
+        VersionVector known = evicted == null ? VersionVector.EMPTY : evicted.version();
+        if (record != null) {
+            return !version.isAtMost(known.join(record.vv()));
+        }
         int collection = image.collection(key.collection());
-        return !version.isEmpty()
-                && image.eviction(collection, key.id()) == null
+        return !version.isAtMost(known)
+                && (evicted != null || image.eviction(collection, key.id()) == null)
                 && !new PurgeRecords(image).contains(collection, key.id());
     }
 }

@@ -116,7 +116,7 @@ public enum StoreThreshold implements Threshold {
     FIRST_PURGE_MS(Range.tunable(60_000, 200, 5_000)),
     /**
      * How long after a deletion the store recognizes stale copies of the document, although it has purged the
-     * tombstone.
+     * tombstone. A server recognizes the versions that it has evicted for as long.
      */
     PURGE_RECORD_MS(Range.limit(2 * 365 * 24 * 3_600_000L)),
     /** How many commits of its chain a small peer keeps; it rejects older resume tokens. */

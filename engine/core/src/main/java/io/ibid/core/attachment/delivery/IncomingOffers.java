@@ -18,6 +18,7 @@ import io.ibid.core.channel.ChannelLink;
 import io.ibid.core.env.CoalescingTimer;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.store.image.EvictedVersion;
 import io.ibid.core.store.image.ReferenceTrust.Reference;
 import io.ibid.core.store.image.References;
 import io.ibid.core.store.read.Published;
@@ -108,6 +109,9 @@ final class IncomingOffers {
                     && offer.version().isDroppedBy(record, offer.id())) {
                 return Outcome.OBSOLETE;
             }
+            if (!isHere && mayCompare && wasErased(now, offer)) {
+                return Outcome.OBSOLETE;
+            }
             // A server may have evicted the document, and the sender cannot know that the blob is no longer needed.
             boolean isNeeded = destinations.isServer()
                     ? now.refersTo(document, offer.id()) || (offer.isDue() && link.mayWrite(document))
@@ -133,6 +137,12 @@ final class IncomingOffers {
             }
         }
         return Outcome.DECLINED;
+    }
+
+    /** Whether this server had the missing blob when it evicted the offered version, and has no use for it since. */
+    private static boolean wasErased(Published now, Offer offer) {
+        return offer.version().wasEvictedWith(EvictedVersion.find(now.image(), offer.document()), offer.id())
+                && !now.refersTo(offer.document(), offer.id());
     }
 
     /** @param next the remote peer to forward the offer to; null to fetch the blob */

@@ -16,6 +16,7 @@ import io.ibid.core.env.Logs;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.store.image.ChangeValue;
 import io.ibid.core.store.image.CommitChain;
+import io.ibid.core.store.image.EvictedVersion;
 import io.ibid.core.store.image.Eviction;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.Loss;
@@ -195,6 +196,7 @@ public final class Apply {
                     evict(collection, evict.key(), record, evict.stub());
                 }
                 retain(evict);
+                recordVersion(collection, evict);
             }
             case Change.Release release -> release(collection, release);
             case Change.Redeliver(DocumentKey key) -> {
@@ -203,6 +205,7 @@ public final class Apply {
             }
             case Change.Write write -> {
                 retain(write.evicted());
+                recordVersion(collection, write.evicted());
                 Edited edited = write.edited();
                 if (edited != null && edited.fits(base)) {
                     tables.write(
@@ -273,6 +276,14 @@ public final class Apply {
         if (evict != null && evict.retained() != null) {
             retained.retain(evict.key(), encoded(evict.retained()));
             evicts = true;
+        }
+    }
+
+    private void recordVersion(int collection, Change.@Nullable Evict evict) {
+        Record record = evict != null && change.node().recordsEvictedVersions() ? base.record(evict.key()) : null;
+        if (record != null && DocumentKey.isUserCollection(record.key().collection())) {
+            EvictedVersion evicted = EvictedVersion.after(base, record, commit, HybridClock.milliseconds(change.hlc()));
+            batch.put(Keys.evictedVersion(collection, record.id()), evicted.encode());
         }
     }
 

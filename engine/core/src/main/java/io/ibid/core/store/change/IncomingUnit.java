@@ -2,6 +2,7 @@ package io.ibid.core.store.change;
 
 import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.VersionVector;
+import io.ibid.core.store.image.EvictedVersion;
 import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.PlainDocument;
@@ -44,6 +45,11 @@ public interface IncomingUnit {
         return false;
     }
 
+    /** Decides whether to skip a delta that {@linkplain Deltas#mayBeCopy may be a copy} of an evicted version. */
+    default boolean trySkip(DocumentKey key, EvictedVersion evicted) {
+        return false;
+    }
+
     /**
      * Returns the unit's resume token, which is written in the same batch. It is not written if the unit changes no
      * document.
@@ -56,6 +62,11 @@ public interface IncomingUnit {
         /** Returns the next delta, or null after the last one. */
         @Nullable
         Staged next();
+
+        /** Whether the delta that {@link #next} has just returned may be a hidden copy that is delivered again. */
+        default boolean mayBeCopy() {
+            return false;
+        }
 
         /** Returns a delta that this scan has already yielded. Positions count from 0. */
         Staged again(int position);

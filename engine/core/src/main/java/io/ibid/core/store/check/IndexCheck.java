@@ -2,6 +2,7 @@ package io.ibid.core.store.check;
 
 import io.ibid.core.store.image.ChangeValue;
 import io.ibid.core.store.image.CommitChain;
+import io.ibid.core.store.image.EvictedVersion;
 import io.ibid.core.store.image.Eviction;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.PurgeRecords;
@@ -92,6 +93,10 @@ final class IndexCheck {
     void purged(byte[] key, byte[] value) {
         int collection = Keys.reader(key).skip(1).varint(Integer.MAX_VALUE);
         image.names().collections.name(collection);
+        if (Keys.isEvictedVersion(key)) {
+            EvictedVersion.decode(key, value);
+            return;
+        }
         byte[] horizonKey = Keys.purgeHorizon(collection);
         if (Arrays.equals(key, horizonKey)) {
             PurgeRecords.decodeHorizon(key, value);

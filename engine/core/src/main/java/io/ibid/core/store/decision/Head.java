@@ -52,6 +52,7 @@ public final class Head {
     private @Nullable Author author;
     private long authorEpoch = -1;
     private final OpeningId opening;
+    private boolean recordsEvictedVersions;
 
     /**
      * @param lease the stored time up to which the clock may advance without writing a new lease
@@ -107,6 +108,11 @@ public final class Head {
     /** From now on, draws a new {@link #opening} id whenever the machine has been suspended. */
     public void watchForSuspension() {
         opening.watchForSuspension();
+    }
+
+    /** From now on, records the version of each evicted document, as a server must. */
+    public void recordEvictedVersions() {
+        recordsEvictedVersions = true;
     }
 
     // ---- for deciders
@@ -317,7 +323,9 @@ public final class Head {
     NodeEffects effects(long epoch) {
         long ceiling = clock.ceiling();
         return new NodeEffects(
-                ceiling == lease ? 0 : ceiling, epoch == image().identity().epoch() ? -1 : epoch);
+                ceiling == lease ? 0 : ceiling,
+                epoch == image().identity().epoch() ? -1 : epoch,
+                recordsEvictedVersions);
     }
 
     /** Counts one more stub, and returns whether there are too many. */

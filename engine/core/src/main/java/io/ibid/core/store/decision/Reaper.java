@@ -4,6 +4,7 @@ import io.ibid.core.crdt.HybridClock;
 import io.ibid.core.storage.Cursor;
 import io.ibid.core.store.change.Change;
 import io.ibid.core.store.image.CommitChain;
+import io.ibid.core.store.image.EvictedVersion;
 import io.ibid.core.store.image.Eviction;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.PurgeRecords;
@@ -180,15 +181,18 @@ public final class Reaper {
         return null;
     }
 
+    /** Also collects the expired evicted versions. */
     private byte @Nullable [] expiredPurgeRecords(Head head, byte[] from, List<SidePut> removals) {
-        try (Cursor cursor = head.image().snapshot().scan(from, Keys.after(Keys.purgeRecords()), false)) {
+        try (Cursor cursor = head.image().snapshot().scan(from, Keys.after(Keys.evictedVersions()), false)) {
             for (int seen = 0; cursor.next(); seen++) {
                 if (seen == rule.batchSize) {
                     return cursor.key();
                 }
-                long deletedMs =
-                        PurgeRecords.Entry.decode(cursor.key(), cursor.value()).hour() * HOUR_MS;
-                if (StoreThreshold.PURGE_RECORD_MS.isExceededBy(head.wallMs() - deletedMs)) {
+                int hour = Keys.isEvictedVersion(cursor.key())
+                        ? EvictedVersion.decode(cursor.key(), cursor.value()).hour()
+                        : PurgeRecords.Entry.decode(cursor.key(), cursor.value())
+                                .hour();
+                if (StoreThreshold.PURGE_RECORD_MS.isExceededBy(head.wallMs() - hour * HOUR_MS)) {
                     removals.add(new SidePut(cursor.key(), null));
                 }
             }

@@ -14,6 +14,7 @@ import io.ibid.core.store.change.Proposal;
 import io.ibid.core.store.change.Reception;
 import io.ibid.core.store.change.Refusals;
 import io.ibid.core.store.change.Repetitions;
+import io.ibid.core.store.image.EvictedVersion;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.RetainedDocuments;
 import io.ibid.core.store.record.DocumentKey;
@@ -118,6 +119,9 @@ final class UnitDecision {
                 continue;
             }
             refusals.passed(staged.key());
+            if (deltas.mayBeCopy() && skipsAsEvicted(staged)) {
+                continue;
+            }
             int earlier = seen.put(staged.key(), position);
             if (earlier < 0) {
                 decide(position, staged);
@@ -125,6 +129,15 @@ final class UnitDecision {
                 repeated.link(earlier, position);
             }
         }
+    }
+
+    /** Skips a delta that would only bring back events which this server has evicted. Returns whether it did. */
+    private boolean skipsAsEvicted(IncomingUnit.Staged staged) {
+        EvictedVersion evicted = staged.isWhole() ? EvictedVersion.find(image, staged.key()) : null;
+        return evicted != null
+                && staged.vv().isAtMost(evicted.version())
+                && !staged.vv().isAtMost(head.vv(staged.key()))
+                && unit.trySkip(staged.key(), evicted);
     }
 
     /**

@@ -51,6 +51,13 @@ public final class UndeliveredBlobTable {
             return out.fixed64(newest.hlc()).bytes(newest.actor().bytes());
         }
 
+        /** Whether a server has evicted this version at a time when it had the blob. */
+        public boolean wasEvictedWith(@Nullable EvictedVersion evicted, AttachmentId id) {
+            return evicted != null
+                    && evicted.version().covers(newest)
+                    && evicted.blobs().contains(id);
+        }
+
         /** Whether the record has seen this version, and has no token of the blob. */
         public boolean isDroppedBy(@Nullable Record record, AttachmentId id) {
             return record != null

@@ -53,6 +53,7 @@ public final class Keys {
     public static final int SAVED_BLOCK = 4;
     private static final int PURGE_HORIZON = 0;
     private static final int PURGE_RECORD = 1;
+    private static final int EVICTED_VERSION = 2;
     private static final int PURGED_ID_HASH_BYTES = 12;
     private static final int CHAIN_ENTRY = 0;
     private static final int CHAIN_BLOCK = 1;
@@ -124,12 +125,25 @@ public final class Keys {
     }
 
     public static byte[] purgeRecord(int collection, DocumentId id) {
+        return hashed(purgeRecords(), collection, id);
+    }
+
+    /** Returns the prefix of all evicted versions, which follow the purge records. */
+    public static byte[] evictedVersions() {
+        return new byte[] {PURGED, EVICTED_VERSION};
+    }
+
+    public static byte[] evictedVersion(int collection, DocumentId id) {
+        return hashed(evictedVersions(), collection, id);
+    }
+
+    public static boolean isEvictedVersion(byte[] key) {
+        return key[1] == EVICTED_VERSION;
+    }
+
+    private static byte[] hashed(byte[] prefix, int collection, DocumentId id) {
         byte[] hash = Arrays.copyOf(Sha256.digest().digest(id.bytes()), PURGED_ID_HASH_BYTES);
-        return new ByteWriter(24)
-                .bytes(purgeRecords())
-                .varint(collection)
-                .bytes(hash)
-                .toByteArray();
+        return new ByteWriter(24).bytes(prefix).varint(collection).bytes(hash).toByteArray();
     }
 
     private static ByteWriter start(byte table, DocumentId id) {

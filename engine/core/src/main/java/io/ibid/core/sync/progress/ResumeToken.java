@@ -92,6 +92,10 @@ public record ResumeToken(
         return unreported.commit() - 1;
     }
 
+    public ResumeToken withUnreported(EvictionPosition position) {
+        return new ResumeToken(commit, chain, position, complete, tags, parked, comparedMs, partial);
+    }
+
     public byte[] encode() {
         ByteWriter out = new ByteWriter(128);
         DocumentKey evicted = unreported.document();

@@ -123,7 +123,7 @@ final class ProgressiveApplier {
         SortedSet<QueryKey> keys = queries.keysOf(lane.queries());
         context.registry().progressiveSync().start(context.sender(), keys);
         ResumeToken token = tokens.withPartial(lane.progressAfter(batch.getLast(), keys));
-        StagedUnit staged = writer.prepare(batch, 0, token);
+        StagedUnit staged = writer.prepare(batch, List.of(), 0, token);
         submittedBytes += staged.stagedBytes();
         context.registry().batchStarted(context.sender());
         writer.submit(staged, head -> head.unit(staged, staged.refusals()), decided -> {

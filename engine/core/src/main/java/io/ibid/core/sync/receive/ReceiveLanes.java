@@ -155,6 +155,13 @@ final class ReceiveLanes {
         return List.copyOf(unit);
     }
 
+    /** Returns the unit's segments that came on the live lane. */
+    List<Segment> liveSegmentsOfUnit() {
+        List<Segment> live = new ArrayList<>(unit);
+        unitBackfills.forEach(backfill -> live.removeAll(backfill.segments()));
+        return live;
+    }
+
     boolean isUnitFlushed() {
         return Segment.areFlushed(unit);
     }

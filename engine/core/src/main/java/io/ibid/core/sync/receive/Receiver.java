@@ -127,7 +127,7 @@ public final class Receiver {
         lanes = new ReceiveLanes(queries, session.creditBytes(host.config()), this::newStaging);
         offers = new CheckpointOffers(host.config(), queries);
         reusable = new ReusableSegments(context);
-        writer = new UnitWriter(context, evictions, setAside);
+        writer = new UnitWriter(context, evictions, setAside, new EvictedCopyFilter(context, evictions, tokens));
         unit = new UnitApplier(context, lanes, queries, evictions, tokens, writer);
         saver = new StagingSaver(context, unit, this::shareStaged);
         held = new HeldResponder(context, lanes, queries, reusable, key);

@@ -6,10 +6,12 @@ import io.ibid.core.store.change.Proposal;
 import io.ibid.core.store.change.Reception;
 import io.ibid.core.store.change.Refusals;
 import io.ibid.core.store.decision.Head;
+import io.ibid.core.store.image.EvictedVersion;
 import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.peer.RemotePeer;
+import io.ibid.core.sync.progress.ResumeToken;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.threshold.StoreThreshold;
 import java.util.ArrayList;
@@ -29,7 +31,8 @@ final class StagedUnit implements IncomingUnit {
     private final Reception reception;
     private final List<Segment> segments;
     private final Set<DocumentKey> unconfirmedEvictions;
-    private final SidePut token;
+    private final EvictedCopyFilter.Pass copies;
+    private final ResumeToken token;
     private final long report;
 
     private final Refusals refusals = new Refusals();
@@ -46,12 +49,14 @@ final class StagedUnit implements IncomingUnit {
             Reception reception,
             List<Segment> segments,
             Set<DocumentKey> unconfirmedEvictions,
-            SidePut token,
+            EvictedCopyFilter.Pass copies,
+            ResumeToken token,
             long report) {
         this.remote = remote;
         this.reception = reception;
         this.segments = List.copyOf(segments);
         this.unconfirmedEvictions = unconfirmedEvictions;
+        this.copies = copies;
         this.token = token;
         this.report = report;
     }
@@ -76,10 +81,25 @@ final class StagedUnit implements IncomingUnit {
         return unconfirmedEvictions.contains(key);
     }
 
+    @Override
+    public boolean trySkip(DocumentKey key, EvictedVersion evicted) {
+        return copies.trySkip(key, evicted);
+    }
+
+    EvictedCopyFilter.Pass copies() {
+        return copies;
+    }
+
+    /** Returns the token that holds once the unit is applied. Called after the decision has scanned the unit. */
+    ResumeToken token() {
+        return copies.holdBack(token);
+    }
+
     /** Called after the decision has scanned the unit, so the refusals are known. */
     @Override
     public List<SidePut> sidePuts() {
-        return refusals.needsReport() ? List.of(token, IncomingSetAside.reportPut(remote, report)) : List.of(token);
+        SidePut put = SidePut.token(sender(), token().encode());
+        return refusals.needsReport() ? List.of(put, IncomingSetAside.reportPut(remote, report)) : List.of(put);
     }
 
     @Override
@@ -153,12 +173,14 @@ final class StagedUnit implements IncomingUnit {
 
         private int segmentIndex;
         private int position;
+        private boolean isSegmentFiltered;
 
         @Override
         public @Nullable Staged next() {
             for (; segmentIndex < segments.size(); segmentIndex++) {
                 if (segmentIndex == opened.size()) {
                     opened.add(segments.get(segmentIndex).scan());
+                    isSegmentFiltered = copies.appliesTo(segments.get(segmentIndex));
                 }
                 Segment.Scan segment = opened.get(segmentIndex);
                 Staged staged = segment.next();
@@ -173,6 +195,11 @@ final class StagedUnit implements IncomingUnit {
                 }
             }
             return null;
+        }
+
+        @Override
+        public boolean mayBeCopy() {
+            return isSegmentFiltered;
         }
 
         @Override

@@ -220,7 +220,7 @@ final class UnitApplier {
             return;
         }
         unit.transitionTo(Phase.COMMITTING);
-        StagedUnit staged = writer.prepare(segments, cut.forgetSeen(), token);
+        StagedUnit staged = writer.prepare(segments, lanes.liveSegmentsOfUnit(), cut.forgetSeen(), token);
         Decision decision = head -> {
             if (!tokens.isValidFor(head)) {
                 return Change.NOTHING;
@@ -233,12 +233,12 @@ final class UnitApplier {
             if (context.session().isEnded()) {
                 lanes.discardUnit();
                 if (decided instanceof Decided.Committed) {
-                    tokens.advanceSaved(token);
+                    tokens.advanceSaved(staged.token());
                 }
             } else {
                 context.session().event(() -> {
                     context.session().enqueueRepairs(staged.staleAtSender());
-                    respond(unit, token, decided);
+                    respond(unit, staged, decided);
                 });
             }
         });
@@ -254,15 +254,17 @@ final class UnitApplier {
         };
     }
 
-    private void respond(ClosedUnit unit, ResumeToken token, Decided decided) {
+    private void respond(ClosedUnit unit, StagedUnit staged, Decided decided) {
         switch (decided) {
             case Decided.Committed committed -> {
-                tokens.advanceSaved(token);
+                tokens.advanceSaved(staged.token());
                 acknowledge(unit, false);
+                writer.onAcknowledged(staged);
             }
             case Decided.NothingToDo nothing -> {
-                tokens.advanceUnsaved(token);
+                tokens.advanceUnsaved(staged.token());
                 acknowledge(unit, true);
+                writer.onAcknowledged(staged);
             }
             case Decided.Needed(Need need) -> {
                 if (!lazyPush.tryWait()) {

@@ -3,7 +3,6 @@ package io.ibid.core.sync.receive;
 import io.ibid.core.store.Commit;
 import io.ibid.core.store.Decided;
 import io.ibid.core.store.decision.Decision;
-import io.ibid.core.store.image.SidePut;
 import io.ibid.core.sync.progress.ResumeToken;
 import io.ibid.core.sync.subscription.Subscriptions;
 import java.util.List;
@@ -17,14 +16,17 @@ final class UnitWriter {
     private final ReceiveContext context;
     private final EvictionReporter evictions;
     private final IncomingSetAside setAside;
+    private final EvictedCopyFilter copies;
 
     private long lastCommitWallMs;
     private long causalGaps;
 
-    UnitWriter(ReceiveContext context, EvictionReporter evictions, IncomingSetAside setAside) {
+    UnitWriter(
+            ReceiveContext context, EvictionReporter evictions, IncomingSetAside setAside, EvictedCopyFilter copies) {
         this.context = context;
         this.evictions = evictions;
         this.setAside = setAside;
+        this.copies = copies;
     }
 
     /** Returns whether a write is in flight. It may outlast the session. */
@@ -36,10 +38,11 @@ final class UnitWriter {
      * Copies all state that the decision on these segments needs, since the loop keeps running while the writer
      * decides.
      *
+     * @param liveSegments those of the segments that came on lane 0
      * @param forgetSeen the last FORGET that the sender had read
      * @param token stored in the same commit
      */
-    StagedUnit prepare(List<Segment> segments, long forgetSeen, ResumeToken token) {
+    StagedUnit prepare(List<Segment> segments, List<Segment> liveSegments, long forgetSeen, ResumeToken token) {
         if (!Segment.areFlushed(segments)) {
             throw new AssertionError("the writer would read changes that are not staged yet: " + context.session());
         }
@@ -48,7 +51,8 @@ final class UnitWriter {
                 new AcceptancePolicy(context),
                 segments,
                 evictions.unconfirmedAt(forgetSeen),
-                SidePut.token(context.sender(), token.encode()),
+                copies.newPass(liveSegments),
+                token,
                 setAside.nextReport());
     }
 
@@ -72,6 +76,11 @@ final class UnitWriter {
             }
             done.accept(decided);
         });
+    }
+
+    /** Called after the ACK of a unit that the writer has decided. */
+    void onAcknowledged(StagedUnit unit) {
+        copies.requestSkipped(unit.copies());
     }
 
     static boolean isApplied(Decided decided) {
