@@ -281,8 +281,15 @@ print_missing_programs() {
       dotnet) echo "Tests were skipped for lack of .NET 10. Install its SDK, and put dotnet on the PATH" ;;
       swift) echo "Tests were skipped for lack of Swift 6. Install it, or debootstrap and then: sudo sdks/swift/toolchain.sh install" ;;
       postgres) echo "Tests were skipped for lack of PostgreSQL. On Debian: sudo apt-get install postgresql. Or set IBID_POSTGRES_BIN" ;;
+      dart) echo "Tests were skipped for lack of Dart 3.12. Install its SDK, and put dart on the PATH; .ci/run installs it from conda-forge" ;;
+      go) echo "Tests were skipped for lack of Go 1.24 or newer. Put it on the PATH: micromamba install --channel conda-forge go-nocgo" ;;
+      cargo | rustfmt) echo "Tests were skipped for lack of $program. Put Rust 1.85 or newer on the PATH: micromamba install --channel conda-forge rust" ;;
+      rust-1.85) echo "Tests were skipped for lack of Rust 1.85. Install it, and set IBID_OLDEST_CARGO to its cargo" ;;
+      npm) echo "Tests were skipped for lack of npm. Put it on the PATH with Node 22: micromamba install --channel conda-forge nodejs=22" ;;
+      mvn) echo "Tests were skipped for lack of mvn. Put Maven on the PATH. On Debian: sudo apt-get install maven" ;;
+      apt-get) echo "Tests were skipped for lack of apt-get. They download Debian's packages, so run them on Debian" ;;
       gradle) echo "Tests were skipped for lack of gradle. Install it: micromamba install --channel conda-forge gradle" ;;
-      *) echo "Tests were skipped for lack of $program. On Debian: sudo apt-get install ${package:-$program}" ;;
+      *) echo "Tests were skipped for lack of $program. ${package:+On Debian: sudo apt-get install }${package:-Install it, and put it on the PATH}" ;;
     esac
   done
 }

@@ -34,6 +34,7 @@ class SuiteScriptTest {
         done
         sed "s|^|$execution $tags |" "$classes" >>asked
         [ ! -d results ] || cp -R results/. .
+        [ ! -f missing ] || sed 's/.*/skipped: & is not installed/' missing
         echo "skipped: chromedriver is not installed"
         """;
 
@@ -136,6 +137,17 @@ class SuiteScriptTest {
     void an_unknown_part_is_refused_and_the_storms_name_their_seed() throws Exception {
         assertThat(test("--long", "storm").output()).startsWith("error: --long has no part storm;");
         assertThat(test("--long", "storms").output()).containsPattern("storms start at seed \\d+");
+    }
+
+    @Test
+    void only_a_program_that_debian_has_in_a_suitable_version_is_advised_from_there() throws Exception {
+        write("missing", "dart\ngo\ncargo\nrustfmt\nrust-1.85\nnpm\nmvn\napt-get\nunlisted\n");
+        assertThat(test().output().lines().filter(line -> line.startsWith("Tests were skipped")))
+                .hasSize(10)
+                .contains("Tests were skipped for lack of unlisted. Install it, and put it on the PATH")
+                .filteredOn(line -> line.contains("apt-get install"))
+                .map(line -> line.substring(line.lastIndexOf(' ') + 1))
+                .containsExactly("chromium-driver", "maven");
     }
 
     @Test
