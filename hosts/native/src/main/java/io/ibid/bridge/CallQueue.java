@@ -44,11 +44,16 @@ final class CallQueue {
     private final String name;
     private final Mailbox mailbox;
     private final Map<Long, OpenCall> calls = new HashMap<>();
+
+    /** The same calls by their {@linkplain OpenCall#ticket tickets}. */
+    private final Map<Long, OpenCall> callsByTicket = new HashMap<>();
+
     private Phase phase = new Detached(false);
 
-    /** The id of the last blocking call. These ids count down, so that they differ from the client's ids. */
+    /** The id and ticket of the last blocking call. These ids count down, so that they differ from the client's ids. */
     private long lastOwnId;
 
+    private long lastTicket;
     private long callBytes;
 
     /** The statements in flight for which no thread waits. Later statements must not overtake them. */
@@ -101,7 +106,7 @@ final class CallQueue {
             if (answer != null) {
                 return answer;
             }
-            call = new OpenCall(this, mode, mode == Mode.CALL ? nextOwnId() : id, request);
+            call = newCall(mode, id, request);
         } catch (RuntimeException e) {
             if (mode != Mode.SEND_UNANSWERED) {
                 throw e;
@@ -160,8 +165,13 @@ final class CallQueue {
                         && library.queuedBytes().get() > (shareOfLimit + 1) * limit);
     }
 
-    private synchronized long nextOwnId() {
-        return --lastOwnId;
+    private OpenCall newCall(Mode mode, long id, Request request) {
+        long ticket = nextTicket(mode);
+        return new OpenCall(this, mode, mode == Mode.CALL ? ticket : id, ticket, request);
+    }
+
+    private synchronized long nextTicket(Mode mode) {
+        return mode == Mode.CALL ? --lastOwnId : ++lastTicket;
     }
 
     // ---- statements on the caller's thread
@@ -213,6 +223,7 @@ final class CallQueue {
 
     private synchronized void register(OpenCall call, String method) {
         checkAdmission(call.mode, call.id, method, call.queuedBytes);
+        callsByTicket.put(call.ticket, call);
         calls.put(call.id, call);
         count(call, 1);
     }
@@ -225,6 +236,7 @@ final class CallQueue {
         if (!calls.remove(call.id, call)) {
             throw new AssertionError("the call " + call.id + " of the queue " + name + " has ended twice");
         }
+        callsByTicket.remove(call.ticket);
         count(call, -1);
         retireIfDone();
     }
@@ -248,9 +260,12 @@ final class CallQueue {
         return calls.get(id);
     }
 
-    /** Receives a message from the engine. */
-    void receive(long id, Calls.Kind kind, byte[] cbor) {
-        OpenCall call = callOf(id);
+    /** Receives a message from the engine, and drops it if its call has ended. */
+    void receive(long ticket, Calls.Kind kind, byte[] cbor) {
+        OpenCall call;
+        synchronized (this) {
+            call = callsByTicket.get(ticket);
+        }
         if (call != null) {
             call.receive(kind, cbor);
         }

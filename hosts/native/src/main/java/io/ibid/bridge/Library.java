@@ -95,10 +95,10 @@ final class Library {
     }
 
     /** Receives a message from the engine. */
-    void post(String client, long id, Calls.Kind kind, byte[] cbor) {
+    void post(String client, long ticket, Calls.Kind kind, byte[] cbor) {
         CallQueue queue = queues.get(Long.valueOf(client));
         if (queue != null) {
-            queue.receive(id, kind, cbor);
+            queue.receive(ticket, kind, cbor);
         }
     }
 

@@ -27,6 +27,9 @@ final class OpenCall {
     /** The call's id, which is negative if the client has chosen none. */
     final long id;
 
+    /** Addresses the engine's messages. No other call of the queue ever has it, whereas an id may be used again. */
+    final long ticket;
+
     final Mode mode;
     final Request.Access access;
 
@@ -70,10 +73,11 @@ final class OpenCall {
     private volatile Runnable onEnded = () -> {};
     private int droppedLines;
 
-    OpenCall(CallQueue queue, Mode mode, long id, Request request) {
+    OpenCall(CallQueue queue, Mode mode, long id, long ticket, Request request) {
         this.queue = queue;
         this.mode = mode;
         this.id = id;
+        this.ticket = ticket;
         this.method = request.method();
         this.encoding = request.encoding();
         this.access = request.access();
@@ -116,7 +120,7 @@ final class OpenCall {
                 Value.Struct arguments = method.equals(Methods.EXECUTE)
                         ? request.arguments().with("isStreamed", Value.of(request.isSelect()))
                         : request.arguments();
-                calls.start(queue.name(), id, method, () -> arguments);
+                calls.start(queue.name(), id, ticket, method, () -> arguments);
             }
         } catch (RuntimeException | Error e) {
             fail(e);
@@ -237,11 +241,7 @@ final class OpenCall {
         }
         try {
             charge.close();
-            queue.unregister(this);
-            CallLoop target = loop;
-            if (how == Ending.STOPPED && target != null) {
-                target.execute(calls -> calls.cancel(queue.name(), id));
-            }
+            releaseId(how);
         } finally {
             boolean isReturned = (mode == Mode.CALL || how != Ending.REPLIED) && returned.complete(message);
             if (!isReturned && !isCancelled) {
@@ -249,6 +249,18 @@ final class OpenCall {
             }
             returned.complete(Message.PENDING);
             onEnded.run();
+        }
+    }
+
+    /** Queues the cancellation first, so that the loop has ended this call before it starts another with the id. */
+    private void releaseId(Ending how) {
+        try {
+            CallLoop target = loop;
+            if (how == Ending.STOPPED && target != null) {
+                target.execute(calls -> calls.cancel(queue.name(), id));
+            }
+        } finally {
+            queue.unregister(this);
         }
     }
 

@@ -10,6 +10,7 @@ import io.ibid.core.env.Logs;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.Cbor;
 import io.ibid.core.value.Value;
+import io.ibid.runtime.calls.Call;
 import io.ibid.runtime.calls.Calls;
 import io.ibid.testkit.Checkout;
 import io.ibid.testkit.Wait;
@@ -19,8 +20,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -297,7 +300,8 @@ class LibraryTest {
         String transaction = begin(till);
         Semaphore busyLoop = new Semaphore(0);
         CallQueue blocker = new CallQueue(library, 0);
-        OpenCall call = new OpenCall(blocker, Mode.SEND, 1, new Request("none", Value.Struct.EMPTY, Encoding.JSON, 0));
+        OpenCall call =
+                new OpenCall(blocker, Mode.SEND, 1, 1, new Request("none", Value.Struct.EMPTY, Encoding.JSON, 0));
         assertThat(library.databases().attach(till.queue + 1, blocker).admit(call))
                 .isTrue();
         Objects.requireNonNull(call.loop()).execute(calls -> busyLoop.acquireUninterruptibly());
@@ -396,6 +400,29 @@ class LibraryTest {
             till.next().text(Status.EVENT);
         }
         assertThat(till.next().error()).contains("The queue is full");
+    }
+
+    @Test
+    void aLateEventOfAFailedCallDoesNotReachTheNextCallWithItsId() throws Exception {
+        CompletableFuture<Call> started = new CompletableFuture<>();
+        library.process().execute(calls -> calls.intercept("log.get", (call, handler) -> started.complete(call)));
+        till.send(1, "log.get", "{}");
+        Call failing = started.get(Wait.LIMIT_MS, TimeUnit.MILLISECONDS);
+        Semaphore busyLoop = new Semaphore(0);
+        library.process().execute(calls -> busyLoop.acquireUninterruptibly()); // so it learns of the failure late
+        try {
+            for (int i = 0; i < 3; i++) {
+                failing.emit(Value.of("x".repeat(QUEUE_BYTES)));
+            }
+            assertThat(till.endings(1).get(1L).error()).contains("The queue is full");
+            till.request(Mode.WATCH, 1, "sync.connection", "{}").text(Status.PENDING);
+            assertThat(till.next().text(Status.EVENT)).isEqualTo("false");
+
+            failing.emit(Value.of("late"));
+            assertThat(till.poll().text(Status.PENDING)).isEmpty();
+        } finally {
+            busyLoop.release();
+        }
     }
 
     @Test

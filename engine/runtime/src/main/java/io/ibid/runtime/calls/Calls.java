@@ -49,7 +49,8 @@ public final class Calls {
 
     /** Carries messages to clients. It must not block, and on a host with threads any thread may call it. */
     public interface Outbox {
-        void post(String client, long id, Kind kind, byte[] cbor);
+        /** @param ticket the call's id, unless it was started with another ticket */
+        void post(String client, long ticket, Kind kind, byte[] cbor);
     }
 
     private record Key(String client, long id) {}
@@ -88,12 +89,17 @@ public final class Calls {
 
     /** Starts a call, unless it is running already. */
     public void start(String client, long id, String method, byte[] arguments) {
-        start(client, id, method, () -> decode(arguments));
+        start(client, id, id, method, () -> decode(arguments));
     }
 
-    /** Starts a call whose arguments the host decodes. An exception of the supplier fails the call. */
-    public void start(String client, long id, String method, Supplier<Value.Struct> arguments) {
-        OpenCall call = new OpenCall(new Key(client, id));
+    /**
+     * Starts a call whose arguments the host decodes. An exception of the supplier fails the call.
+     *
+     * @param ticket addresses the call's messages. A host that lets a client use an id again gives each call another
+     *     ticket, because a thread may still post an event of a call that has just ended
+     */
+    public void start(String client, long id, long ticket, String method, Supplier<Value.Struct> arguments) {
+        OpenCall call = new OpenCall(new Key(client, id), ticket);
         if (open.putIfAbsent(call.key, call) != null) {
             return;
         }
@@ -182,12 +188,14 @@ public final class Calls {
 
     private final class OpenCall implements Call {
         private final Key key;
+        private final long ticket;
         private final List<Runnable> cancelActions = new ArrayList<>(0);
         private Value.Struct arguments = Value.Struct.EMPTY;
         private volatile Phase phase = Phase.OPEN;
 
-        OpenCall(Key key) {
+        OpenCall(Key key, long ticket) {
             this.key = key;
+            this.ticket = ticket;
         }
 
         @Override
@@ -229,7 +237,7 @@ public final class Calls {
                 phase = Phase.ANSWERED;
                 open.remove(key);
             }
-            outbox.post(key.client(), key.id(), kind, cbor);
+            outbox.post(key.client(), ticket, kind, cbor);
         }
 
         @Override

@@ -38,7 +38,7 @@ final class ObserverCalls {
         order.afterWrites(watch, () -> {
             WatchKey key = WatchKey.of(watch);
             Observer observer = engine.observers().start(select, ExecuteOptions.STANDARD, sender);
-            senders.put(key, sender);
+            senders.putIfAbsent(key, sender); // the watch may be cancelled by now, and another one have its id
             watch.onCancel(() -> {
                 senders.remove(key, sender);
                 observer.close();
@@ -49,16 +49,46 @@ final class ObserverCalls {
     void next(Call request) {
         Sender sender = senders.get(WatchKey.inArgument(request, "observer"));
         if (sender != null) {
-            sender.next.run();
+            sender.gate.onRequested();
         }
         request.reply(Value.NULL);
+    }
+
+    /**
+     * Allows the next delivery once the client has asked for it and the present one is sent. The request may come
+     * first, and two deliveries at once would build their patches on each other's half-written state. Thread-safe.
+     */
+    private static final class DeliveryGate {
+        /** Both threads may run it, and the second call has no effect. */
+        private final Runnable allowNext;
+
+        private volatile boolean isRequested;
+        private volatile boolean isSent;
+
+        DeliveryGate(Runnable allowNext) {
+            this.allowNext = allowNext;
+        }
+
+        void onRequested() {
+            isRequested = true;
+            if (isSent) {
+                allowNext.run();
+            }
+        }
+
+        void onSent() {
+            isSent = true;
+            if (isRequested) {
+                allowNext.run();
+            }
+        }
     }
 
     /** Runs on the observer's executor, one delivery at a time. */
     private final class Sender implements Observer.Listener {
         private final Call watch;
         private final boolean sendsDiff;
-        private volatile Runnable next = () -> {};
+        private volatile DeliveryGate gate = new DeliveryGate(() -> {});
         private Differ differ = new Differ();
 
         /** The size of the result that {@link #differ} holds. The client drops its rows if a patch builds on 0 rows. */
@@ -74,7 +104,8 @@ final class ObserverCalls {
 
         @Override
         public void changed(Execution result, Runnable next) {
-            this.next = next;
+            DeliveryGate present = new DeliveryGate(next);
+            gate = present;
             try {
                 List<ResultRow> rows = result.rest();
                 warnings.log(watch.text("query"), result.warnings());
@@ -86,6 +117,7 @@ final class ObserverCalls {
                 watch.emit(sendsDiff ? last.with("diff", Replies.of(withStaleRows(difference))) : last);
                 staleRows = 0;
                 lastSize = rows.size();
+                present.onSent();
             } catch (RuntimeException | Error e) {
                 failed(watch.text("query"), e);
                 next.run();

@@ -17,6 +17,8 @@ import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -56,6 +58,33 @@ class CallHostTest {
                     .isInstanceOf(Value.Int.class);
             assertThat(queries).noneMatch(TestClient.Sent::hasEnded);
             queries.forEach(TestClient.Sent::cancel);
+        }
+    }
+
+    @Test
+    void anObserverFinishesOnePatchBeforeItBeginsTheNext() {
+        try (TestClient till = open("till", Value.Struct.EMPTY)) {
+            execute(till, "INSERT INTO cars DOCUMENTS ({`_id`: 1})");
+            List<Value> bases = new CopyOnWriteArrayList<>();
+            Semaphore pause = new Semaphore(0);
+            TestClient.Sent slow = till.send("a", "store.observe", TestClient.json(OBSERVE_CARS), patch -> {
+                bases.add(((Value.Struct) patch).get("base"));
+                if (bases.size() == 1) {
+                    pause.acquireUninterruptibly(); // as a busy machine pauses any thread
+                }
+            });
+            try {
+                Wait.until("the first patch is sent", () -> !bases.isEmpty());
+                execute(till, "INSERT INTO cars DOCUMENTS ({`_id`: 2})");
+                till.send("store.next", "{'observer': " + slow.id + "}").reply();
+                List<Value> later = new CopyOnWriteArrayList<>();
+                till.send("a", "store.observe", TestClient.json(OBSERVE_CARS), later::add);
+                Wait.until("a later observer has its result", () -> !later.isEmpty());
+            } finally {
+                pause.release();
+            }
+            Wait.until("the second patch is sent", () -> bases.size() == 2);
+            assertThat(bases).containsExactly(Value.of(0), Value.of(1));
         }
     }
 

@@ -5,6 +5,7 @@ import io.ibid.core.value.Cbor;
 import io.ibid.runtime.calls.Calls;
 import io.ibid.runtime.calls.OpenOptions;
 import io.ibid.web.WasmHost;
+import io.ibid.web.calls.ClientCommands;
 import io.ibid.web.device.EngineLog;
 import io.ibid.web.disk.VolumeDeletion;
 import io.ibid.web.engine.Loop;
@@ -17,7 +18,7 @@ import org.teavm.jso.typedarrays.Uint8Array;
  * The exports of the Wasm module, which runs one database. Its calls only post a task, so they take effect in order.
  */
 public final class Main {
-    private record Running(Calls calls, WasmHost host) {}
+    private record Running(ClientCommands commands, WasmHost host) {}
 
     private static @Nullable Running running;
 
@@ -27,15 +28,16 @@ public final class Main {
     @JSExport
     public static @Nullable Uint8Array open(Host host, Uint8Array optionsCbor) {
         Loop loop = LoopBinding.start(host.getLoop());
-        Calls calls = new Calls(
-                (client, id, kind, cbor) -> host.post(client, (double) id, kind.ordinal(), JsBytes.toJs(cbor)));
+        ClientCommands commands = new ClientCommands(
+                (client, id, kind, cbor) -> host.post(client, (double) id, kind.ordinal(), JsBytes.toJs(cbor)),
+                task -> ifOpen(open -> open.host().post(task)));
         try {
             OpenOptions options = OpenOptions.decode(JsBytes.toJava(optionsCbor));
             running = new Running(
-                    calls,
+                    commands,
                     new WasmHost(
                             loop,
-                            calls,
+                            commands.calls(),
                             new JsFiles(host.getFiles()),
                             new JsCrypto(host.getCrypto()),
                             new NetworkBinding(host.getNetwork()),
@@ -63,19 +65,19 @@ public final class Main {
     @JSExport
     public static void call(String client, double id, String method, Uint8Array cbor) {
         byte[] arguments = JsBytes.toJava(cbor);
-        post(open -> open.calls().start(client, (long) id, method, arguments));
+        ifOpen(open -> open.commands().start(client, (long) id, method, arguments));
     }
 
     /** Ends a watch. */
     @JSExport
     public static void cancel(String client, double id) {
-        post(open -> open.calls().cancel(client, (long) id));
+        ifOpen(open -> open.commands().cancel(client, (long) id));
     }
 
     /** Reports a client that has closed or frozen. */
     @JSExport
     public static void disconnect(String client) {
-        post(open -> open.calls().disconnect(client));
+        ifOpen(open -> open.commands().disconnect(client));
     }
 
     /** Closes the database. Calls that have no answer by then get none. */
@@ -84,14 +86,14 @@ public final class Main {
         if (running == null) {
             done.run();
         }
-        post(open -> open.host().close(() -> done.run()));
+        ifOpen(open -> open.host().post(() -> open.host().close(() -> done.run())));
         running = null;
     }
 
-    private static void post(Consumer<Running> task) {
+    private static void ifOpen(Consumer<Running> action) {
         Running open = running;
         if (open != null) {
-            open.host().post(() -> task.accept(open));
+            action.accept(open);
         }
     }
 }
