@@ -125,7 +125,7 @@ public sealed interface Change extends Proposal {
      * @param tombstones the tombstones to purge, each with the stub that it leaves
      * @param evictions documents whose eviction has been reported to every remote peer
      * @param copies documents whose stub drops its copy
-     * @param sidePuts the removals of expired purge records
+     * @param sidePuts the removals of expired purge records and evicted versions
      * @param chainFrom the first commit that the commit chain keeps
      */
     record Reap(
