@@ -10,6 +10,7 @@ import io.ibid.server.auth.RestoredCredentials;
 import io.ibid.server.backup.BackupFile;
 import io.ibid.server.backup.Manifest;
 import io.ibid.server.backup.Restore;
+import io.ibid.server.database.RestorePoint;
 import io.ibid.transfer.message.CommandFailure;
 import io.ibid.transfer.message.FileErrors;
 import io.ibid.transfer.message.Printable;
@@ -66,11 +67,23 @@ public final class RestoreCommand implements Callable<Integer> {
     private @Nullable Instant until;
 
     @Option(
-            names = "--timeline",
-            paramLabel = "ID",
+            names = "--commit",
+            paramLabel = "N",
             description =
-                    "Whose history to restore, if several servers have written to the archive. Default: the server that began last.")
-    private @Nullable String timeline;
+                    "Restore the archive's state after this commit. The other databases get the state of that commit's time.")
+    private @Nullable Long commit;
+
+    @Option(
+            names = "--database",
+            paramLabel = "ID",
+            description = "The database whose commit --commit names. Default: the main database.")
+    private @Nullable String database;
+
+    @Option(
+            names = {"--branch", "--timeline"},
+            paramLabel = "ID",
+            description = "The branch to restore, if the archive has several. Without it, the restore lists them.")
+    private @Nullable String branch;
 
     @Option(
             names = "--partial",
@@ -125,6 +138,9 @@ public final class RestoreCommand implements Callable<Integer> {
         if ((file == null) == (archive == null)) {
             throw CommandFailure.usage("give either a backup FILE or --archive DIR|URL");
         }
+        if (database != null && commit == null) {
+            throw CommandFailure.usage("--database needs --commit; a restore always has all databases");
+        }
         try {
             if (file != null) {
                 restoreFile(file);
@@ -140,8 +156,9 @@ public final class RestoreCommand implements Callable<Integer> {
     }
 
     private void restoreFile(Path source) throws IOException {
-        if (until != null || timeline != null) {
-            throw CommandFailure.usage("--until and --timeline need --archive, because a backup file holds one moment");
+        if (until != null || commit != null || branch != null) {
+            throw CommandFailure.usage(
+                    "--until, --commit and --branch need --archive, because a backup file holds one moment");
         }
         if (acceptsPartial) {
             throw CommandFailure.usage("--partial needs --archive");
@@ -156,21 +173,48 @@ public final class RestoreCommand implements Callable<Integer> {
             Manifest manifest = backup.manifest();
             manifest.databaseIds().forEach(this::giveToOwner);
             report(notes, List.of(restored(BackupCommand.describe(manifest), manifest.createdAt())));
+            warnOfRepetition();
         }
     }
 
     private void restoreArchive(String location) throws IOException {
         ArchiveRestore.Request request = new ArchiveRestore.Request(
-                until, timeline, encryption.key(), onDamage(), credentials(), acceptsPartial);
-        ArchiveRestore.Result result = ArchiveRestore.run(
-                s3.opener("--archive", location, System.getenv()).get(), data, request);
+                point(), database, branch, encryption.key(), onDamage(), credentials(), acceptsPartial);
+        ArchiveRestore.Result result;
+        try (RestoreProgress progress = new RestoreProgress(spec.commandLine().getErr(), Console.showsProgress())) {
+            result = ArchiveRestore.run(
+                    s3.opener("--archive", location, System.getenv()).get(), data, request, progress);
+        }
         warnIfPlain(result.wasEncrypted());
         result.ids().forEach(this::giveToOwner);
         report(
                 result.notes(),
                 result.databases().stream()
-                        .map(database -> restored(database.id() + " at commit " + database.commit(), database.asOf()))
+                        .map(each -> restored(each.id() + " at commit " + each.commit(), each.asOf()))
                         .toList());
+        if (until != null || commit != null) {
+            warnOfRepetition();
+        }
+    }
+
+    private RestorePoint point() {
+        if (until != null && commit != null) {
+            throw CommandFailure.usage("give either --until or --commit");
+        }
+        if (commit != null && commit < 0) {
+            throw CommandFailure.usage("--commit must not be negative");
+        }
+        if (commit != null) {
+            return new RestorePoint.Commit(commit);
+        }
+        return until == null ? RestorePoint.NEWEST : new RestorePoint.Time(until);
+    }
+
+    private void warnOfRepetition() {
+        Console.warning(
+                spec.commandLine().getErr(),
+                "devices that have synced a later DELETE or UPDATE will repeat it on a server that runs on this folder."
+                        + " To take back a mistake, keep the present server running, and use the command undo");
     }
 
     private Restore.OnDamage onDamage() {

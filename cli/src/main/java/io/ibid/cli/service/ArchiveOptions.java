@@ -4,7 +4,10 @@ import io.ibid.cli.options.S3Options;
 import io.ibid.cluster.archive.ArchiveSettings;
 import io.ibid.transfer.message.CommandFailure;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
@@ -33,6 +36,14 @@ final class ArchiveOptions {
                             + " While the archive is gone, the server accepts no writes.")
     private boolean isSynchronous;
 
+    @Option(
+            names = "--archive-abandon",
+            paramLabel = "BRANCH",
+            description =
+                    "Continue without the changes that this branch of the archive has now, as after a rollback of the data folder."
+                            + " The branch stays restorable for the retention. Repeatable.")
+    private List<String> abandoned = new ArrayList<>();
+
     static final class RetentionConverter implements ITypeConverter<Duration> {
         @Override
         public Duration convert(String text) {
@@ -54,6 +65,9 @@ final class ArchiveOptions {
             if (isSynchronous) {
                 throw CommandFailure.usage("--archive-sync needs --archive");
             }
+            if (!abandoned.isEmpty()) {
+                throw CommandFailure.usage("--archive-abandon needs --archive");
+            }
             if (!isClustered) {
                 s3.requireAbsent("--archive s3://BUCKET[/PREFIX], or --kafka and --object-store");
             }
@@ -65,8 +79,9 @@ final class ArchiveOptions {
                             + " and --object-store. Keep earlier states of it with the command backup");
         }
         ArchiveSettings settings = new ArchiveSettings(
-                s3.opener("--archive", location, System.getenv()),
-                Objects.requireNonNullElse(retention, ArchiveSettings.STANDARD_RETENTION));
+                        s3.opener("--archive", location, System.getenv()),
+                        Objects.requireNonNullElse(retention, ArchiveSettings.STANDARD_RETENTION))
+                .abandoning(Set.copyOf(abandoned));
         return isSynchronous ? settings.synchronous(ArchiveSettings.STANDARD_SYNC_TIMEOUT) : settings;
     }
 }

@@ -165,7 +165,7 @@ final class Features {
         addFilters(new Authentication(isOperatorKey, verifiers));
         // The archive starts last, so that its first base has the keys that the other features create.
         Archive archive = options.archive();
-        this.archives = archive == null ? null : databases.attach(archive::start);
+        this.archives = archive == null ? null : databases.attach(archive::add);
         addBackups(sinks, audits);
     }
 

@@ -10,6 +10,7 @@ import io.ibid.server.api.ServedDatabase;
 import io.ibid.server.api.ServedOpenDatabase;
 import io.ibid.server.auth.ApiKey;
 import io.ibid.server.auth.ApiKeyFile;
+import io.ibid.server.database.Archive;
 import io.ibid.server.database.Databases;
 import io.ibid.server.database.LocalDatabases;
 import io.ibid.server.forward.Cluster;
@@ -132,6 +133,10 @@ public final class Server implements HttpServer {
             databases.routeByHostBelow(options.databaseDomains());
             Features features = new Features(options, databases, cluster, main, isOperatorKey, served, resources::push);
             databases.start();
+            Archive archive = options.archive();
+            if (archive != null) {
+                archive.start();
+            }
             this.routes = features.routes;
             this.drain = features.drain;
             this.authority = features.listenerAuthority;

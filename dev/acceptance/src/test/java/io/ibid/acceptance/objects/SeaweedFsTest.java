@@ -24,7 +24,7 @@ import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.server.Server;
 import io.ibid.server.ServerOptions;
 import io.ibid.server.backup.Restore;
-import io.ibid.server.database.DatabaseArchive;
+import io.ibid.server.database.RestorePoint;
 import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -34,7 +34,6 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -67,20 +66,17 @@ class SeaweedFsTest {
         ArchiveSettings settings =
                 new ArchiveSettings(() -> s3.open("archive", SeaweedFs.SECRET_KEY), Duration.ofDays(1));
         DatabaseOptions options = DatabaseOptions.server(folder.resolve("data/shop"), "shop");
-        CompletableFuture<DatabaseArchive> started = new CompletableFuture<>();
         try (ContinuousArchive archive = ContinuousArchive.open(settings, options);
                 OpenDatabase database = OpenDatabase.open(options.recordedBy(archive));
-                Server server = Server.start(database, new ServerOptions("127.0.0.1", 0).archive(hosted -> {
-                            started.complete(archive.start(hosted));
-                            return started.join();
-                        }))) {
+                Server server = Server.start(database, new ServerOptions("127.0.0.1", 0).archive(archive))) {
             database.localState().put("test", "setting", Value.TRUE);
-            started.join().flush().get(Wait.LIMIT_SECONDS, TimeUnit.SECONDS);
+            archive.of("shop").flush().get(Wait.LIMIT_SECONDS, TimeUnit.SECONDS);
         }
         ArchiveRestore.run(
                 settings.opener().get(),
                 folder.resolve("restored"),
-                new ArchiveRestore.Request(null, null, null, Restore.OnDamage.REFUSE, Restore.Amendment.NONE, false));
+                new ArchiveRestore.Request(
+                        RestorePoint.NEWEST, null, null, null, Restore.OnDamage.REFUSE, Restore.Amendment.NONE, false));
         try (OpenDatabase restored = OpenDatabase.open(options.in(folder.resolve("restored/shop")))) {
             assertThat(restored.localState().get("test", "setting")).isEqualTo(Value.TRUE);
         }

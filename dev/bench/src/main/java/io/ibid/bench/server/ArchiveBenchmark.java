@@ -15,7 +15,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
 
@@ -30,20 +29,17 @@ record ArchiveBenchmark(String name, Duration turn) implements Benchmark {
         ArchiveSettings archiving =
                 new ArchiveSettings(() -> new FolderStore(destination), ArchiveSettings.STANDARD_RETENTION);
         DatabaseOptions options = DatabaseOptions.server(settings.folder().resolve("archived"), BenchServer.DATABASE);
-        CompletableFuture<DatabaseArchive> started = new CompletableFuture<>();
         try (ContinuousArchive archive = ContinuousArchive.open(archiving, options);
-                BenchServer archived = new BenchServer(
-                        options.recordedBy(archive),
-                        server -> server.archive(database -> {
-                            started.complete(archive.start(database));
-                            return started.join();
-                        }));
+                BenchServer archived = new BenchServer(options.recordedBy(archive), server -> server.archive(archive));
                 BenchServer plain = new BenchServer(settings.folder().resolve("plain"), new TlsChoice.LoopbackOnly())) {
             LongFunction<String> body = WritesBenchmark.insertBodies();
             Load ours = Load.overHttp(turn, archived.port(), body, WritesBenchmark.ONE_ID);
             Load reference = Load.overHttp(turn, plain.port(), body, WritesBenchmark.ONE_ID);
-            Rounds rounds =
-                    Rounds.take(settings, 1, Better.HIGHER, List.of(untilArchived(ours, started.join()), reference));
+            Rounds rounds = Rounds.take(
+                    settings,
+                    1,
+                    Better.HIGHER,
+                    List.of(untilArchived(ours, archive.of(BenchServer.DATABASE)), reference));
             return List.of(rounds.compare(name, "no-archive", 1, "requests/s", Better.HIGHER, GOAL));
         }
     }

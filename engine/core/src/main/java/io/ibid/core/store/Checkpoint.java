@@ -176,7 +176,7 @@ public final class Checkpoint {
                 visitor.visit(key, value);
             }
         });
-        scan(tables, Keys.after(logPosition), null, visitor);
+        scan(tables, Keys.archivePosition(), null, visitor);
     }
 
     /** Visits the complete attachments whose content is in a file. */

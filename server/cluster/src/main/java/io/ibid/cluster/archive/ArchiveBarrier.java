@@ -81,7 +81,7 @@ final class ArchiveBarrier {
                 .name("ibid-archive-opening")
                 .start(() -> {
                     try {
-                        database.localState().put("archive", "opened", Value.of(Micros.now()));
+                        database.localState().put(WriteEffect.NAMESPACE, "opened", Value.of(before));
                     } catch (IbidException e) {
                         LOG.debug("The first write of {} is unconfirmed: {}", database.databaseId(), e.getMessage());
                     }
@@ -115,7 +115,7 @@ final class ArchiveBarrier {
     }
 
     /** Ignores interrupts, as an fsync does: one writer's interrupt must not fail the others of its group. */
-    private static boolean tryAwait(CompletableFuture<Void> flush, Duration limit) {
+    static boolean tryAwait(CompletableFuture<Void> flush, Duration limit) {
         try {
             return flush.thenApply(archived -> true)
                     .completeOnTimeout(false, limit.toMillis(), TimeUnit.MILLISECONDS)

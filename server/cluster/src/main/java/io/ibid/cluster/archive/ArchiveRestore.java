@@ -8,47 +8,43 @@ import io.ibid.cluster.objects.store.SealedFiles;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.storage.Snapshot;
+import io.ibid.core.storage.Storage;
 import io.ibid.core.store.image.Metadata;
-import io.ibid.peer.disk.DurableDirectory;
 import io.ibid.peer.runtime.folder.DatabaseDirectory;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.folder.FileTree;
 import io.ibid.peer.runtime.folder.FormatMarker;
 import io.ibid.runtime.encryption.EncryptionKey;
-import io.ibid.server.backup.BackupFile;
 import io.ibid.server.backup.Restore;
 import io.ibid.server.backup.RestoreStaging;
 import io.ibid.server.database.DatabaseCatalog;
+import io.ibid.server.database.RestorePoint;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableSet;
-import java.util.TreeSet;
-import java.util.stream.Stream;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Restores the databases that a server had at one time from its archive, which it only reads. As with a backup, all are
+ * Restores the databases that a server had at one point from its archive, which it only reads. As with a backup, all are
  * built and checked before the first one gets its final name. Used once.
  */
 public final class ArchiveRestore {
     /**
      * What to restore.
      *
-     * @param until null for the newest state
-     * @param timeline the id of a timeline, or null for the one that had begun last
+     * @param database the database whose commit the point names; null for the main one
+     * @param branch the id of a branch or a timeline; null if the archive must leave no choice
      * @param key opens an encrypted archive, and encrypts the databases that are restored from any archive
      * @param acceptsPartial whether to restore what there is, if the archive is known to lack a database or its writes
      */
     public record Request(
-            @Nullable Instant until,
-            @Nullable String timeline,
+            RestorePoint point,
+            @Nullable String database,
+            @Nullable String branch,
             @Nullable EncryptionKey key,
             Restore.OnDamage onDamage,
             Restore.Amendment amendment,
@@ -62,28 +58,30 @@ public final class ArchiveRestore {
      *
      * @param ids the databases that the folder now has
      * @param databases the main one first; empty if the restore has only completed the renames of an interrupted one
+     * @param branch the id of the branch that was restored; empty in that case too
      * @param notes sentences for the operator
      */
-    public record Result(List<String> ids, List<Restored> databases, List<String> notes, boolean wasEncrypted) {}
+    public record Result(
+            List<String> ids, List<Restored> databases, String branch, List<String> notes, boolean wasEncrypted) {}
 
     private final Request request;
-    private final long untilUs;
-    private final SealedFiles files;
-    private final Map<DatabaseFiles, NavigableSet<String>> listing;
+    private final RestoreListener listener;
+    private final Branches branches;
     private final List<Restored> restored = new ArrayList<>();
-    private final List<String> published = new ArrayList<>();
     private final List<String> notes = new ArrayList<>();
 
     /** Why the restore is not whole. */
     private final List<String> shortfalls = new ArrayList<>();
 
-    private ArchiveRestore(Request request, SealedFiles files) {
+    private ArchiveRestore(Request request, RestoreListener listener, Branches branches) {
         this.request = request;
-        this.untilUs = request.until() == null ? Long.MAX_VALUE : Micros.of(request.until());
-        this.files = files;
-        // Bases and segments reveal the generations whose descriptors are missing.
-        this.listing =
-                DatabaseFiles.list(files, DatabaseFiles.DESCRIPTORS, DatabaseFiles.BASES, DatabaseFiles.SEGMENTS);
+        this.listener = listener;
+        this.branches = branches;
+    }
+
+    /** Works like {@link #run(ObjectStore, Path, Request, RestoreListener)}, without a listener. */
+    public static Result run(ObjectStore archive, Path dataFolder, Request request) throws IOException {
+        return run(archive, dataFolder, request, RestoreListener.NONE);
     }
 
     /**
@@ -91,9 +89,11 @@ public final class ArchiveRestore {
      *
      * @param archive closed by this call
      * @throws IbidException {@code store/corrupt}, naming a damaged or missing object; {@code io/not-found} if the
-     *     archive does not cover the time, or the restore would not be whole; and as {@link Restore#run}
+     *     archive does not cover the point, or the restore would not be whole; {@code validation/invalid} if several
+     *     branches differ at that point; and as {@link Restore#run}
      */
-    public static Result run(ObjectStore archive, Path dataFolder, Request request) throws IOException {
+    public static Result run(ObjectStore archive, Path dataFolder, Request request, RestoreListener listener)
+            throws IOException {
         try (GuardedStore guarded = new GuardedStore(archive)) {
             ObjectStore store = guarded.client(ObjectThreshold.OBJECT_RETRY_MS.value(), () -> false);
             Marker marker = Marker.read(store);
@@ -102,13 +102,9 @@ public final class ArchiveRestore {
                         ErrorCode.IO_NOT_FOUND,
                         "it is no archive that serve --archive has written: it lacks the object " + Marker.NAME);
             }
-            ArchiveRestore restore = new ArchiveRestore(request, new SealedFiles(store, keyOf(marker, request.key())));
-            restore.into(dataFolder, marker, store.location());
-            return new Result(
-                    restore.published,
-                    restore.restored,
-                    restore.notes,
-                    !marker.keyId().isEmpty());
+            SealedFiles files = new SealedFiles(store, keyOf(marker, request.key()));
+            Branches branches = new Survey(marker.database()).read(files, Survey.Depth.ALL_OBJECTS);
+            return new ArchiveRestore(request, listener, branches).into(dataFolder, marker, store.location());
         }
     }
 
@@ -127,194 +123,143 @@ public final class ArchiveRestore {
         return Marker.sealingKey(given);
     }
 
-    private void into(Path dataFolder, Marker marker, String location) throws IOException {
-        List<String> ids = Stream.concat(
-                        Stream.of(marker.database()), listing.keySet().stream().map(DatabaseFiles::id))
+    private Result into(Path dataFolder, Marker marker, String location) throws IOException {
+        List<String> ids = branches.histories().stream()
+                .map(history -> history.files().id())
                 .distinct()
                 .toList();
         String restoreId = String.join(
                 " ",
                 marker.owner(),
-                "" + untilUs,
-                "" + request.timeline(),
+                "" + request.point(),
+                "" + request.database(),
+                "" + request.branch(),
                 Marker.keyIdOf(request.key()),
                 request.amendment().name());
+        String branch = "";
         try (RestoreStaging staging = new RestoreStaging(dataFolder, restoreId, ids)) {
             if (staging.isVerified()) {
                 notes.add("completed an interrupted restore into " + dataFolder);
             } else {
                 staging.begin();
-                buildAll(marker.database(), staging);
-                reportShortfalls();
+                RestorePlan plan = RestorePlan.choose(branches, request.point(), request.database(), request.branch());
+                branch = plan.branch().run();
+                buildAll(plan, staging);
                 new UsedLocation(staging.folderOf(marker.database()), location).save();
             }
             staging.publish();
-            ids.stream()
-                    .filter(id -> FormatMarker.hasDatabase(dataFolder.resolve(id)) || id.equals(marker.database()))
-                    .forEach(published::add);
         }
+        List<String> published = ids.stream()
+                .filter(id -> FormatMarker.hasDatabase(dataFolder.resolve(id)) || id.equals(marker.database()))
+                .toList();
+        return new Result(published, restored, branch, notes, !marker.keyId().isEmpty());
     }
 
-    private void reportShortfalls() {
+    private void buildAll(RestorePlan plan, RestoreStaging staging) throws IOException {
+        DatabaseBuild build = new DatabaseBuild(
+                ArchiveClock.newRunId(),
+                staging.folderOf(".base"),
+                request.key(),
+                request.onDamage(),
+                request.amendment(),
+                listener,
+                notes);
+        noteBranches(plan.branch());
+        DatabaseKey main = branches.mainKey();
+        ReplayPath path = Objects.requireNonNull(pathOf(plan, main));
+        requireWhole(); // before the download, which may take long
+        SegmentReplay replay = build.into(staging.folderOf(main.id()), path, SegmentReplay.OnDamage.FAIL);
+        for (var further : finish(main, replay, staging).entrySet()) {
+            buildFurther(plan, new DatabaseKey(further.getKey(), further.getValue()), build, staging);
+        }
+        requireWhole();
+        shortfalls.forEach(shortfall -> notes.add("not whole: " + shortfall));
+    }
+
+    private void noteBranches(ArchiveBranch chosen) {
+        if (branches.tips().size() > 1) {
+            notes.add("used the branch " + chosen.run() + " of these:" + branches.listChoices(branches.tips()));
+        }
+        branches.histories().stream()
+                .flatMap(history -> history.unreadable().values().stream())
+                .forEach(damage -> notes.add("the archive is damaged: " + damage.getMessage()));
+    }
+
+    /** Returns the path to the state of a database, or null if it has none. Records what the operator must know. */
+    private @Nullable ReplayPath pathOf(RestorePlan plan, DatabaseKey database) {
+        ReplayPath.Location location = plan.locate(database);
+        if (location.note() != null) {
+            notes.add(database.id() + ": " + location.note());
+        }
+        if (location.restorable() == null) {
+            leaveOut(database, String.valueOf(location.shortfall()));
+        } else if (location.shortfall() != null) {
+            shortfalls.add(database.id() + ": " + location.shortfall());
+        }
+        return location.restorable();
+    }
+
+    private void requireWhole() {
         if (!shortfalls.isEmpty() && !request.acceptsPartial()) {
             throw new IbidException(
                     ErrorCode.IO_NOT_FOUND,
                     "the restore would not be whole (" + String.join("; ", shortfalls)
                             + "); add --partial to restore what the archive has");
         }
-        shortfalls.forEach(shortfall -> notes.add("not whole: " + shortfall));
-    }
-
-    private void buildAll(String mainId, RestoreStaging staging) throws IOException {
-        History main = historyOf(mainId, 0);
-        Generation newest = chooseTimeline(main);
-        Generation later = request.timeline() == null ? main.laterWithoutBase(newest, untilUs) : null;
-        if (later != null) {
-            shortfalls.add(lacksTimeline(mainId, later.timeline(), newest));
-        }
-        Map<String, Integer> others = build(main, newest, SegmentReplay.OnDamage.FAIL, staging);
-        for (var other : others.entrySet()) {
-            History history = historyOf(other.getKey(), other.getValue());
-            requireNoRival(history, newest.timeline());
-            try {
-                buildFurther(history, newest.timeline(), staging);
-            } catch (IbidException e) {
-                if (e.code() != ErrorCode.STORE_CORRUPT) {
-                    throw e;
-                }
-                FileTree.delete(staging.folderOf(other.getKey()));
-                leaveOut(history, String.valueOf(e.getMessage()));
-            }
-        }
     }
 
     /** Builds a database other than the main one. Whatever it lacks is a shortfall, and spoils no other database. */
-    private void buildFurther(History history, String timeline, RestoreStaging staging) throws IOException {
-        Generation generation = history.newestAt(untilUs, timeline);
-        if (generation == null) {
-            generation = history.newestAt(untilUs, null);
-            if (generation != null) {
-                shortfalls.add(lacksTimeline(history.files().id(), timeline, generation));
-            }
-        }
-        if (generation != null) {
-            build(history, generation, SegmentReplay.OnDamage.END_EARLY, staging);
-            return;
-        }
-        Instant first = history.firstBaseAfter(untilUs);
-        leaveOut(
-                history,
-                first == null
-                        ? "the archive has no complete base of it"
-                        : "the earliest time to which the archive can restore it is " + first);
-    }
-
-    private void leaveOut(History history, String cause) {
-        shortfalls.add(
-                history.files().id() + ": " + cause + ", so the server lists it as unavailable until you drop it");
-    }
-
-    private static String lacksTimeline(String id, String timeline, Generation used) {
-        return id + ": the writes of the timeline " + timeline + " are lost, because it has no complete base; the state"
-                + " is that of the timeline " + used.timeline();
-    }
-
-    private History historyOf(String id, int drops) {
-        DatabaseFiles database = new DatabaseFiles(files, id, drops);
-        return new History(database, listing.getOrDefault(database, new TreeSet<>()));
-    }
-
-    /** Returns the main database's generation for the time. */
-    private Generation chooseTimeline(History main) {
-        Map<String, History.Timeline> timelines = main.timelines();
-        if (request.timeline() != null && !timelines.containsKey(request.timeline())) {
-            throw new IbidException(
-                    ErrorCode.IO_NOT_FOUND, "it has no timeline " + request.timeline() + ", but " + timelines.values());
-        }
-        Generation newest = main.newestAt(untilUs, request.timeline());
-        if (newest == null) {
-            throw beginsLater(main);
-        }
-        requireNoRival(main, newest.timeline());
-        if (timelines.size() > 1) {
-            notes.add("used the timeline " + newest.timeline() + " of " + timelines.values());
-        }
-        return newest;
-    }
-
-    /**
-     * Never guesses between servers that ran side by side. Each database is checked, because an idle one shows only
-     * every hour that its server still runs.
-     */
-    private void requireNoRival(History history, String timeline) {
-        Map<String, History.Timeline> timelines = history.timelines();
-        History.Timeline chosen = timelines.get(timeline);
-        if (request.timeline() != null || chosen == null) {
-            return;
-        }
-        List<History.Timeline> rivals = timelines.values().stream()
-                .filter(other -> other.equals(chosen) || (other.fromUs() <= untilUs && other.overlaps(chosen)))
-                .toList();
-        if (rivals.size() > 1) {
-            throw new IbidException(
-                    ErrorCode.VALIDATION,
-                    "several servers have written to it side by side; choose one with --timeline ID: " + rivals);
-        }
-    }
-
-    private IbidException beginsLater(History history) {
-        Instant first = history.firstBaseAfter(untilUs);
-        String database = "the database " + history.files().id();
-        return new IbidException(
-                ErrorCode.IO_NOT_FOUND,
-                first == null
-                        ? "it has no complete base of " + database
-                        : "the earliest time to which it can restore " + database + " is " + first);
-    }
-
-    /** Builds a database from its newest intact base, and returns the further databases that it lists. */
-    private Map<String, Integer> build(
-            History history, Generation newest, SegmentReplay.OnDamage onDamage, RestoreStaging staging)
+    private void buildFurther(RestorePlan plan, DatabaseKey database, DatabaseBuild build, RestoreStaging staging)
             throws IOException {
-        String id = history.files().id();
-        List<Generation> ancestry = history.ancestry(newest);
-        Path download = staging.folderOf(".base").resolve("backup");
-        DurableDirectory.createPrivate(staging.folderOf(".base"));
-        int baseIndex = downloadBase(history.files(), ancestry, download);
-        SegmentReplay replay = new SegmentReplay(
-                history, ancestry.subList(0, baseIndex + 1).reversed(), untilUs, onDamage, notes, shortfalls);
-        try (BackupFile base = BackupFile.open(download, request.key())) {
-            notes.addAll(Restore.buildContinued(
-                    base, replay, staging.folderOf(id), request.onDamage(), request.amendment()));
+        ReplayPath path = pathOf(plan, database);
+        if (path == null) {
+            return;
         }
-        Files.delete(download);
-        try (DatabaseDirectory directory = new DatabaseDirectory(DatabaseOptions.peer(staging.folderOf(id), id)
-                        .encryptedWith(request.key())
-                        .recordedBy(replay.recorder()));
+        try {
+            SegmentReplay replay = build.into(staging.folderOf(database.id()), path, SegmentReplay.OnDamage.END_EARLY);
+            if (replay.shortfall() != null) {
+                shortfalls.add(database.id() + ": " + replay.shortfall());
+            }
+            finish(database, replay, staging);
+        } catch (IbidException e) {
+            if (e.code() != ErrorCode.STORE_CORRUPT) {
+                throw e;
+            }
+            FileTree.delete(staging.folderOf(database.id()));
+            leaveOut(database, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private void leaveOut(DatabaseKey database, String cause) {
+        shortfalls.add(database.id() + ": " + cause + ", so the server lists it as unavailable until you drop it");
+    }
+
+    /** Records a built database, and returns the further databases that it lists. */
+    private Map<String, Integer> finish(DatabaseKey database, SegmentReplay replay, RestoreStaging staging) {
+        DatabaseOptions options = DatabaseOptions.peer(staging.folderOf(database.id()), database.id())
+                .encryptedWith(request.key())
+                .recordedBy(replay.recorder());
+        try (DatabaseDirectory directory = new DatabaseDirectory(options);
                 Snapshot store = directory.durable().snapshot()) {
-            restored.add(new Restored(id, Metadata.head(store).commit(), replay.reached()));
+            if (database.equals(branches.mainKey())) {
+                abandonTips(directory.durable(), store);
+            }
+            restored.add(new Restored(database.id(), Metadata.head(store).commit(), replay.reached()));
             return DatabaseCatalog.generationsIn(store);
         }
     }
 
-    /** Downloads the newest intact base, and returns the index of its generation. */
-    private int downloadBase(DatabaseFiles database, List<Generation> ancestry, Path file) throws IOException {
-        List<String> failures = new ArrayList<>();
-        for (int i = 0; i < ancestry.size(); i++) {
-            if (ancestry.get(i).hasBase()) {
-                try (InputStream in = files.open(
-                        database.name(DatabaseFiles.BASES, ancestry.get(i).id()))) {
-                    Files.copy(in, file, StandardCopyOption.REPLACE_EXISTING);
-                    failures.forEach(failure -> notes.add(database.id() + ": used an older base, because " + failure));
-                    return i;
-                } catch (IbidException e) {
-                    if (e.code() != ErrorCode.STORE_CORRUPT) {
-                        throw e;
-                    }
-                    failures.add(e.getMessage());
-                }
-            }
-        }
-        throw new IbidException(ErrorCode.STORE_CORRUPT, String.join("; ", failures));
+    /**
+     * Records that the operator has chosen this state over all that the archive has now, so that the restored server may
+     * start. Earlier choices keep their time.
+     */
+    private void abandonTips(Storage main, Snapshot store) {
+        List<Abandonment> earlier = Abandonment.storedIn(store);
+        List<Abandonment> all = branches.tips().stream()
+                .map(tip -> Objects.requireNonNullElse(
+                        Abandonment.of(tip, earlier), new Abandonment(tip, branches.uptimeUs())))
+                .toList();
+        main.write(Abandonment.storing(all));
+        main.sync();
     }
 }

@@ -1,8 +1,12 @@
 package io.ibid.cluster.archive;
 
+import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.server.database.ArchivedSpan;
 import io.ibid.server.database.DatabaseArchive;
 import io.ibid.server.database.HostedDatabase;
+import io.ibid.server.database.RestorePoint;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
@@ -26,7 +30,13 @@ final class Archiver implements DatabaseArchive, AutoCloseable {
 
     private final String databaseId;
     private final @Nullable Archiver main;
+    private final ArchiveSession session;
+    private final ArchiveSupervisor supervisor;
+    private final Expiry expiry;
     private final Destination destination;
+    private final HostedDatabase database;
+    private final Path scratch;
+    private final Runnable onFirstGeneration;
     private final RecordingStorage storage;
     private final Progress progress;
     private final Shipper shipper;
@@ -37,36 +47,55 @@ final class Archiver implements DatabaseArchive, AutoCloseable {
     private volatile boolean isCancelled;
     private volatile @Nullable String error;
 
-    /** @param main the archiver of the main database, or null if this is that one */
+    /** What the archivers of a server share. */
+    record Shared(ArchiveSession session, ArchiveSupervisor supervisor, Expiry expiry) {}
+
+    /**
+     * @param scratch a folder for temporary copies of the database
+     * @param main the archiver of the main database, or null if this is that one
+     * @param onFirstGeneration runs on the archiver's thread
+     */
     Archiver(
-            ContinuousArchive.Shared shared,
+            Shared shared,
             HostedDatabase database,
             RecordingStorage storage,
-            @Nullable Archiver main) {
+            Path scratch,
+            @Nullable Archiver main,
+            Runnable onFirstGeneration) {
+        this.session = shared.session();
+        this.supervisor = shared.supervisor();
+        this.expiry = shared.expiry();
+        this.database = database;
         this.databaseId = database.id();
+        this.scratch = scratch;
         this.main = main;
-        this.destination = shared.destination();
+        this.onFirstGeneration = onFirstGeneration;
+        this.destination = session.destination();
         this.storage = storage;
         SpoolFile oldest = storage.oldestPending();
-        this.progress =
-                new Progress(oldest == null ? Micros.now() : oldest.timeUs(), main == null ? null : main.progress);
-        this.shipper = new Shipper(shared, database, storage, progress, () -> isCancelled, this::wake);
+        this.progress = new Progress(
+                oldest == null ? session.clock().nowUs() : oldest.timeUs(),
+                main == null ? null : main.progress,
+                session.clock());
+        this.shipper = new Shipper(session, supervisor, database, storage, progress, () -> isCancelled, this::wake);
         this.thread =
                 Thread.ofPlatform().daemon().name("ibid-archive-" + databaseId).unstarted(this::run);
     }
 
     void start() {
-        storage.beforeClose(this::stop);
         thread.start();
     }
 
     private void run() {
         try {
             boolean hasSucceeded = true;
+            long doubts = supervisor.doubts();
             while (!isCancelled) {
                 boolean isLast = isClosing.get();
                 long startNs = System.nanoTime();
-                hasSucceeded = tryRound(isLast, !hasSucceeded);
+                long earlierDoubts = doubts;
+                doubts = supervisor.doubts();
+                hasSucceeded = tryRound(isLast, !hasSucceeded || doubts != earlierDoubts);
                 if (isLast && !(hasSucceeded && shipper.isUploadingBase())) {
                     return;
                 }
@@ -86,8 +115,15 @@ final class Archiver implements DatabaseArchive, AutoCloseable {
     }
 
     private boolean tryRound(boolean isLast, boolean isRetry) {
+        // Only a generation of the main database makes the run a branch, which a restore and the retention can see.
+        if (main != null && !main.shipper.hasBegun()) {
+            if (main.error != null) {
+                shipper.postpone();
+            }
+            return true;
+        }
+        boolean hadBegun = shipper.hasBegun();
         try {
-            destination.probe();
             shipper.round(isLast, isRetry);
             report(shipper.baseFailure());
             return true;
@@ -96,6 +132,10 @@ final class Archiver implements DatabaseArchive, AutoCloseable {
                 report(e instanceof IbidException ? e.getMessage() : e.toString());
             }
             return false;
+        } finally {
+            if (!hadBegun && shipper.hasBegun()) {
+                onFirstGeneration.run();
+            }
         }
     }
 
@@ -108,7 +148,7 @@ final class Archiver implements DatabaseArchive, AutoCloseable {
         error = failure;
     }
 
-    private void wake() {
+    void wake() {
         if (wakeUps.availablePermits() == 0) {
             wakeUps.release();
         }
@@ -136,12 +176,56 @@ final class Archiver implements DatabaseArchive, AutoCloseable {
                 progress.lag(storage.written()),
                 shipper.lastBase(),
                 storage.pendingBytes(),
-                outage == null ? failure() : outage);
+                outage == null ? failure() : outage,
+                session.run(),
+                supervisor.otherBranches(),
+                expiry.failure());
+    }
+
+    @Override
+    public ArchivedSpan openSpan(RestorePoint from, RestorePoint to) {
+        awaitFlush();
+        Branches branches = session.survey().read(destination.files(() -> isCancelled), Survey.Depth.CHANGED);
+        DatabaseKey key = key();
+        ArchiveBranch own = branches.ofRun(session.run());
+        Stretch end = own == null ? null : own.ends().get(key);
+        if (end == null) {
+            throw new IbidException(
+                    ErrorCode.IO_NOT_FOUND,
+                    "the archive " + destination.location() + " has lost the database " + databaseId);
+        }
+        return SpanCopy.open(
+                branches.history(key).pathTo(end),
+                from,
+                to,
+                scratch.resolve(ArchiveClock.newRunId()),
+                database.open().options().encryptionKey());
+    }
+
+    DatabaseKey key() {
+        return new DatabaseKey(databaseId, database.generation());
+    }
+
+    /** Makes every fsync wait for the archive. Returns whether the archive has got the present state in time. */
+    boolean synchronize(Duration timeout, Duration openingPatience) {
+        ArchiveBarrier barrier = new ArchiveBarrier(this, timeout);
+        storage.afterSync(barrier::await);
+        return barrier.guardOpening(database.open(), storage, storage.isNew() ? timeout : openingPatience);
+    }
+
+    private void awaitFlush() {
+        CompletableFuture<Void> flush = flush();
+        while (!ArchiveBarrier.tryAwait(flush, Duration.ofMillis(ROUND_MS))) {
+            String failure = status().error();
+            if (failure != null) {
+                throw new IbidException(ErrorCode.STORE_BACKEND, "the archive lacks the newest writes: " + failure);
+            }
+        }
     }
 
     /** Returns the failure of this database, or that of the main one while this one waits for it. */
     private @Nullable String failure() {
-        String own = error;
+        String own = error == null ? supervisor.failure() : error;
         return own != null || main == null || main.progress.isRestorable() ? own : main.error;
     }
 
@@ -157,8 +241,13 @@ final class Archiver implements DatabaseArchive, AutoCloseable {
     }
 
     /** Archives the last writes, unless the archive is unreachable. The spool keeps the others for the next start. */
-    private void stop() {
+    void stop() {
         if (isClosing.getAndSet(true)) {
+            return;
+        }
+        if (thread.getState() == Thread.State.NEW) {
+            shipper.close();
+            progress.close();
             return;
         }
         wake();

@@ -27,14 +27,13 @@ final class BaseUpload {
      */
     BaseUpload(
             Destination destination,
-            String databaseId,
-            int drops,
+            DatabaseKey database,
             String generation,
             BackupSource source,
             Destination.BaseKind kind,
             Runnable onEnd) {
-        DatabaseFiles files = destination.filesOf(databaseId, drops, () -> isCancelled);
-        Thread.ofPlatform().daemon().name("ibid-archive-base-" + databaseId).start(() -> {
+        DatabaseFiles files = destination.filesOf(database, () -> isCancelled);
+        Thread.ofPlatform().daemon().name("ibid-archive-base-" + database.id()).start(() -> {
             try (source;
                     Destination.Permit permit = destination.permitBase(kind, () -> isCancelled)) {
                 SealedFiles.Output out = files.files().create(files.name(DatabaseFiles.BASES, generation));

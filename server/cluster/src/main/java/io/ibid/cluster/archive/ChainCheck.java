@@ -23,7 +23,7 @@ final class ChainCheck {
                 requireSegments(files, step, last);
             }
             if (!step.hasBase()
-                    || files.listWhole(DatabaseFiles.BASES, step.id()).isEmpty()) {
+                    || files.list(DatabaseFiles.BASES, step.id()).stream().noneMatch(files.files()::isWhole)) {
                 throw missing("the base " + files.name(DatabaseFiles.BASES, step.id()));
             }
             return Optional.empty();
@@ -36,11 +36,14 @@ final class ChainCheck {
     }
 
     private static void requireSegments(DatabaseFiles files, Generation generation, long last) {
-        Map<Long, Segment> segments = Segment.listWhole(files, generation.id());
+        Map<Long, Segment> segments = Segment.list(files, generation.id());
         for (long next = generation.start().write() + 1; next <= last; ) {
             Segment segment = segments.get(next);
             if (segment == null) {
-                throw missing("the segment " + Segment.prefix(files, generation.id(), next) + "*");
+                throw Segment.missing(files, generation.id(), next);
+            }
+            if (!segment.isWhole(files)) {
+                throw missing("the segment " + segment.name());
             }
             next = segment.last() + 1;
         }

@@ -5,23 +5,24 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.storage.Storage;
 import io.ibid.core.store.image.Metadata;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
+import io.ibid.peer.runtime.folder.FileTree;
 import io.ibid.peer.runtime.folder.FormatMarker;
 import io.ibid.peer.runtime.folder.StoreRecorder;
 import io.ibid.runtime.encryption.DataCipher;
 import io.ibid.server.database.Archive;
 import io.ibid.server.database.DatabaseArchive;
-import io.ibid.server.database.DatabaseCatalog;
 import io.ibid.server.database.HostedDatabase;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -37,36 +38,42 @@ public final class ContinuousArchive implements Archive, StoreRecorder, AutoClos
 
     private static final long FIRST_RETENTION_US = TimeUnit.MINUTES.toMicros(1);
 
-    /**
-     * What the databases of a server have in common, once the main one is open.
-     *
-     * @param upkeep runs the retention and the checks of chains, one at a time
-     */
-    record Shared(ArchiveSettings settings, Destination destination, Marker marker, String timeline, Executor upkeep) {}
+    /** How long the start waits for a synchronous archive. The creation of a database waits as long as a write. */
+    private static final Duration OPENING_PATIENCE = Duration.ofSeconds(1);
+
+    /** A store that is open, and a folder for temporary copies of it. */
+    private record Opened(RecordingStorage storage, Path scratch) {}
+
+    /** The parts that exist once the main database is open. */
+    private record Started(Archiver.Shared shared, OwnStores stores) {}
 
     private final ArchiveSettings settings;
     private final Destination destination;
+    private final ArchiveClock clock;
+    private final String run = ArchiveClock.newRunId();
 
     /** The stores that are open and not archived yet, by their database's directory. */
-    private final Map<Path, RecordingStorage> opened = new ConcurrentHashMap<>();
+    private final Map<Path, Opened> opened = new ConcurrentHashMap<>();
+
+    /** The archivers of the open databases, the main one first. */
+    private final List<Archiver> archivers = new CopyOnWriteArrayList<>();
 
     private final ScheduledExecutorService upkeep = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().daemon().name("ibid-archive-upkeep").factory());
+    private final ScheduledExecutorService watch = Executors.newSingleThreadScheduledExecutor(
+            Thread.ofPlatform().daemon().name("ibid-archive-watch").factory());
 
     /** The marker at the start; null if the archive was unused or unreachable. */
     private @Nullable Marker found;
 
-    private @Nullable Shared shared;
-    private @Nullable Archiver mainArchiver;
+    private @Nullable Started started;
 
-    /**
-     * How long the start of a database waits for a synchronous archive. The databases start in series, so once one has
-     * waited in vain, the others do not wait. The creation of a database waits as long as a write.
-     */
-    private Duration openingPatience = Duration.ofSeconds(1);
+    /** False until the server has opened its databases. Only then can their place in the archive be judged. */
+    private boolean isArchiving;
 
     private ContinuousArchive(ArchiveSettings settings, DatabaseOptions main) {
         this.settings = settings;
+        this.clock = new ArchiveClock(settings.clock());
         this.destination = new Destination(
                 settings.opener().get(), Objects.requireNonNull(main.directory()), main.encryptionKey());
     }
@@ -107,74 +114,119 @@ public final class ContinuousArchive implements Archive, StoreRecorder, AutoClos
 
     @Override
     public Storage wrap(Storage store, Path database, Path spool, DataCipher cipher) {
-        RecordingStorage storage = new RecordingStorage(store, new Spool(spool, cipher, settings.spoolBytes()));
-        opened.put(database, storage);
+        RecordingStorage storage =
+                new RecordingStorage(store, new Spool(spool, cipher, settings.spoolBytes(), clock), clock, run);
+        Path scratch = spool.resolveSibling("copies");
+        FileTree.delete(scratch); // a kill may have left some
+        opened.put(database, new Opened(storage, scratch));
         return storage;
     }
 
     @Override
-    public synchronized DatabaseArchive start(HostedDatabase database) {
-        RecordingStorage storage = Objects.requireNonNull(
+    public synchronized DatabaseArchive add(HostedDatabase database) {
+        Opened store = Objects.requireNonNull(
                 opened.remove(database.open().directory()),
                 "the database was opened without the archive as its recorder");
-        if (shared == null) {
-            shared = startMain(database, storage);
-        }
-        Archiver archiver = new Archiver(shared, database, storage, mainArchiver);
-        if (mainArchiver == null) {
-            mainArchiver = archiver;
-        }
-        archiver.start();
-        Duration syncTimeout = settings.syncTimeout();
-        if (syncTimeout != null) {
-            ArchiveBarrier barrier = new ArchiveBarrier(archiver, syncTimeout);
-            storage.afterSync(barrier::await);
-            if (!barrier.guardOpening(database.open(), storage, storage.isNew() ? syncTimeout : openingPatience)) {
-                openingPatience = Duration.ZERO;
+        boolean isMain = started == null;
+        Started server = started == null ? startMain(database, store.storage()) : started;
+        started = server;
+        ArchiveSupervisor supervisor = server.shared().supervisor();
+        Runnable onFirstGeneration = !isMain
+                ? () -> {}
+                : () -> {
+                    supervisor.onFirstGeneration();
+                    archivers.forEach(Archiver::wake);
+                    tickNow(supervisor);
+                };
+        Archiver archiver = new Archiver(
+                server.shared(),
+                database,
+                store.storage(),
+                store.scratch(),
+                isMain ? null : archivers.getFirst(),
+                onFirstGeneration);
+        archivers.add(archiver);
+        server.stores().add(archiver.key(), store.storage());
+        store.storage().beforeClose(() -> {
+            if (isMain) {
+                supervisor.stop();
             }
+            archiver.stop();
+            server.stores().remove(archiver.key());
+            archivers.remove(archiver);
+        });
+        if (isArchiving) {
+            begin(List.of(archiver));
         }
         return archiver;
     }
 
-    private Shared startMain(HostedDatabase main, RecordingStorage storage) {
+    private Started startMain(HostedDatabase main, RecordingStorage storage) {
         Marker own = new Marker(
                 main.id(),
                 main.open().peerKey(),
-                Marker.keyIdOf(main.open().options().encryptionKey()));
+                Marker.keyIdOf(main.open().options().encryptionKey()),
+                Marker.FORMAT);
         if (found != null) {
             found.requireSame(own, destination.location());
         }
         String timeline = storage.read(store ->
                 HexFormat.of().formatHex(Metadata.identity(store).storeId().bytes()));
-        Shared started = new Shared(settings, destination, own, timeline, upkeep);
-        LOG.info("Archiving to {}, as the timeline {}", destination.location(), timeline);
-        long intervalUs = settings.upkeepIntervalUs();
-        Future<?> unused = upkeep.scheduleWithFixedDelay(
-                () -> deleteExpired(started, storage),
-                Math.min(FIRST_RETENTION_US, intervalUs),
-                intervalUs,
-                TimeUnit.MICROSECONDS);
-        return started;
+        ArchiveSession session =
+                new ArchiveSession(settings, destination, own, run, timeline, clock, new Survey(main.id()), upkeep);
+        OwnStores stores = new OwnStores(session.mainKey(), storage);
+        ArchiveSupervisor supervisor = new ArchiveSupervisor(session, stores);
+        Expiry expiry = new Expiry(session, stores, supervisor, upkeep::isShutdown);
+        return new Started(new Archiver.Shared(session, supervisor, expiry), stores);
     }
 
-    private void deleteExpired(Shared server, RecordingStorage main) {
-        String mainId = server.marker().database();
+    @Override
+    public synchronized void start() {
+        Archiver.Shared shared = Objects.requireNonNull(started, "the main database was not added")
+                .shared();
+        shared.supervisor().admitAtStart();
+        LOG.info("Archiving to {}, as the branch {}", destination.location(), run);
+        long tickMs = ArchiveSupervisor.TICK_MS;
+        Future<?> unusedWatch =
+                watch.scheduleWithFixedDelay(shared.supervisor()::tick, tickMs, tickMs, TimeUnit.MILLISECONDS);
+        long intervalUs = settings.upkeepIntervalUs();
+        Future<?> unusedUpkeep = upkeep.scheduleWithFixedDelay(
+                shared.expiry()::run, Math.min(FIRST_RETENTION_US, intervalUs), intervalUs, TimeUnit.MICROSECONDS);
+        isArchiving = true;
+        begin(archivers);
+    }
+
+    private void tickNow(ArchiveSupervisor supervisor) {
         try {
-            destination.claim(server.marker(), upkeep::isShutdown);
-            Map<String, Integer> existing = new HashMap<>(main.read(DatabaseCatalog::generationsIn));
-            existing.put(mainId, 0);
-            new Retention(server.timeline(), Micros.now(), settings.retentionUs())
-                    .run(destination.files(upkeep::isShutdown), mainId, existing);
-        } catch (RuntimeException e) {
-            if (!(e instanceof IbidException known && known.code() == ErrorCode.STORE_CLOSED)) {
-                LOG.warn(
-                        "Deleting the expired part of the archive has failed, and will be retried: {}", e.getMessage());
+            watch.execute(supervisor::tick);
+        } catch (RejectedExecutionException closed) {
+            LOG.debug("The archive was closed before the server could announce itself");
+        }
+    }
+
+    private void begin(List<Archiver> added) {
+        added.forEach(Archiver::start);
+        Duration syncTimeout = settings.syncTimeout();
+        if (syncTimeout != null) {
+            // The databases wait in series, so once one has waited in vain, the others do not wait.
+            Duration patience = OPENING_PATIENCE;
+            for (Archiver archiver : added) {
+                patience = archiver.synchronize(syncTimeout, patience) ? patience : Duration.ZERO;
             }
         }
     }
 
+    /** Returns the archive of an open database. */
+    public DatabaseArchive of(String databaseId) {
+        return archivers.stream()
+                .filter(archiver -> archiver.key().id().equals(databaseId))
+                .findFirst()
+                .orElseThrow();
+    }
+
     @Override
     public void close() {
+        watch.shutdown();
         upkeep.shutdown();
         destination.close();
     }

@@ -4,23 +4,14 @@ import io.ibid.cluster.objects.store.SealedFiles;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.value.MalformedException;
-import java.io.IOException;
-import java.io.InputStream;
-import java.util.LinkedHashMap;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.NavigableSet;
-import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The objects of one database in an archive. Thread-safe.
- *
- * @param drops how many databases of this id were dropped before it
- */
-record DatabaseFiles(SealedFiles files, String id, int drops) {
+/** The objects of one database in an archive. Thread-safe. */
+record DatabaseFiles(SealedFiles files, DatabaseKey key) {
     static final String DESCRIPTORS = "generations/";
     static final String BASES = "bases/";
     static final String SEGMENTS = "segments/";
@@ -28,37 +19,39 @@ record DatabaseFiles(SealedFiles files, String id, int drops) {
     private static final Pattern NAME =
             Pattern.compile("[a-z]+/([A-Za-z0-9_-]{1,64})\\.(\\d{1,9})/(" + Generation.ID_PATTERN + ")(/.*)?");
 
-    /** Returns the ids of the generations that have a finished file below the prefixes, for each database. */
-    static Map<DatabaseFiles, NavigableSet<String>> list(SealedFiles files, String... prefixes) {
-        Map<DatabaseFiles, NavigableSet<String>> found = new LinkedHashMap<>();
-        for (String prefix : prefixes) {
-            files.forEach(prefix, file -> {
-                Matcher name = NAME.matcher(file);
-                if (name.matches()) {
-                    found.computeIfAbsent(
-                                    new DatabaseFiles(files, name.group(1), Integer.parseInt(name.group(2))),
-                                    database -> new TreeSet<>())
-                            .add(name.group(3));
-                }
-            });
-        }
-        return found;
+    /** The generation to which a file belongs. */
+    record Owner(DatabaseKey database, String generation) {}
+
+    /** Returns null for a name that is none of an archive's. */
+    static @Nullable Owner ownerOf(String file) {
+        Matcher name = NAME.matcher(file);
+        return name.matches()
+                ? new Owner(new DatabaseKey(name.group(1), Integer.parseInt(name.group(2))), name.group(3))
+                : null;
+    }
+
+    String id() {
+        return key.id();
     }
 
     String name(String kind, String generation) {
-        return kind + id + "." + drops + "/" + generation;
+        return kind + key + "/" + generation;
     }
 
-    boolean exists(String kind, String generation) {
-        return hasFile(name(kind, generation));
+    boolean hasDescriptor(String generation) {
+        return files.exists(name(DESCRIPTORS, generation));
     }
 
-    boolean hasFile(String name) {
-        return !files.list(name + "/").isEmpty();
+    /** Returns the finished files of a generation. */
+    List<SealedFiles.Listed> list(String kind, String generation) {
+        List<SealedFiles.Listed> found = new ArrayList<>();
+        files.forEachListed(name(kind, generation) + "/", "", found::add);
+        return found;
     }
 
-    List<String> listWhole(String kind, String generation) {
-        return files.listWhole(name(kind, generation) + "/");
+    /** Returns whether a generation has a base or segments. */
+    boolean hasObjects(String generation) {
+        return !list(BASES, generation).isEmpty() || !list(SEGMENTS, generation).isEmpty();
     }
 
     void delete(String kind, String generation) {
@@ -75,10 +68,26 @@ record DatabaseFiles(SealedFiles files, String id, int drops) {
 
     /** @throws IbidException {@code store/corrupt}, naming the descriptor, if it is damaged or missing */
     Generation read(String generation) {
+        Generation found = readIfPresent(generation);
+        if (found == null) {
+            throw missingDescriptor(generation);
+        }
+        return found;
+    }
+
+    IbidException missingDescriptor(String generation) {
+        return new IbidException(
+                ErrorCode.STORE_CORRUPT, "the descriptor " + name(DESCRIPTORS, generation) + " is missing");
+    }
+
+    /** @throws IbidException {@code store/corrupt}, naming the descriptor, if it is damaged */
+    @Nullable
+    Generation readIfPresent(String generation) {
         String name = name(DESCRIPTORS, generation);
-        try (InputStream in = files.open(name)) {
-            return Generation.decode(generation, in.readAllBytes());
-        } catch (IOException | MalformedException e) {
+        try {
+            byte[] bytes = files.readSmall(name);
+            return bytes == null ? null : Generation.decode(generation, bytes);
+        } catch (MalformedException e) {
             throw new IbidException(ErrorCode.STORE_CORRUPT, name + " cannot be decoded: " + e.getMessage(), e);
         }
     }
@@ -91,7 +100,7 @@ record DatabaseFiles(SealedFiles files, String id, int drops) {
             while (!step.hasBase() && !step.previous().isEmpty()) {
                 step = read(step.previous());
             }
-            return step.hasBase() && exists(BASES, step.id()) ? step : null;
+            return step.hasBase() && !list(BASES, step.id()).isEmpty() ? step : null;
         } catch (IbidException e) {
             if (e.code() != ErrorCode.STORE_CORRUPT) {
                 throw e;

@@ -81,9 +81,20 @@ final class Destination implements AutoCloseable {
         return Marker.read(store.client(GuardedStore.BRIEF_MS, () -> false));
     }
 
-    /** Marks an unused archive as this server's, and rejects another server's, and one that has vanished. */
+    /**
+     * Marks an unused archive as this server's, and rejects another server's, and one that has vanished. An archive of
+     * format 1 gets the present format, so that earlier releases leave it alone.
+     */
     void claim(Marker own, BooleanSupplier isCancelled) {
-        ObjectStore client = store.client(REQUEST_MS, isCancelled);
+        claim(own, store.client(REQUEST_MS, isCancelled));
+    }
+
+    /** Works like {@link #claim(Marker, BooleanSupplier)}, but does not wait long. */
+    void claimBriefly(Marker own) {
+        claim(own, store.client(GuardedStore.BRIEF_MS, () -> false));
+    }
+
+    private void claim(Marker own, ObjectStore client) {
         boolean wasUsed = used.isSaved(); // first, because another database may be claiming the archive too
         Marker found = Marker.read(client);
         if (found != null) {
@@ -94,7 +105,7 @@ final class Destination implements AutoCloseable {
         if (isFolder) {
             createPrivateFolders();
         }
-        if (found == null) {
+        if (found == null || found.format() < own.format()) {
             own.write(client);
         }
         if (!wasUsed) {
@@ -132,8 +143,18 @@ final class Destination implements AutoCloseable {
         return new SealedFiles(store.client(REQUEST_MS, isCancelled), key);
     }
 
-    DatabaseFiles filesOf(String databaseId, int drops, BooleanSupplier isCancelled) {
-        return new DatabaseFiles(files(isCancelled), databaseId, drops);
+    /** Works like {@link #files}, for a start, which does not wait long. */
+    SealedFiles filesBriefly() {
+        return new SealedFiles(store.client(GuardedStore.BRIEF_MS, () -> false), key);
+    }
+
+    DatabaseFiles filesOf(DatabaseKey database, BooleanSupplier isCancelled) {
+        return new DatabaseFiles(files(isCancelled), database);
+    }
+
+    /** Returns whether a provider may charge for each request. */
+    boolean isBilled() {
+        return location().contains("://");
     }
 
     Permit permitBase(BaseKind kind, BooleanSupplier isCancelled) {

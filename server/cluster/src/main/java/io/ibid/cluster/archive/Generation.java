@@ -4,42 +4,47 @@ import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.MalformedException;
 import io.ibid.peer.runtime.backup.BackupSource;
-import java.security.SecureRandom;
-import java.util.Locale;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The descriptor of a run of writes that one process has archived. A generation begins with a base, or continues
- * another one, or both. Only that process writes its objects, so no server overwrites another's.
+ * The descriptor of consecutive writes that one run has archived. A generation begins with a base, or continues the
+ * segments of another one, or both. Only that run writes its objects, so no server overwrites another's.
  *
  * @param id the time of its creation and a random number
+ * @param lineage its run, and the position at which that and each ancestor has branched from its parent. In format 1, a
+ *     generation is a run of its own, whose parent {@link Format1Ancestry} infers
  * @param timeline the store id of the server's main database, which a restore or a copy of the folder changes
- * @param previous the generation whose writes up to {@code start} it continues; empty after a gap
+ * @param previous the generation that has the segments up to {@code start}; empty after a gap
  * @param start the state before its first write
- * @param end a state that its segments reach. They may reach further
+ * @param end a state that its segments reach. They may reach further, unless it is closed
  * @param hasBase whether a base of the state {@code start} is complete
+ * @param isClosed whether its run has closed the database, with all writes archived
  * @param retentionUs the retention of the server that wrote it
  * @param keys the database's key files, by name
  */
 record Generation(
         String id,
+        Lineage lineage,
         String timeline,
         String previous,
-        Point start,
-        Point end,
+        Bound start,
+        Bound end,
         boolean hasBase,
+        boolean isClosed,
         long retentionUs,
         SortedMap<String, byte[]> keys) {
     static final String ID_PATTERN = "\\d{16}-[0-9a-f]{8}";
 
-    private static final SecureRandom RANDOM = new SecureRandom();
+    /** A position, with the wall clock's time and the {@linkplain ArchiveClock uptime} at which the store had it. */
+    record Bound(Position position, long timeUs, long uptimeUs) {
+        long write() {
+            return position.write();
+        }
 
-    /** The state after a write, and a time at which the store had it. */
-    record Point(long write, long timeUs) {}
-
-    static String newId() {
-        return String.format(Locale.ROOT, "%016d-%08x", Micros.now(), RANDOM.nextInt());
+        Stamp stamp() {
+            return new Stamp(position, timeUs);
+        }
     }
 
     static long createdUs(String id) {
@@ -50,18 +55,21 @@ record Generation(
         return createdUs(id);
     }
 
-    /**
-     * Whether both its write numbers and its end put it after another generation of its timeline. The ids may say
-     * otherwise, because a machine can start with an old time after a power cut, until its clock is corrected.
-     */
-    boolean isLaterThan(Generation other) {
-        return timeline.equals(other.timeline)
-                && start.write() >= other.end.write()
-                && end.timeUs() > other.end.timeUs();
+    String run() {
+        return lineage.run();
     }
 
-    Generation updated(Point newEnd, boolean isBaseComplete, SortedMap<String, byte[]> newKeys) {
-        return new Generation(id, timeline, previous, start, newEnd, isBaseComplete, retentionUs, newKeys);
+    boolean isFormat1() {
+        return run().equals(id);
+    }
+
+    RunTree.State stateAt(Position position) {
+        return new RunTree.State(run(), position);
+    }
+
+    Generation updated(Bound newEnd, boolean isBaseComplete, boolean isLast, SortedMap<String, byte[]> newKeys) {
+        return new Generation(
+                id, lineage, timeline, previous, start, newEnd, isBaseComplete, isLast, retentionUs, newKeys);
     }
 
     byte[] encode() {
@@ -76,28 +84,41 @@ record Generation(
                 .varint(retentionUs)
                 .varint(keys.size());
         keys.forEach((name, content) -> out.text(name).blob(content));
-        return out.toByteArray();
+        start.position().writeTo(out).varint(start.uptimeUs());
+        end.position().writeTo(out).varint(end.uptimeUs());
+        return lineage.writeTo(out).u8(isClosed ? 1 : 0).toByteArray();
     }
 
     static Generation decode(String id, byte[] bytes) {
         ByteReader in = new ByteReader(bytes);
-        Generation generation = new Generation(
-                id,
-                in.text(),
-                in.text(),
-                new Point(in.varint(), in.fixed64()),
-                new Point(in.varint(), in.fixed64()),
-                in.u8() == 1,
-                in.varint(),
-                new TreeMap<>());
+        String timeline = in.text();
+        String previous = in.text();
+        Bound start = new Bound(Position.ofFormat1(in.varint()), in.fixed64(), 0);
+        Bound end = new Bound(Position.ofFormat1(in.varint()), in.fixed64(), 0);
+        boolean hasBase = in.u8() == 1;
+        long retentionUs = in.varint();
+        SortedMap<String, byte[]> keys = readKeys(in);
+        Lineage lineage = Lineage.rootedIn(id);
+        boolean isClosed = false;
+        if (in.remaining() > 0) {
+            start = new Bound(Position.read(in), start.timeUs(), in.varint());
+            end = new Bound(Position.read(in), end.timeUs(), in.varint());
+            lineage = Lineage.read(in);
+            isClosed = in.u8() == 1;
+        }
+        in.expectEnd();
+        return new Generation(id, lineage, timeline, previous, start, end, hasBase, isClosed, retentionUs, keys);
+    }
+
+    private static SortedMap<String, byte[]> readKeys(ByteReader in) {
+        SortedMap<String, byte[]> keys = new TreeMap<>();
         for (int left = in.count(2); left > 0; left--) {
             String name = in.text();
             if (!BackupSource.AUTH_FILE.matcher(name).matches()) {
                 throw new MalformedException(name + " is not the name of a key file");
             }
-            generation.keys.put(name, in.blob());
+            keys.put(name, in.blob());
         }
-        in.expectEnd();
-        return generation;
+        return keys;
     }
 }

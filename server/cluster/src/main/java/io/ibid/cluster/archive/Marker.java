@@ -17,11 +17,13 @@ import org.jspecify.annotations.Nullable;
  * @param database the id of the server's main database
  * @param owner that database's peer key, which a restore keeps
  * @param keyId identifies the encryption key; empty if there is none
+ * @param format the newest format that the archive has objects of
  */
-record Marker(String database, String owner, String keyId) {
+record Marker(String database, String owner, String keyId, int format) {
     static final String NAME = "ibid-archive";
 
-    private static final String VERSION = "1";
+    static final int FORMAT = 2;
+
     private static final Pattern HEADER = Pattern.compile("ibid archive (\\d+)\n");
     private static final Pattern FIELDS =
             Pattern.compile("database ([A-Za-z0-9_-]{1,64})\nowner (\\S+)\nkey ([0-9a-f]*)\n");
@@ -45,11 +47,11 @@ record Marker(String database, String owner, String keyId) {
         String text = new String(bytes, UTF_8);
         Matcher header = HEADER.matcher(text);
         boolean hasHeader = header.lookingAt();
-        if (hasHeader && !header.group(1).equals(VERSION)) {
+        if (hasHeader && !header.group(1).matches("[12]")) {
             throw new IbidException(
                     ErrorCode.STORE_FORMAT,
                     "the archive " + store.location() + " has format " + header.group(1)
-                            + ", and this version of Ibid reads format " + VERSION
+                            + ", and this version of Ibid reads the formats up to " + FORMAT
                             + "; use the version that wrote it, or a newer one");
         }
         Matcher fields = FIELDS.matcher(hasHeader ? text.substring(header.end()) : "");
@@ -58,13 +60,13 @@ record Marker(String database, String owner, String keyId) {
                     ErrorCode.STORE_FORMAT,
                     "the object " + NAME + " of the archive " + store.location() + " is damaged");
         }
-        return new Marker(fields.group(1), fields.group(2), fields.group(3));
+        return new Marker(fields.group(1), fields.group(2), fields.group(3), Integer.parseInt(header.group(1)));
     }
 
     void write(ObjectStore store) {
         store.put(
                 NAME,
-                ("ibid archive " + VERSION + "\ndatabase " + database + "\nowner " + owner + "\nkey " + keyId + "\n")
+                ("ibid archive " + format + "\ndatabase " + database + "\nowner " + owner + "\nkey " + keyId + "\n")
                         .getBytes(UTF_8));
     }
 

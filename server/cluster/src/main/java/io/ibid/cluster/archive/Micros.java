@@ -9,10 +9,6 @@ import java.util.concurrent.TimeUnit;
 final class Micros {
     private Micros() {}
 
-    static long now() {
-        return of(Instant.now());
-    }
-
     static long of(Instant time) {
         return TimeUnit.MICROSECONDS.convert(Duration.between(Instant.EPOCH, time));
     }

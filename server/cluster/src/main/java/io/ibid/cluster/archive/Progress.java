@@ -21,6 +21,7 @@ final class Progress {
     private static final int WAITERS = 1_024;
 
     private final @Nullable Progress main;
+    private final ArchiveClock clock;
     private final NavigableMap<Long, CompletableFuture<Void>> waiters = new TreeMap<>();
 
     /** The last archived write, or -1 while nothing is known to be restorable. */
@@ -34,7 +35,8 @@ final class Progress {
     private boolean isClosed;
 
     /** @param main the progress of the main database, or null if this is that one */
-    Progress(long completeUs, @Nullable Progress main) {
+    Progress(long completeUs, @Nullable Progress main, ArchiveClock clock) {
+        this.clock = clock;
         this.main = main;
         this.completeUs = completeUs;
     }
@@ -52,17 +54,16 @@ final class Progress {
         return waiters.computeIfAbsent(wanted, number -> new CompletableFuture<>());
     }
 
-    /** @param newCommit 0 if it is unknown */
-    void advance(long newWrite, long newCommit, long timeUs) {
+    void advance(Stamp archived) {
         if (awaitsMain()) {
             return;
         }
         List<CompletableFuture<Void>> served;
         synchronized (this) {
-            write = newWrite;
-            commit = Math.max(commit, newCommit);
-            completeUs = Math.max(completeUs, timeUs);
-            Map<Long, CompletableFuture<Void>> reached = waiters.headMap(newWrite, true);
+            write = archived.write();
+            commit = Math.max(commit, archived.position().commit());
+            completeUs = archived.timeUs();
+            Map<Long, CompletableFuture<Void>> reached = waiters.headMap(write, true);
             served = List.copyOf(reached.values());
             reached.clear();
         }
@@ -91,7 +92,7 @@ final class Progress {
     synchronized Duration lag(long written) {
         Duration own = written <= write
                 ? Duration.ZERO
-                : Duration.of(Math.max(1, Micros.now() - completeUs), ChronoUnit.MICROS);
+                : Duration.of(Math.max(1, clock.nowUs() - completeUs), ChronoUnit.MICROS);
         Duration ofMain = main == null ? Duration.ZERO : main.lag(0); // zero once the main database is restorable
         return own.compareTo(ofMain) >= 0 ? own : ofMain;
     }

@@ -9,64 +9,85 @@ import io.ibid.core.storage.Storage;
 import io.ibid.core.store.image.Metadata;
 import io.ibid.core.store.record.Keys;
 import io.ibid.core.value.ByteReader;
+import io.ibid.core.value.ByteWriter;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Numbers the writes of a store, and copies each into the {@link Spool} first. The store gets the number in the same
+ * Numbers the writes of a store, and copies each into the {@link Spool} first. The store gets its position in the same
  * batch, so after a crash it tells which of the spool's writes have taken effect. No write waits for the archive.
  */
 final class RecordingStorage implements Storage {
-    /** Lies among a replica's log positions, which every release's check accepts and no ordinary backup holds. */
-    private static final byte[] POSITION = {Keys.META, Keys.LOG_POSITION, 'a'};
-
-    /** The moment after a write. The spool's closed files end with it, unless they have a gap. */
-    record Cut(long write, long commit, long timeUs) {}
+    private static final Logger LOG = LoggerFactory.getLogger(RecordingStorage.class);
 
     /** The state of the store at a cut. */
-    record State(Cut cut, Snapshot snapshot) {}
+    record State(Stamp cut, Snapshot snapshot) {}
 
     private final Storage store;
     private final Spool spool;
+    private final ArchiveClock clock;
+    private final String run;
     private final Spool.@Nullable Shipped recovered;
     private final boolean isNew;
 
-    /** Guards the spool, and keeps it in step with the store. */
+    /** Guards the spool and the fields below, and keeps them in step with the store. */
     private final ReentrantLock writes = new ReentrantLock();
 
     private final ReentrantLock fsyncs = new ReentrantLock();
 
-    private final AtomicLong written = new AtomicLong();
+    private volatile Position position;
+    private volatile Lineage lineage;
     private volatile long durable = -1;
     private volatile boolean isClosed;
     private volatile Runnable beforeClose = () -> {};
     private volatile Runnable afterSync = () -> {};
-    private long commit;
+
+    /** The lineage that the store has. The next write replaces it if it differs. */
+    private Lineage storedLineage;
+
+    /** The effect of the next write. It begins with that of the writes which have passed no recorder. */
+    private WriteEffect upcoming = new WriteEffect();
+
+    private boolean hasBulkWrite;
 
     /** False until there is something to continue: the archive of an earlier process, or a base. */
     private boolean isRecording;
 
-    RecordingStorage(Storage store, Spool spool) {
+    /** @param run the id of this process in the store's lineage */
+    RecordingStorage(Storage store, Spool spool, ArchiveClock clock, String run) {
         this.store = store;
         this.spool = spool;
+        this.clock = clock;
+        this.run = run;
+        long headCommit;
         try (Snapshot snapshot = store.snapshot()) {
-            byte[] position = snapshot.get(POSITION);
-            if (position != null) {
-                written.set(new ByteReader(position).varint());
-            }
+            byte[] stored = snapshot.get(ArchiveKeys.POSITION);
+            byte[] runs = snapshot.get(ArchiveKeys.LINEAGE);
             this.isNew = snapshot.get(Keys.meta(Keys.HEAD)) == null;
-            if (!isNew) {
-                commit = Metadata.head(snapshot).commit();
-            }
+            this.position = stored == null
+                    ? Position.ORIGIN
+                    : ArchiveKeys.stampOf(stored, 0).position();
+            // A release that knows no lineage may have written the store since.
+            boolean isKnown = runs != null && stored != null && position.commit() != Position.UNKNOWN_COMMIT;
+            this.storedLineage = isKnown ? Lineage.read(new ByteReader(Objects.requireNonNull(runs))) : Lineage.UNKNOWN;
+            headCommit = isNew ? 0 : Metadata.head(snapshot).commit();
         }
-        this.recovered = spool.recover(written(), commit);
+        this.recovered = spool.recover(written());
         this.isRecording = recovered != null;
+        if (isRecording && position.commit() < headCommit) {
+            position = new Position(position.write(), position.changes(), headCommit); // format 1 has not recorded it
+        } else if (!isRecording && !isNew) {
+            upcoming.countUnrecorded(headCommit);
+        }
+        this.lineage = storedLineage.continuedBy(run, position);
     }
 
     /** Returns how far an earlier process has archived; null if a base is needed. */
@@ -80,18 +101,68 @@ final class RecordingStorage implements Storage {
     }
 
     /** Declares that the store has exactly a state that the archive has, and spools every later write. */
-    void continueFrom(Spool.Shipped state) {
+    void continueFrom(Generation generation, Stamp state) {
         locked(() -> {
-            written.set(state.write());
+            long commit = read(snapshot -> Metadata.head(snapshot).commit());
+            position = new Position(
+                    state.write(),
+                    state.position().changes(),
+                    Math.max(commit, state.position().commit()));
+            storedLineage = generation.lineage().at(state.write());
+            lineage = storedLineage.continuedBy(run, position);
+            upcoming = new WriteEffect();
             isRecording = true;
-            store.write(position(new Batch(), state.write()));
-            spool.saveShipped(state, true);
+            Batch batch = new Batch();
+            ArchiveKeys.putPosition(batch, position);
+            batch.put(
+                    ArchiveKeys.LINEAGE, storedLineage.writeTo(new ByteWriter()).toByteArray());
+            store.write(batch);
+            spool.saveShipped(new Spool.Shipped(generation.id(), position, state.timeUs()), true);
         });
     }
 
     /** Returns the number of the last write. Does not block. */
     long written() {
-        return written.get();
+        return position.write();
+    }
+
+    /** Does not block. */
+    Position position() {
+        return position;
+    }
+
+    /** Returns the runs that have written the store, which end with this one. Does not block. */
+    Lineage lineage() {
+        return lineage;
+    }
+
+    /** Names the generation of format 1 that has archived the store before its first run. */
+    void adoptRoot(String generation) {
+        locked(() -> lineage = lineage.withRoot(generation));
+    }
+
+    /**
+     * Writes the lineage and further entries of the archive's own, beside the database's writes.
+     *
+     * @param isChange whether the write counts as a change, which makes this run a branch of its own
+     * @return false if nothing was written, because a bulk write excludes all others, or the store has failed
+     */
+    boolean tryWriteOwn(Batch entries, boolean isChange) {
+        return get(() -> {
+            if (isChange) {
+                upcoming.countAsChange();
+            }
+            try {
+                requireOpen();
+                if (!hasBulkWrite) {
+                    write(entries);
+                }
+                return !hasBulkWrite;
+            } catch (IbidException e) {
+                LOG.warn("Cannot record the state of the archive in the store: {}", e.getMessage());
+                return false;
+            }
+        });
     }
 
     long pendingBytes() {
@@ -106,62 +177,53 @@ final class RecordingStorage implements Storage {
     @Override
     public void write(Batch batch) {
         locked(() -> {
-            if (!isRecording) {
-                store.write(batch);
-                return;
-            }
             Batch numbered = new Batch();
-            batch.operations().forEach(numbered::add);
-            record(commitOf(batch), () -> {
-                spool.append(written() + 1, commit, batch);
-                store.write(withPosition(numbered));
+            WriteEffect effect = upcoming.copy();
+            for (Batch.Operation operation : batch.operations()) {
+                numbered.add(operation);
+                effect.add(operation);
+            }
+            record(effect, numbered, () -> {
+                if (isRecording) {
+                    spool.append(position, numbered);
+                }
+                store.write(numbered);
             });
         });
     }
 
-    private Batch withPosition(Batch batch) {
-        return position(batch, written() + 1);
-    }
-
-    private static Batch position(Batch batch, long write) {
-        batch.put(POSITION, Metadata.number(write));
-        return batch;
-    }
-
-    private static long commitOf(Batch batch) {
-        long newest = 0;
-        for (Batch.Operation operation : batch.operations()) {
-            if (operation instanceof Batch.Put put) {
-                newest = Math.max(newest, Metadata.commitOf(put));
-            }
+    /** Adds the new position to the last batch of a write, and then performs that write. */
+    private void record(WriteEffect effect, Batch last, Runnable write) {
+        Position next = effect.after(position);
+        ArchiveKeys.putPosition(last, next);
+        if (!lineage.equals(storedLineage)) {
+            last.put(ArchiveKeys.LINEAGE, lineage.writeTo(new ByteWriter()).toByteArray());
         }
-        return newest;
-    }
-
-    private void record(long newCommit, Runnable write) {
         try {
             write.run();
         } catch (Throwable e) {
-            spool.cut(written(), commit);
+            spool.cut(position);
             throw e;
         }
-        commit = Math.max(commit, newCommit);
-        written.incrementAndGet();
+        position = next;
+        storedLineage = lineage;
+        upcoming = new WriteEffect();
     }
 
     @Override
     public @Nullable BulkWrite startBulkWrite(long bytes) {
-        BulkWrite bulk = store.startBulkWrite(bytes);
-        return bulk == null ? null : new RecordedBulkWrite(bulk);
+        return get(() -> Optional.ofNullable(store.startBulkWrite(bytes)).map(RecordedBulkWrite::new))
+                .orElse(null);
     }
 
     private final class RecordedBulkWrite implements BulkWrite {
         private final BulkWrite bulk;
         private final Spool.Bulk copy = spool.new Bulk();
-        private long newCommit;
+        private final WriteEffect effect = upcoming.copy();
 
         RecordedBulkWrite(BulkWrite bulk) {
             this.bulk = bulk;
+            hasBulkWrite = true;
         }
 
         @Override
@@ -171,7 +233,7 @@ final class RecordingStorage implements Storage {
 
         @Override
         public void add(Batch batch) {
-            newCommit = Math.max(newCommit, commitOf(batch));
+            batch.operations().forEach(effect::add);
             locked(() -> copy.add(batch));
             bulk.add(batch);
         }
@@ -179,14 +241,13 @@ final class RecordingStorage implements Storage {
         @Override
         public void commit() {
             locked(() -> {
-                if (!isRecording) {
-                    bulk.commit();
-                    return;
-                }
-                spool.cut(written(), commit);
-                record(newCommit, () -> {
-                    copy.finish(written() + 1);
-                    bulk.add(withPosition(new Batch()));
+                Batch last = new Batch();
+                spool.cut(position);
+                record(effect, last, () -> {
+                    if (isRecording) {
+                        copy.finish(written() + 1, last);
+                    }
+                    bulk.add(last);
                     bulk.commit();
                 });
             });
@@ -196,6 +257,8 @@ final class RecordingStorage implements Storage {
         public void close() {
             try (bulk) {
                 locked(copy::discard);
+            } finally {
+                locked(() -> hasBulkWrite = false);
             }
         }
     }
@@ -233,10 +296,10 @@ final class RecordingStorage implements Storage {
     }
 
     /** Closes the spool's open file. */
-    Cut cut() {
+    Stamp cut() {
         return get(() -> {
-            spool.cut(written(), commit);
-            return new Cut(written(), commit, Micros.now());
+            spool.cut(position);
+            return new Stamp(position, clock.nowUs());
         });
     }
 
@@ -245,9 +308,8 @@ final class RecordingStorage implements Storage {
         return get(() -> {
             requireOpen();
             Snapshot snapshot = store.snapshot();
-            commit = Metadata.head(snapshot).commit();
             isRecording = true;
-            Cut cut = cut();
+            Stamp cut = cut();
             spool.resume();
             return new State(cut, snapshot);
         });
@@ -256,7 +318,7 @@ final class RecordingStorage implements Storage {
     /** Frees the spool's disk space, because only a new base can continue the archive. */
     void abandonSpool() {
         locked(() -> {
-            spool.cut(written(), commit);
+            spool.cut(position);
             spool.abandon();
         });
     }
@@ -373,7 +435,7 @@ final class RecordingStorage implements Storage {
         try {
             locked(() -> {
                 isClosed = true;
-                spool.cut(written(), commit);
+                spool.cut(position);
             });
         } finally {
             fsyncs.unlock();

@@ -1,145 +1,119 @@
 package io.ibid.cluster.archive;
 
-import io.ibid.cluster.objects.store.SealedFiles;
-import io.ibid.core.error.ErrorCode;
-import io.ibid.core.error.IbidException;
-import java.util.Collection;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
-import java.util.SortedSet;
-import java.util.function.ToLongFunction;
-import java.util.stream.Collectors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * Deletes the generations that no restore within the retention needs. Every timeline of every database is trimmed to
- * its newest base before the cutoff, so neither a drop nor a restore prolongs the life of erased data. Used once.
+ * Decides which generations no restore within the retention needs. Each branch that stays keeps its newest base from
+ * before the retention, and all that follows it. These branches stay:
  *
- * <p>Another server's timeline, or that of a dropped database, loses that last base too once it is superseded: it has
- * ended before the cutoff, and a timeline with a base before the cutoff has outlived it by more than two upkeep
- * intervals. For a dropped database, the timelines of the main one count.
+ * <ul>
+ * <li>that of this server, and of any other that may still be running;
+ * <li>every tip, because it is the only copy of some changes. Only a tip that the operator has abandoned expires, one
+ *     retention later.
+ * </ul>
+ *
+ * <p>All ages are {@linkplain ArchiveClock uptimes}, so no jump of the clock deletes anything.
+ *
+ * @param run the run of this server
+ * @param existing the databases that this server has, even if it could not open them
  */
-final class Retention {
-    private static final Logger LOG = LoggerFactory.getLogger(Retention.class);
+record Retention(
+        Branches branches,
+        String run,
+        Set<DatabaseKey> existing,
+        List<Abandonment> abandoned,
+        long uptimeUs,
+        long retentionUs) {
 
-    private final String timeline;
-    private final long nowUs;
-    private final long cutoffUs;
-
-    Retention(String timeline, long nowUs, long retentionUs) {
-        this.timeline = timeline;
-        this.nowUs = nowUs;
-        this.cutoffUs = nowUs - retentionUs;
-    }
-
-    /** @param existing how often each of the server's databases was dropped, by id */
-    void run(SealedFiles files, String mainId, Map<String, Integer> existing) {
-        Map<DatabaseFiles, List<Generation>> all = new LinkedHashMap<>();
-        DatabaseFiles.list(files, DatabaseFiles.DESCRIPTORS)
-                .forEach((database, ids) -> all.put(database, read(database, ids)));
-        List<Generation> main = all.getOrDefault(new DatabaseFiles(files, mainId, 0), List.of());
-        all.forEach((database, generations) -> {
-            boolean exists = Objects.equals(existing.get(database.id()), database.drops());
-            Set<String> kept = kept(generations, exists, supersededBeforeUs(exists ? generations : main));
-            for (Generation generation : generations) {
-                if (!kept.contains(generation.id())) {
-                    // The descriptor goes last, so that the next run completes an interrupted deletion.
-                    for (String kind :
-                            List.of(DatabaseFiles.BASES, DatabaseFiles.SEGMENTS, DatabaseFiles.DESCRIPTORS)) {
-                        database.delete(kind, generation.id());
-                    }
-                }
-            }
-        });
-    }
-
-    /** Returns the generations, oldest first; none if one is damaged, because it may need any of the others. */
-    private static List<Generation> read(DatabaseFiles database, SortedSet<String> ids) {
-        try {
-            return ids.stream().map(database::read).toList();
-        } catch (IbidException e) {
-            if (e.code() != ErrorCode.STORE_CORRUPT) {
-                throw e;
-            }
-            LOG.warn(
-                    "The archive of the database {} is not trimmed until this descriptor is deleted, together with the"
-                            + " objects of its generation under bases/ and segments/: {}",
-                    database.id(),
-                    e.getMessage());
-            return List.of();
+    /**
+     * Returns the generations to delete, in an order that any interruption leaves consistent: older ones first, and
+     * those of the main database last, since they hold the branches together.
+     */
+    List<DatabaseFiles.Owner> expired() {
+        ArchiveBranch own = branches.ofRun(run);
+        List<DatabaseFiles.Owner> expired = new ArrayList<>();
+        if (own == null) {
+            return expired;
         }
-    }
-
-    /**
-     * Returns the time before which a timeline must have ended to be superseded. The lead is two upkeep intervals,
-     * because an idle database rewrites its descriptor only once in each, and so may seem to have ended earlier.
-     */
-    private long supersededBeforeUs(List<Generation> generations) {
-        return byTimeline(generations).stream()
-                .filter(history -> !newestBase(history, cutoffUs).isEmpty())
-                .mapToLong(history -> Math.min(
-                        cutoffUs,
-                        endUs(history) - 2 * ArchiveSettings.upkeepIntervalUs(max(history, Generation::retentionUs))))
-                .max()
-                .orElse(Long.MIN_VALUE);
-    }
-
-    /**
-     * Returns the ids of the generations of one database that stay.
-     *
-     * @param generations oldest first
-     * @param exists whether the server has the database, even if it could not be opened
-     * @param supersededBeforeUs no restore within the retention chooses a timeline that has ended before this time
-     */
-    Set<String> kept(List<Generation> generations, boolean exists, long supersededBeforeUs) {
-        boolean mayDeleteOthers =
-                !exists || generations.stream().anyMatch(own -> own.timeline().equals(timeline) && own.hasBase());
-        Map<String, Generation> byId =
-                generations.stream().collect(Collectors.toMap(Generation::id, generation -> generation));
-        Set<String> kept = new HashSet<>();
-        for (List<Generation> history : byTimeline(generations)) {
-            boolean isOwn = exists && history.getFirst().timeline().equals(timeline);
-            long fromUs = isOwn ? cutoffUs : Math.min(cutoffUs, nowUs - max(history, Generation::retentionUs));
-            if (!isOwn && mayDeleteOthers && endUs(history) < Math.min(fromUs, supersededBeforeUs)) {
-                continue;
+        for (History history : List.copyOf(branches.histories()).reversed()) {
+            DatabaseKey database = history.files().key();
+            // A generation without a readable descriptor may need any of the others.
+            if (history.unreadable().isEmpty() && (own.ends().containsKey(database) || !existing.contains(database))) {
+                Set<String> kept = kept(history, own);
+                history.generations().stream()
+                        .filter(generation -> !kept.contains(generation.id()) && !isRecent(generation, retentionUs))
+                        .sorted(Comparator.comparingLong(
+                                generation -> generation.start().write()))
+                        .forEach(generation -> expired.add(new DatabaseFiles.Owner(database, generation.id())));
             }
-            String oldestNeeded = newestBase(history, fromUs);
-            for (Generation generation : history) {
-                boolean stays = generation.id().compareTo(oldestNeeded) >= 0
-                        || generation.end().timeUs() > fromUs;
-                Generation needed = stays ? generation : null;
-                while (needed != null && kept.add(needed.id())) {
-                    needed = needed.hasBase() ? null : byId.get(needed.previous());
+        }
+        return expired;
+    }
+
+    /** Returns the abandoned tips whose time is over. */
+    List<ArchiveBranch> expiredTips() {
+        return branches.tips().stream().filter(this::hasExpired).toList();
+    }
+
+    private boolean hasExpired(ArchiveBranch tip) {
+        Abandonment choice = Abandonment.of(tip, abandoned);
+        return choice != null && choice.uptimeUs() <= uptimeUs - retentionOf(tip) && !mayBeRunning(tip);
+    }
+
+    /** Another server's branch has its own retention, if that is longer. */
+    private long retentionOf(ArchiveBranch branch) {
+        return branch.run().equals(run) || !isTip(branch)
+                ? retentionUs
+                : Math.max(retentionUs, branch.last().retentionUs());
+    }
+
+    private boolean isTip(ArchiveBranch branch) {
+        return branches.tips().stream().anyMatch(tip -> tip.run().equals(branch.run()));
+    }
+
+    /** A running server rewrites its main database's descriptor four times within its retention. */
+    private boolean mayBeRunning(ArchiveBranch branch) {
+        return !branch.last().isClosed() && isRecent(branch.last(), retentionOf(branch));
+    }
+
+    private boolean isRecent(Generation generation, long withinUs) {
+        return generation.end().uptimeUs() > uptimeUs - withinUs;
+    }
+
+    private Set<String> kept(History history, ArchiveBranch own) {
+        DatabaseKey database = history.files().key();
+        Set<String> kept = new HashSet<>();
+        for (ArchiveBranch branch : branches.all()) {
+            Stretch end = branch.ends().get(database);
+            boolean isOtherTip = isTip(branch) && !hasExpired(branch) && !branches.contains(own, branch);
+            boolean stays = branch.run().equals(run) || isOtherTip || mayBeRunning(branch);
+            if (end != null && stays && (isOtherTip || existing.contains(database) || wasInUse(end.generation()))) {
+                if (database.equals(branches.mainKey())) {
+                    kept.add(branch.last().id()); // it may be off the path, and the branch exists only through it
                 }
+                keepPath(history.pathTo(end), uptimeUs - retentionOf(branch), kept);
             }
         }
         return kept;
     }
 
-    private static Collection<List<Generation>> byTimeline(List<Generation> generations) {
-        return generations.stream()
-                .collect(Collectors.groupingBy(Generation::timeline))
-                .values();
+    /** Returns whether a dropped database was open within the retention. An idle one rewrites its descriptor rarely. */
+    private boolean wasInUse(Generation last) {
+        long silenceUs = last.isClosed() ? 0 : ArchiveSettings.baseIntervalUs(last.retentionUs());
+        return isRecent(last, retentionUs + silenceUs);
     }
 
-    /** Returns the id of the last generation that had begun with a base at a time, or an empty string. */
-    private static String newestBase(List<Generation> history, long timeUs) {
-        return history.stream()
-                .filter(generation -> generation.hasBase() && generation.createdUs() <= timeUs)
-                .map(Generation::id)
-                .reduce("", (older, newer) -> newer);
-    }
-
-    private static long endUs(List<Generation> history) {
-        return max(history, generation -> generation.end().timeUs());
-    }
-
-    private static long max(List<Generation> history, ToLongFunction<Generation> field) {
-        return history.stream().mapToLong(field).max().orElseThrow();
+    private static void keepPath(ReplayPath path, long cutoffUs, Set<String> kept) {
+        for (Stretch stretch : path.stretches().reversed()) {
+            Generation generation = stretch.generation();
+            kept.add(generation.id());
+            if (generation.hasBase() && generation.start().uptimeUs() <= cutoffUs) {
+                return;
+            }
+        }
     }
 }

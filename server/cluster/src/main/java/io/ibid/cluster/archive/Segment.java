@@ -10,76 +10,117 @@ import io.ibid.core.store.image.BlobTable;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.Keys;
 import io.ibid.core.value.ByteReader;
-import io.ibid.core.value.MalformedException;
 import io.ibid.runtime.encryption.DataCipher;
-import java.io.DataInputStream;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Locale;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.function.Predicate;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A file of consecutive writes in an archive. The file of a large attachment precedes the write that completes it.
+ * A file of consecutive writes in an archive, as its name and the listing describe it. The file of a large attachment
+ * precedes the write that completes it. A generation may have 200,000 segments, so the record does not keep its name.
  *
+ * @param folder the prefix of its generation's segments
  * @param first the number of its first write
- * @param last the number of its last write
- * @param timeUs the time of its first write
+ * @param end the position after its last write
+ * @param timeUs the time of its first write. In format 2, no later write in it has an earlier time
+ * @param attempt a random number that distinguishes repeated uploads
  */
-record Segment(String name, long first, long last, long timeUs) {
+record Segment(
+        String folder, long first, Position end, long timeUs, int attempt, int parts, long bytes, boolean isTruncated) {
     private static final Logger LOG = LoggerFactory.getLogger(Segment.class);
 
-    private static final Pattern NAME = Pattern.compile(".*/(\\d{1,18})-(\\d{1,18})-(\\d{1,18})-[0-9a-f]{8}");
+    private static final Pattern NAME =
+            Pattern.compile(".*/(\\d{12,18})-(\\d{12,18})-(\\d{1,18})(?:-(\\d{1,18})-(\\d{1,18}))?-([0-9a-f]{8})");
     private static final byte[] HEADS = Keys.attachments(Keys.BLOB_HEAD);
 
-    private static final int PIECE = 1;
-    private static final int FILE = 2;
+    static final int PIECE = 1;
+    static final int FILE = 2;
     private static final int BLOCK_BYTES = 64 << 10;
 
     /** Ends a file in place of a block's length, as does {@link #ABANDONED}. */
-    private static final int COMPLETE = 0;
+    static final int COMPLETE = 0;
 
     private static final int ABANDONED = -1;
 
+    long last() {
+        return end.write();
+    }
+
+    String name() {
+        return name(folder, first, end, timeUs, attempt);
+    }
+
+    private static String name(String folder, long first, Position end, long timeUs, int attempt) {
+        String counts = end.commit() == Position.UNKNOWN_COMMIT ? "" : "-" + end.changes() + "-" + end.commit();
+        return String.format(
+                Locale.ROOT, "%s%012d-%012d-%d%s-%08x", folder, first, end.write(), timeUs, counts, attempt);
+    }
+
+    SealedFiles.Listed file() {
+        return new SealedFiles.Listed(name(), parts, bytes, isTruncated, "");
+    }
+
+    /** Reads the writes without their attachments. The commit is the one before the segment, as far as it is known. */
+    SegmentReader open(DatabaseFiles database, long commit) {
+        return new SegmentReader(this, database.files().open(file()), commit, null);
+    }
+
+    /** Visits the finished segments of a generation that begin after a write, in any order. */
+    static void forEachAfter(DatabaseFiles database, String generation, long write, Consumer<Segment> visitor) {
+        String folder = folderOf(database, generation);
+        String after = String.format(Locale.ROOT, "%s%012d.", folder, write); // a dot sorts after a dash
+        database.files().forEachListed(folder, after, file -> {
+            Matcher name = NAME.matcher(file.name());
+            if (name.matches()) {
+                long last = Long.parseLong(name.group(2));
+                Position end = name.group(4) == null
+                        ? Position.ofFormat1(last)
+                        : new Position(last, Long.parseLong(name.group(4)), Long.parseLong(name.group(5)));
+                visitor.accept(new Segment(
+                        folder,
+                        Long.parseLong(name.group(1)),
+                        end,
+                        Long.parseLong(name.group(3)),
+                        Integer.parseUnsignedInt(name.group(6), 16),
+                        file.parts(),
+                        file.bytes(),
+                        file.isTruncated()));
+            }
+        });
+    }
+
     /** Returns the finished segments of a generation, by their first write. Of repeated uploads, a whole one counts. */
     static NavigableMap<Long, Segment> list(DatabaseFiles database, String generation) {
-        List<String> files = database.files().list(database.name(DatabaseFiles.SEGMENTS, generation) + "/");
-        NavigableMap<Long, Segment> segments = byFirstWrite(files);
-        if (segments.size() < files.size()) {
-            segments.putAll(listWhole(database, generation));
-        }
-        return segments;
-    }
-
-    /** Works like {@link #list}, but leaves out the segments that have lost a part. */
-    static NavigableMap<Long, Segment> listWhole(DatabaseFiles database, String generation) {
-        return byFirstWrite(database.listWhole(DatabaseFiles.SEGMENTS, generation));
-    }
-
-    private static NavigableMap<Long, Segment> byFirstWrite(List<String> files) {
         NavigableMap<Long, Segment> segments = new TreeMap<>();
-        for (String file : files) {
-            Matcher name = NAME.matcher(file);
-            if (name.matches()) {
-                long first = Long.parseLong(name.group(1));
-                segments.put(
-                        first, new Segment(file, first, Long.parseLong(name.group(2)), Long.parseLong(name.group(3))));
-            }
-        }
+        forEachAfter(
+                database,
+                generation,
+                0,
+                found -> segments.merge(found.first, found, (one, other) -> one.isWhole(database) ? one : other));
         return segments;
     }
 
-    /** Returns the beginning of the name of the segment that starts with this write. */
-    static String prefix(DatabaseFiles database, String generation, long first) {
-        return database.name(DatabaseFiles.SEGMENTS, generation) + String.format(Locale.ROOT, "/%012d-", first);
+    /** Returns whether the archive has all its parts, and none is too short. */
+    boolean isWhole(DatabaseFiles database) {
+        return database.files().isWhole(file());
+    }
+
+    private static String folderOf(DatabaseFiles database, String generation) {
+        return database.name(DatabaseFiles.SEGMENTS, generation) + "/";
+    }
+
+    static IbidException missing(DatabaseFiles database, String generation, long first) {
+        return new IbidException(
+                ErrorCode.STORE_CORRUPT,
+                String.format(Locale.ROOT, "the segment %s%012d-* is missing", folderOf(database, generation), first));
     }
 
     /**
@@ -90,13 +131,13 @@ record Segment(String name, long first, long last, long timeUs) {
     static Spool.Shipped upload(
             SpoolFile file, DataCipher cipher, Blobs blobs, DatabaseFiles database, String generation)
             throws SpoolFile.DamagedException {
-        String name = prefix(database, generation, file.first())
-                + String.format(
-                        Locale.ROOT,
-                        "%012d-%d-%08x",
-                        file.last(),
-                        file.timeUs(),
-                        ThreadLocalRandom.current().nextInt());
+        Position end = file.end(cipher);
+        String name = name(
+                folderOf(database, generation),
+                file.first(),
+                end,
+                file.timeUs(),
+                ThreadLocalRandom.current().nextInt());
         SealedFiles.Output out = database.files().create(name);
         long lastUs;
         try {
@@ -106,7 +147,7 @@ record Segment(String name, long first, long last, long timeUs) {
             throw e;
         }
         out.finishWithTrailer(); // if this fails, the parts stay, because the last one may still arrive
-        return new Spool.Shipped(generation, file.last(), lastUs, name);
+        return new Spool.Shipped(generation, end, lastUs, name);
     }
 
     /** Deletes what a failed attempt has stored, so that the retries of a large segment do not fill the archive. */
@@ -180,41 +221,5 @@ record Segment(String name, long first, long last, long timeUs) {
 
     private static void writeInt(int value, SealedFiles.Output out) {
         out.write(ByteBuffer.allocate(Integer.BYTES).putInt(value).array(), 0, Integer.BYTES);
-    }
-
-    /**
-     * Stores the segment's files, and passes its pieces to a visitor for as long as that returns true.
-     *
-     * @return false if the visitor has ended the reading
-     */
-    boolean read(SealedFiles files, Blobs blobs, Predicate<Piece> visitor) {
-        try (DataInputStream in = new DataInputStream(files.open(name))) {
-            for (int kind = in.read(); kind >= 0; kind = in.read()) {
-                if (kind == FILE) {
-                    readFile(in, blobs);
-                } else if (kind != PIECE) {
-                    throw new IOException("it has a record of the unknown kind " + kind);
-                } else if (!visitor.test(Piece.decode(in.readNBytes(in.readInt())))) {
-                    return false;
-                }
-            }
-            return true;
-        } catch (IOException | MalformedException | IllegalArgumentException e) {
-            throw new IbidException(ErrorCode.STORE_CORRUPT, "the segment " + name + " cannot be decoded: " + e, e);
-        }
-    }
-
-    private static void readFile(DataInputStream in, Blobs blobs) throws IOException {
-        AttachmentId id = AttachmentId.of(in.readNBytes(AttachmentId.LENGTH));
-        try (Blobs.Writing file = blobs.append()) {
-            int length;
-            while ((length = in.readInt()) > 0) {
-                byte[] block = in.readNBytes(length);
-                file.write(block, 0, block.length);
-            }
-            if (length == COMPLETE) {
-                file.finish(id.toString());
-            }
-        }
     }
 }

@@ -1,12 +1,14 @@
 package io.ibid.cluster.archive;
 
 import io.ibid.core.env.Blobs;
+import io.ibid.core.storage.Batch;
 import io.ibid.peer.runtime.backup.BackupSource;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.folder.FileBlobs;
 import io.ibid.runtime.encryption.DataCipher;
 import io.ibid.server.database.HostedDatabase;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -26,11 +28,14 @@ import org.slf4j.LoggerFactory;
 final class Shipper {
     private static final Logger LOG = LoggerFactory.getLogger(Shipper.class);
 
-    /** How often a busy database rewrites its descriptor, and an idle one checks that it still exists. */
+    /** The least time between two rewrites of a descriptor for new writes. Some stores limit the rewrites of one key. */
     private static final long DESCRIPTOR_INTERVAL_US = TimeUnit.SECONDS.toMicros(5);
 
     private static final long FIRST_BACKOFF_US = TimeUnit.SECONDS.toMicros(1);
     private static final long MAX_BACKOFF_US = TimeUnit.MINUTES.toMicros(5);
+
+    /** In place of the time of an event, makes its repetition due. */
+    private static final long NEVER = Long.MIN_VALUE;
 
     private sealed interface Phase {
         /** The archive lacks a state that the spool continues. */
@@ -48,7 +53,7 @@ final class Shipper {
             Generation generation;
 
             /** The state that the segments have reached. */
-            Generation.Point reached;
+            Stamp reached;
 
             /** How many segments the generation has. */
             long segments;
@@ -66,13 +71,14 @@ final class Shipper {
 
             Shipping(Generation generation, @Nullable Generation base) {
                 this.generation = generation;
-                this.reached = generation.start();
+                this.reached = generation.start().stamp();
                 this.base = base;
             }
         }
     }
 
-    private final ContinuousArchive.Shared shared;
+    private final ArchiveSession session;
+    private final ArchiveSupervisor supervisor;
     private final DatabaseOptions options;
     private final DataCipher cipher;
     private final Blobs blobs;
@@ -86,21 +92,27 @@ final class Shipper {
     private volatile @Nullable Instant lastBase;
     private @Nullable String baseFailure;
     private long backoffUs = FIRST_BACKOFF_US;
-    private long baseFailedUs;
     private long archivedKeysMs;
-    private long descriptorCheckedUs;
+    private volatile boolean hasBegun;
 
-    /** When the chain was last checked; 0 makes a check due, as after a start. */
-    private long chainCheckedUs;
+    // These times are readings of the monotonic clock.
+    private long baseFailedMs = NEVER;
+    private long descriptorWrittenMs = NEVER;
+    private long chainCheckedMs = NEVER;
+
+    /** The last write of the chain when it was last checked. */
+    private long chainCheckedWrite;
 
     Shipper(
-            ContinuousArchive.Shared shared,
+            ArchiveSession session,
+            ArchiveSupervisor supervisor,
             HostedDatabase database,
             RecordingStorage storage,
             Progress progress,
             BooleanSupplier isCancelled,
             Runnable wake) {
-        this.shared = shared;
+        this.session = session;
+        this.supervisor = supervisor;
         this.options = database.open().options().in(database.open().directory());
         this.cipher = database.open().cipher();
         this.blobs = FileBlobs.inDatabase(database.open().directory(), cipher);
@@ -108,18 +120,22 @@ final class Shipper {
         this.progress = progress;
         this.isCancelled = isCancelled;
         this.wake = wake;
-        this.files = shared.destination().filesOf(database.id(), database.generation(), isCancelled);
+        this.files = session.destination().filesOf(new DatabaseKey(database.id(), database.generation()), isCancelled);
         Spool.Shipped shipped = storage.recovered();
+        if (shipped == null || isMain()) {
+            // The next run must find this one in the lineage. Another database's first write does that soon enough.
+            storage.tryWriteOwn(new Batch(), false);
+        }
         this.phase = shipped == null ? new Phase.Starting(storage.cutForBase()) : new Phase.Resuming(shipped);
     }
 
     /**
      * @param isLast whether the database is closing
-     * @param isRetry whether the previous round has failed
+     * @param isRetry whether the previous round has failed, or the archive may have been replaced
      */
     void round(boolean isLast, boolean isRetry) {
         if (isRetry && phase instanceof Phase.Shipping shipping) {
-            chainCheckedUs = 0; // the archive may return from an outage as an older copy
+            chainCheckedMs = NEVER; // the archive may return from an outage as an older copy
             claim(); // the operator may have chosen to start a new archive
             boolean unused = isStillArchived(shipping);
         }
@@ -135,14 +151,19 @@ final class Shipper {
         if (phase instanceof Phase.Shipping shipping && !isLast) {
             checkChain(shipping);
         }
-        if (phase instanceof Phase.NeedsBase && hasPassed(baseFailedUs, backoffUs)) {
+        if (phase instanceof Phase.NeedsBase && hasPassed(baseFailedMs, backoffUs)) {
             claim(); // before the snapshot, which an outage must not keep open
             beginAfterGap(storage.cutForBase());
         }
     }
 
+    private boolean isMain() {
+        return files.key().equals(session.mainKey());
+    }
+
     private void claim() {
-        shared.destination().claim(shared.marker(), isCancelled);
+        supervisor.requireAdmitted();
+        session.destination().claim(session.marker(), isCancelled);
     }
 
     private void resume(Spool.Shipped shipped) {
@@ -153,11 +174,11 @@ final class Shipper {
             return;
         }
         // An older copy of the archive has the base but not the last segment. No restore could pass that hole.
-        if (!shipped.segment().isEmpty() && !files.hasFile(shipped.segment())) {
+        if (!shipped.segment().isEmpty() && !files.files().exists(shipped.segment())) {
             onArchiveLost(base, "the segment " + shipped.segment() + " is missing");
             return;
         }
-        begin(shipped.generation(), new Generation.Point(shipped.write(), shipped.timeUs()), base);
+        begin(shipped.generation(), new Stamp(shipped.position(), shipped.timeUs()), base);
         lastBase = Micros.toInstant(base.start().timeUs());
     }
 
@@ -165,7 +186,6 @@ final class Shipper {
         phase = new Phase.NeedsBase();
         try {
             claim();
-            storage.makeDurable(state.cut().write());
             beginWithBase("", state, null);
         } catch (Throwable e) {
             state.snapshot().close();
@@ -176,47 +196,59 @@ final class Shipper {
 
     /** Begins a generation with a base, whose upload then owns the snapshot. */
     private void beginWithBase(String previous, RecordingStorage.State state, @Nullable Generation earlierBase) {
+        boolean isFirst = !hasBegun;
         BackupSource source =
                 BackupSource.ofSnapshot(options, blobs, state.snapshot()).verbatim();
-        Phase.Shipping shipping = begin(
-                previous, new Generation.Point(state.cut().write(), state.cut().timeUs()), earlierBase);
+        Phase.Shipping shipping = begin(previous, state.cut(), earlierBase);
         shipping.upload = new BaseUpload(
-                shared.destination(),
-                files.id(),
-                files.drops(),
-                shipping.generation.id(),
-                source,
-                baseKind(state.cut()),
-                wake);
+                session.destination(), files.key(), shipping.generation.id(), source, baseKind(isFirst), wake);
     }
 
-    private Destination.BaseKind baseKind(RecordingStorage.Cut cut) {
-        if (files.id().equals(shared.marker().database())) {
+    private Destination.BaseKind baseKind(boolean isFirst) {
+        if (isMain()) {
             return Destination.BaseKind.MAIN;
         }
-        return storage.isNew() && cut.write() == 0 ? Destination.BaseKind.NEW : Destination.BaseKind.OTHER;
+        return storage.isNew() && isFirst ? Destination.BaseKind.NEW : Destination.BaseKind.OTHER;
     }
 
-    private Phase.Shipping begin(String previous, Generation.Point start, @Nullable Generation base) {
+    private Phase.Shipping begin(String previous, Stamp start, @Nullable Generation base) {
+        storage.makeDurable(storage.written()); // the descriptor must not get ahead of the store and its lineage
+        Generation.Bound bound = boundAt(start);
+        long keysMs = keysModifiedMs();
         Generation generation = new Generation(
-                Generation.newId(),
-                shared.timeline(),
+                session.clock().newGenerationId(),
+                storage.lineage(),
+                session.timeline(),
                 previous,
-                start,
-                start,
+                bound,
+                bound,
                 false,
-                shared.settings().retentionUs(),
+                false,
+                session.settings().retentionUs(),
                 readKeys());
         files.write(generation);
-        saveShipped(new Spool.Shipped(generation.id(), start.write(), start.timeUs()));
+        archivedKeysMs = keysMs;
+        descriptorWrittenMs = ArchiveClock.monotonicMs();
+        saveShipped(new Spool.Shipped(generation.id(), start.position(), start.timeUs()));
         Phase.Shipping shipping = new Phase.Shipping(generation, base);
         phase = shipping;
+        publish(shipping);
+        hasBegun = true;
         return shipping;
+    }
+
+    private Generation.Bound boundAt(Stamp state) {
+        return new Generation.Bound(
+                state.position(), state.timeUs(), session.clock().uptimeUs());
+    }
+
+    private void publish(Phase.Shipping shipping) {
+        session.survey().onArchived(files.key(), new Stretch(shipping.generation, shipping.reached));
     }
 
     /** A write that has waited for the archive must stay restorable after a power cut. */
     private void saveShipped(Spool.Shipped shipped) {
-        storage.saveShipped(shipped, shared.settings().syncTimeout() != null);
+        storage.saveShipped(shipped, session.settings().syncTimeout() != null);
     }
 
     private SortedMap<String, byte[]> readKeys() {
@@ -234,17 +266,17 @@ final class Shipper {
             shipping.upload = null;
             baseFailure = "cannot write a base: " + failure;
             backoffUs = Math.min(2 * backoffUs, MAX_BACKOFF_US);
-            baseFailedUs = Micros.now();
+            baseFailedMs = ArchiveClock.monotonicMs();
             if (shipping.base == null) {
                 needBase();
             }
         } else if (isStillArchived(shipping)) {
-            writeDescriptor(shipping, shipping.reached, true);
+            writeDescriptor(shipping, shipping.reached, true, false);
             shipping.upload = null;
             shipping.base = shipping.generation;
             // A check of the new chain replaces a running one. The segments that followed meanwhile are part of both.
             shipping.check = null;
-            chainCheckedUs = 0;
+            chainCheckedMs = NEVER;
             lastBase = Micros.toInstant(shipping.generation.start().timeUs());
             baseFailure = null;
             backoffUs = FIRST_BACKOFF_US;
@@ -258,34 +290,53 @@ final class Shipper {
         if (!uploadFiles(shipping, storage.written())) {
             return;
         }
-        RecordingStorage.Cut cut = storage.cut();
+        Stamp cut = storage.cut();
         if (!uploadThrough(shipping, cut)) {
             return;
         }
-        boolean isIdle = cut.write() == before;
-        boolean isDescriptorDue = isLast || isDescriptorDue(shipping.generation, cut, isIdle);
-        if ((!isIdle || isDescriptorDue || hasPassed(descriptorCheckedUs, DESCRIPTOR_INTERVAL_US))
-                && !isStillArchived(shipping)) {
+        boolean isClosing = isLast && shipping.upload == null;
+        boolean isDescriptorDue = isClosing || isDescriptorDue(shipping.generation, cut);
+        // An idle round makes no request.
+        if ((cut.write() > before || isDescriptorDue) && !isStillArchived(shipping)) {
             return;
         }
         if (shipping.base != null) {
-            progress.advance(cut.write(), cut.commit(), cut.timeUs());
+            progress.advance(cut);
         }
         if (isDescriptorDue) {
-            writeDescriptor(shipping, new Generation.Point(cut.write(), cut.timeUs()), shipping.generation.hasBase());
+            writeDescriptor(shipping, cut, shipping.generation.hasBase(), isClosing);
         }
         if (!isLast && isBaseDue(shipping)) {
             renewBase(shipping);
         }
     }
 
-    /** The descriptor shows a restore that the last segment is missing, and another server that this one lives. */
-    private boolean isDescriptorDue(Generation written, RecordingStorage.Cut cut, boolean isIdle) {
-        long sinceUs = written.end().timeUs();
-        boolean isBehind = cut.write() > written.end().write();
-        return (isBehind && (isIdle || hasPassed(sinceUs, DESCRIPTOR_INTERVAL_US)))
-                || hasPassed(sinceUs, shared.settings().upkeepIntervalUs())
-                || keysModifiedMs() != archivedKeysMs;
+    /** The descriptor shows a restore that the last segment is missing, and the retention that this run lives. */
+    private boolean isDescriptorDue(Generation written, Stamp cut) {
+        boolean isBehind = cut.write() > written.end().write() || keysModifiedMs() != archivedKeysMs;
+        return hasPassed(
+                        descriptorWrittenMs,
+                        isBehind ? Math.min(DESCRIPTOR_INTERVAL_US, idleIntervalUs()) : idleIntervalUs())
+                || hasNewKeys(written);
+    }
+
+    /** The key files are in no segment, so a change of them cannot wait. */
+    private boolean hasNewKeys(Generation written) {
+        if (keysModifiedMs() == archivedKeysMs) {
+            return false;
+        }
+        SortedMap<String, byte[]> keys = readKeys();
+        return !keys.keySet().equals(written.keys().keySet())
+                || keys.entrySet().stream()
+                        .anyMatch(file ->
+                                !Arrays.equals(file.getValue(), written.keys().get(file.getKey())));
+    }
+
+    /** Returns the time between the requests for a database that does not change. A server may have a thousand. */
+    private long idleIntervalUs() {
+        return isMain()
+                ? session.settings().upkeepIntervalUs()
+                : session.settings().baseIntervalUs();
     }
 
     /** Returns when a key file last changed. Each is replaced by a rename, which the folder's time shows. */
@@ -296,27 +347,33 @@ final class Shipper {
                 .lastModified();
     }
 
-    private void writeDescriptor(Phase.Shipping shipping, Generation.Point end, boolean hasBase) {
+    private void writeDescriptor(Phase.Shipping shipping, Stamp end, boolean hasBase, boolean isClosed) {
         long keysMs = keysModifiedMs();
-        Generation updated = shipping.generation.updated(end, hasBase, readKeys());
+        Generation updated = shipping.generation.updated(boundAt(end), hasBase, isClosed, readKeys());
         files.write(updated);
         shipping.generation = updated;
         archivedKeysMs = keysMs;
+        descriptorWrittenMs = ArchiveClock.monotonicMs();
+        publish(shipping);
     }
 
     private boolean isBaseDue(Phase.Shipping shipping) {
         Generation base = shipping.base;
-        if (base == null || shipping.upload != null || !hasPassed(baseFailedUs, backoffUs)) {
+        if (base == null || shipping.upload != null || !hasPassed(baseFailedMs, backoffUs)) {
             return false;
         }
-        if (!base.timeline().equals(shared.timeline())) {
+        if (!base.timeline().equals(session.timeline())) {
             return true; // a copied folder must not depend on the objects of its source
         }
-        if (shipping.segments >= shared.settings().segmentsPerBase()) {
+        if (shipping.segments >= session.settings().segmentsPerBase()) {
             return true;
         }
+        // A base too many does no harm, so the wall clock counts too: the uptime leaves out the time between two runs.
+        long ageUs = Math.max(
+                session.clock().uptimeUs() - base.start().uptimeUs(),
+                session.clock().nowUs() - base.start().timeUs());
         return shipping.reached.write() > base.start().write()
-                && hasPassed(base.start().timeUs(), shared.settings().baseIntervalUs());
+                && ageUs >= session.settings().baseIntervalUs();
     }
 
     /** Begins a generation that has a base and also continues this one, so that it is restorable at once. */
@@ -329,7 +386,7 @@ final class Shipper {
                 // generation.
                 phase = new Phase.Resuming(new Spool.Shipped(
                         shipping.generation.id(),
-                        state.cut().write(),
+                        state.cut().position(),
                         state.cut().timeUs()));
                 beginWithBase(shipping.generation.id(), state, shipping.base);
                 isHandedOver = true;
@@ -342,7 +399,7 @@ final class Shipper {
     }
 
     /** Uploads every write up to a cut. Returns false after a gap. */
-    private boolean uploadThrough(Phase.Shipping shipping, RecordingStorage.Cut cut) {
+    private boolean uploadThrough(Phase.Shipping shipping, Stamp cut) {
         if (!uploadFiles(shipping, cut.write())) {
             return false;
         }
@@ -371,11 +428,13 @@ final class Shipper {
             return false;
         }
         storage.makeDurable(file.last());
-        try (Destination.Permit permit = shared.destination().permitSegment(isCancelled)) {
+        try (Destination.Permit permit = session.destination().permitSegment(isCancelled)) {
             Spool.Shipped shipped = Segment.upload(file, cipher, blobs, files, shipping.generation.id());
-            shipping.reached = new Generation.Point(shipped.write(), shipped.timeUs());
+            shipping.reached = new Stamp(shipped.position(), shipped.timeUs());
             shipping.segments++;
             saveShipped(shipped);
+            publish(shipping);
+            supervisor.onSegment(files.key(), shipped.write());
             return true;
         } catch (SpoolFile.DamagedException e) {
             onGap(shipping, String.valueOf(e.getMessage()));
@@ -386,8 +445,7 @@ final class Shipper {
     /** Checks that nobody has emptied or replaced the archive, which would make further segments useless. */
     private boolean isStillArchived(Phase.Shipping shipping) {
         String id = shipping.generation.id();
-        boolean isThere = files.exists(DatabaseFiles.DESCRIPTORS, id);
-        descriptorCheckedUs = Micros.now();
+        boolean isThere = files.hasDescriptor(id);
         if (!isThere) {
             onArchiveLost(shipping.base, "the descriptor " + files.name(DatabaseFiles.DESCRIPTORS, id) + " is missing");
             rewriteLostDescriptor(shipping.generation);
@@ -400,8 +458,7 @@ final class Shipper {
      * lost, because the retention would delete older bases in favour of that one.
      */
     private void rewriteLostDescriptor(Generation lost) {
-        if (files.exists(DatabaseFiles.BASES, lost.id())
-                || (!lost.hasBase() && files.exists(DatabaseFiles.SEGMENTS, lost.id()))) {
+        if (lost.hasBase() ? !files.list(DatabaseFiles.BASES, lost.id()).isEmpty() : files.hasObjects(lost.id())) {
             files.write(lost);
         }
     }
@@ -421,12 +478,17 @@ final class Shipper {
             }
         } else if (check == null
                 && shipping.base != null
-                && hasPassed(chainCheckedUs, shared.settings().upkeepIntervalUs())) {
+                && hasPassed(
+                        chainCheckedMs,
+                        shipping.reached.write() > chainCheckedWrite
+                                ? session.settings().upkeepIntervalUs()
+                                : idleIntervalUs())) {
             claim();
             String generation = shipping.generation.id();
             long write = shipping.reached.write();
-            shipping.check = CompletableFuture.supplyAsync(() -> findLoss(generation, write), shared.upkeep());
-            chainCheckedUs = Micros.now();
+            shipping.check = CompletableFuture.supplyAsync(() -> findLoss(generation, write), session.upkeep());
+            chainCheckedMs = ArchiveClock.monotonicMs();
+            chainCheckedWrite = write;
         }
     }
 
@@ -443,11 +505,11 @@ final class Shipper {
         claim(); // fails if the whole archive is gone, so that the spool is kept for its return
         LOG.warn(
                 "The archive {} cannot restore the database {}, and gets a new base: {}",
-                shared.destination().location(),
+                session.destination().location(),
                 files.id(),
                 cause);
         lastBase = null;
-        progress.reset(base == null ? Micros.now() : base.start().timeUs());
+        progress.reset(base == null ? session.clock().nowUs() : base.start().timeUs());
         needBase();
     }
 
@@ -469,10 +531,20 @@ final class Shipper {
         storage.abandonSpool();
     }
 
-    /** Whether an interval has passed. So it has if the clock was set back, which must not delay anything. */
-    private static boolean hasPassed(long sinceUs, long intervalUs) {
-        long passedUs = Micros.now() - sinceUs;
-        return passedUs < 0 || passedUs >= intervalUs;
+    private static boolean hasPassed(long sinceMs, long intervalUs) {
+        return sinceMs == NEVER || TimeUnit.MILLISECONDS.toMicros(ArchiveClock.monotonicMs() - sinceMs) >= intervalUs;
+    }
+
+    /** Returns whether this run has a generation of the database. Any thread may call it. */
+    boolean hasBegun() {
+        return hasBegun;
+    }
+
+    /** Releases the snapshot from the start, which an outage must not keep open. */
+    void postpone() {
+        if (phase instanceof Phase.Starting) {
+            needBase();
+        }
     }
 
     boolean isUploadingBase() {

@@ -50,15 +50,20 @@ final class Spool {
      * @param timeUs when the store reached that state
      * @param segment the name of the segment that ends with that write; empty if this folder has not uploaded it
      */
-    record Shipped(String generation, long write, long timeUs, String segment) {
-        Shipped(String generation, long write, long timeUs) {
-            this(generation, write, timeUs, "");
+    record Shipped(String generation, Position position, long timeUs, String segment) {
+        Shipped(String generation, Position position, long timeUs) {
+            this(generation, position, timeUs, "");
+        }
+
+        long write() {
+            return position.write();
         }
     }
 
     private final Path folder;
     private final DataCipher cipher;
     private final long limitBytes;
+    private final ArchiveClock clock;
     private final Deque<SpoolFile> closed = new ArrayDeque<>();
     private final AtomicLong bytes = new AtomicLong();
 
@@ -68,7 +73,8 @@ final class Spool {
     /** The bound of {@link #bytes}. The spool leaves as much of the disk free as it takes. */
     private long capacity;
 
-    Spool(Path folder, DataCipher cipher, long limitBytes) {
+    Spool(Path folder, DataCipher cipher, long limitBytes, ArchiveClock clock) {
+        this.clock = clock;
         this.folder = folder;
         this.cipher = cipher;
         this.limitBytes = limitBytes;
@@ -78,15 +84,14 @@ final class Spool {
      * Finds the files of an earlier process.
      *
      * @param written the number of the store's last write
-     * @param commit the store's commit
      * @return how far that process has archived; null if a base is needed
      */
     @Nullable
-    Shipped recover(long written, long commit) {
+    Shipped recover(long written) {
         try {
             Shipped shipped = readShipped();
             if (shipped != null && shipped.write() <= written) {
-                findFiles(written, commit);
+                findFiles(written);
                 return shipped;
             }
         } catch (IOException | MalformedException e) {
@@ -101,13 +106,18 @@ final class Spool {
     private @Nullable Shipped readShipped() throws IOException {
         try (DataInputStream file = new DataInputStream(Files.newInputStream(folder.resolve(SHIPPED)))) {
             ByteReader in = new ByteReader(SpoolFile.readFrame(file, cipher));
-            return new Shipped(in.text(), in.varint(), in.fixed64(), in.remaining() == 0 ? "" : in.text());
+            String generation = in.text();
+            long write = in.varint();
+            long timeUs = in.fixed64();
+            String segment = in.remaining() == 0 ? "" : in.text();
+            Position position = in.remaining() == 0 ? Position.ofFormat1(write) : Position.read(in);
+            return new Shipped(generation, position, timeUs, segment);
         } catch (NoSuchFileException absent) {
             return null;
         }
     }
 
-    private void findFiles(long written, long commit) throws IOException {
+    private void findFiles(long written) throws IOException {
         Files.deleteIfExists(folder.resolve(BULK));
         List<SpoolFile> found = new ArrayList<>();
         try (DirectoryStream<Path> paths = Files.newDirectoryStream(folder)) {
@@ -120,7 +130,7 @@ final class Spool {
                             0,
                             Long.parseLong(name.group(2)),
                             Files.size(path),
-                            0));
+                            null));
                 }
             }
         }
@@ -130,8 +140,7 @@ final class Spool {
             if (file.first() > last) {
                 Files.delete(file.path());
             } else {
-                closed.addFirst(new SpoolFile(
-                        file.path(), file.first(), last, file.timeUs(), file.bytes(), last == written ? commit : 0));
+                closed.addFirst(new SpoolFile(file.path(), file.first(), last, file.timeUs(), file.bytes(), null));
                 bytes.addAndGet(file.bytes());
                 last = file.first() - 1;
             }
@@ -143,16 +152,15 @@ final class Spool {
      * Records the archiver's progress. Only the archiver calls this, and needs no lock.
      *
      * @param isDurable whether to fsync it. Otherwise a power cut can make the next process continue an earlier write,
-     *     which hides the later segments from a restore until that process has archived their writes again
+     *     whose file is gone, so that it needs a new base
      */
     void saveShipped(Shipped shipped, boolean isDurable) {
-        byte[] content = new ByteWriter()
+        ByteWriter content = new ByteWriter()
                 .text(shipped.generation())
                 .varint(shipped.write())
                 .fixed64(shipped.timeUs())
-                .text(shipped.segment())
-                .toByteArray();
-        byte[] frame = SpoolFile.frame(content, cipher);
+                .text(shipped.segment());
+        byte[] frame = SpoolFile.frame(shipped.position().writeTo(content).toByteArray(), cipher);
         try {
             DurableDirectory.createPrivate(folder);
             if (isDurable) {
@@ -170,21 +178,23 @@ final class Spool {
     }
 
     /** Adds a write, before the store gets it. If the store then fails, {@link #cut} must follow. */
-    void append(long write, long commitBefore, Batch batch) {
-        if (open != null && open.length >= FILE_BYTES) {
-            cut(write - 1, commitBefore);
+    void append(Position before, Batch batch) {
+        long timeUs = clock.nowUs();
+        // The times within a file never go back, so that a segment's name has its earliest one.
+        if (open != null && (open.length >= FILE_BYTES || timeUs < open.lastUs)) {
+            cut(before);
         }
         if (isStopped) {
             return;
         }
-        long timeUs = Micros.now();
+        long write = before.write() + 1;
         try {
             if (open == null) {
                 open = new Output(fileOf(write, timeUs), write, timeUs);
             }
             open.add(batch, timeUs, true);
         } catch (IOException e) {
-            cut(write - 1, commitBefore);
+            cut(before);
             stop(e);
         }
     }
@@ -194,11 +204,11 @@ final class Spool {
     }
 
     /** Closes the open file after this write. */
-    void cut(long last, long commit) {
+    void cut(Position last) {
         Output file = open;
         open = null;
         if (file != null) {
-            file.close(last, commit);
+            file.close(last);
         }
     }
 
@@ -256,7 +266,7 @@ final class Spool {
             try {
                 isWhole &= !isStopped;
                 if (isWhole) {
-                    output().add(batch, Micros.now(), false);
+                    output().add(batch, clock.nowUs(), false);
                 }
             } catch (IOException e) {
                 discard();
@@ -272,14 +282,14 @@ final class Spool {
         }
 
         /** Makes its file the open one, which must have been cut. As after {@link #append}, the store comes next. */
-        void finish(long write) {
+        void finish(long write, Batch last) {
             try {
                 if (!isWhole || isStopped) {
                     throw new IOException("a part of a large write was not kept");
                 }
                 Output whole = output();
-                long timeUs = Micros.now();
-                whole.add(new Batch(), timeUs, true);
+                long timeUs = clock.nowUs();
+                whole.add(last, timeUs, true);
                 whole.rename(write, timeUs);
                 open = whole;
                 file = null;
@@ -292,7 +302,7 @@ final class Spool {
         void discard() {
             isWhole = false;
             if (file != null) {
-                file.close(-1, 0);
+                file.close(Position.ofFormat1(-1));
                 file = null;
             }
         }
@@ -304,6 +314,7 @@ final class Spool {
         private Path path;
         private long first;
         private long firstUs;
+        private long lastUs;
         private long length;
 
         Output(Path path, long first, long firstUs) throws IOException {
@@ -316,6 +327,7 @@ final class Spool {
         }
 
         void add(Batch batch, long timeUs, boolean endsWrite) throws IOException {
+            lastUs = timeUs;
             ByteWriter operations = new ByteWriter((int) Math.min(PIECE_BYTES, batch.bytes() + 128));
             for (Batch.Operation operation : batch.operations()) {
                 if (operations.size() >= PIECE_BYTES) {
@@ -346,16 +358,16 @@ final class Spool {
             firstUs = timeUs;
         }
 
-        void close(long last, long commit) {
+        void close(Position last) {
             try {
                 out.close();
             } catch (IOException e) {
                 stop(e);
             }
-            if (last < first) {
+            if (last.write() < first) {
                 delete(path, length);
             } else {
-                closed.add(new SpoolFile(path, first, last, firstUs, length, commit));
+                closed.add(new SpoolFile(path, first, last.write(), firstUs, length, last));
             }
         }
     }

@@ -1,5 +1,7 @@
 package io.ibid.cluster.archive;
 
+import io.ibid.core.storage.Batch;
+import io.ibid.core.store.change.PartCodec;
 import io.ibid.runtime.encryption.DataCipher;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
@@ -7,8 +9,12 @@ import java.io.FileInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A closed file of the spool, which becomes one segment. Each piece in it has its length and its CRC-32C before it, and
@@ -17,9 +23,15 @@ import java.util.zip.CRC32C;
  * @param first the number of its first write
  * @param last the number of its last write
  * @param timeUs the time of its first write
- * @param commit the store's commit after the last write; 0 if it is unknown
+ * @param knownEnd the position after the last write; null for the file of an earlier process
  */
-record SpoolFile(Path path, long first, long last, long timeUs, long bytes, long commit) {
+record SpoolFile(
+        Path path,
+        long first,
+        long last,
+        long timeUs,
+        long bytes,
+        @Nullable Position knownEnd) {
     private static final String CONTEXT = "archive spool";
 
     /** The file lacks writes, as it may after a power cut. */
@@ -55,6 +67,22 @@ record SpoolFile(Path path, long first, long last, long timeUs, long bytes, long
         CRC32C crc = new CRC32C();
         crc.update(bytes);
         return (int) crc.getValue();
+    }
+
+    /** Returns the position after the last write. */
+    Position end(DataCipher cipher) throws DamagedException {
+        if (knownEnd != null) {
+            return knownEnd;
+        }
+        AtomicReference<Position> end = new AtomicReference<>(Position.ofFormat1(last));
+        forEachPiece(cipher, piece -> {
+            for (Batch.Operation operation : PartCodec.read(piece.operations())) {
+                if (operation instanceof Batch.Put put && Arrays.equals(put.key(), ArchiveKeys.POSITION)) {
+                    end.set(ArchiveKeys.stampOf(put.value(), piece.timeUs()).position());
+                }
+            }
+        });
+        return Objects.requireNonNull(end.get());
     }
 
     /** Visits the pieces of its writes, and returns the time of the last one. */

@@ -3,8 +3,11 @@ package io.ibid.cluster.archive;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ibid.server.database.ArchivedSpan;
 import io.ibid.server.database.DatabaseArchive;
+import io.ibid.server.database.RestorePoint;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -34,11 +37,16 @@ class ArchiveBarrierTest {
         }
 
         @Override
+        public ArchivedSpan openSpan(RestorePoint from, RestorePoint to) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
         public Status status() {
             if (++reports == 3) {
                 caughtUp.complete(null);
             }
-            return new Status("s3://safe", Duration.ofSeconds(12), null, 0, error);
+            return new Status("s3://safe", Duration.ofSeconds(12), null, 0, error, "branch", List.of(), null);
         }
     }
 

@@ -12,11 +12,11 @@ import io.ibid.peer.runtime.folder.FileBlobs;
 import io.ibid.runtime.encryption.DataCipher;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,22 +31,40 @@ final class ArchiveObjectsTest {
     }
 
     private DatabaseFiles database() {
-        return new DatabaseFiles(new SealedFiles(folder(), Marker.sealingKey(null)), "shop", 0);
+        return new DatabaseFiles(new SealedFiles(folder(), Marker.sealingKey(null)), new DatabaseKey("shop", 0));
     }
 
-    /** Writes the descriptor of a generation that follows a gap. */
+    private Spool spool() {
+        return new Spool(root.resolve("spool"), DataCipher.NONE, 1 << 30, new ArchiveClock(InstantSource.system()));
+    }
+
+    /** Writes the descriptor of a generation that follows a gap, with no more than format 1 has. */
     private Generation archived(long firstWrite, long fromUs, long lastWrite, long toUs) {
+        return archived("", firstWrite, fromUs, lastWrite, toUs);
+    }
+
+    private Generation archived(String previous, long firstWrite, long fromUs, long lastWrite, long toUs) {
+        String id = String.format(Locale.ROOT, "%016d-00000000", fromUs);
         Generation generation = new Generation(
-                String.format(Locale.ROOT, "%016d-00000000", fromUs),
+                id,
+                Lineage.rootedIn(id),
                 "own",
-                "",
-                new Generation.Point(firstWrite, fromUs),
-                new Generation.Point(lastWrite, toUs),
-                true,
+                previous,
+                new Generation.Bound(Position.ofFormat1(firstWrite), fromUs, 0),
+                new Generation.Bound(Position.ofFormat1(lastWrite), toUs, 0),
+                previous.isEmpty(),
+                false,
                 1_000,
                 new TreeMap<>());
         database().write(generation);
         return generation;
+    }
+
+    private List<String> tips() {
+        return new Survey("shop")
+                .read(database().files(), Survey.Depth.EXACT).tips().stream()
+                        .map(ArchiveBranch::run)
+                        .toList();
     }
 
     private List<String> segmentParts() {
@@ -57,39 +75,43 @@ final class ArchiveObjectsTest {
 
     @Test
     void a_generation_that_began_with_an_old_time_is_the_newest_once_the_clock_is_corrected() {
-        Generation beforePowerCut = archived(0, 100, 10, 200);
+        archived(0, 100, 10, 200);
         Generation afterPowerCut = archived(12, 50, 20, 300);
-        History history = new History(database(), Set.of(beforePowerCut.id(), afterPowerCut.id()));
 
-        assertThat(history.newestAt(Long.MAX_VALUE, null)).isEqualTo(afterPowerCut);
-        assertThat(history.afterGap(afterPowerCut)).isNull();
-        assertThat(history.newestAt(150, null)).isEqualTo(beforePowerCut);
+        assertThat(tips()).containsExactly(afterPowerCut.id());
     }
 
     @Test
-    void a_database_whose_write_numbers_begin_again_is_the_newest() {
+    void a_store_whose_write_numbers_begin_again_is_another_branch() {
         Generation beforeSalvage = archived(50, 100, 60, 200);
         Generation afterSalvage = archived(0, 250, 5, 300);
-        History history = new History(database(), Set.of(beforeSalvage.id(), afterSalvage.id()));
 
-        assertThat(history.newestAt(Long.MAX_VALUE, null)).isEqualTo(afterSalvage);
-        assertThat(history.afterGap(beforeSalvage)).isEqualTo(afterSalvage);
+        assertThat(tips()).containsExactlyInAnyOrder(beforeSalvage.id(), afterSalvage.id());
+    }
+
+    @Test
+    void a_segment_that_format_1_has_repeated_after_a_kill_is_no_fork_but_another_one_is() throws Exception {
+        Generation killed = archived(0, 100, 0, 100);
+        Generation restarted = archived(killed.id(), 0, 200, 0, 200);
+        SpoolFile repeated = spooled(1, 2, 10);
+        upload(repeated, killed.id());
+        upload(repeated, restarted.id());
+        uploadWrites(restarted, 3, 3, 10);
+        assertThat(tips()).containsExactly(restarted.id());
+
+        uploadWrites(killed, 3, 3, 10);
+        assertThat(tips()).containsExactlyInAnyOrder(killed.id(), restarted.id());
     }
 
     @Test
     void a_failed_upload_of_a_large_segment_leaves_no_parts() throws Exception {
-        Spool spool = new Spool(root.resolve("spool"), DataCipher.NONE, 1 << 30);
-        Batch batch = new Batch();
-        batch.put(new byte[] {1}, new byte[5 << 20]);
-        spool.append(1, 0, batch);
-        spool.cut(1, 0);
-        SpoolFile whole = Objects.requireNonNull(spool.oldest());
-        SpoolFile shortened = new SpoolFile(whole.path(), 1, 2, whole.timeUs(), whole.bytes(), 0);
+        SpoolFile whole = spooled(1, 1, 5 << 20);
+        SpoolFile shortened = new SpoolFile(whole.path(), 1, 2, whole.timeUs(), whole.bytes(), Position.ofFormat1(2));
 
-        assertThatThrownBy(() -> upload(shortened)).isInstanceOf(SpoolFile.DamagedException.class);
+        assertThatThrownBy(() -> upload(shortened, "generation")).isInstanceOf(SpoolFile.DamagedException.class);
         assertThat(segmentParts()).isEmpty();
 
-        upload(whole);
+        upload(whole, "generation");
         assertThat(segmentParts()).hasSizeGreaterThan(1);
     }
 
@@ -97,10 +119,7 @@ final class ArchiveObjectsTest {
     void the_check_of_a_chain_notices_the_loss_of_any_one_object() throws Exception {
         Generation based = archived(0, 100, 3, 200);
         // As after a restore to a time, this generation continues the other one within a segment.
-        Generation.Point fork = new Generation.Point(2, 150);
-        Generation continued =
-                new Generation(Generation.newId(), "own", based.id(), fork, fork, false, 1_000, new TreeMap<>());
-        database().write(continued);
+        Generation continued = archived(based.id(), 2, 150, 2, 150);
         try (Tuning.Scope scope =
                 Tuning.production().with(OBJECT_PART_BYTES, 100).install()) {
             SealedFiles.Output base = database().files().create(database().name(DatabaseFiles.BASES, based.id()));
@@ -149,23 +168,22 @@ final class ArchiveObjectsTest {
         }
     }
 
-    private void uploadWrites(Generation generation, long first, long last, int bytes) throws Exception {
-        Spool spool = new Spool(root.resolve("spool"), DataCipher.NONE, 1 << 30);
+    private SpoolFile spooled(long first, long last, int bytes) {
+        Spool spool = spool();
         for (long write = first; write <= last; write++) {
             Batch batch = new Batch();
             batch.put(new byte[] {1}, new byte[bytes]);
-            spool.append(write, 0, batch);
+            spool.append(Position.ofFormat1(write - 1), batch);
         }
-        spool.cut(last, 0);
-        Segment.upload(
-                Objects.requireNonNull(spool.oldest()),
-                DataCipher.NONE,
-                FileBlobs.inDatabase(root, DataCipher.NONE),
-                database(),
-                generation.id());
+        spool.cut(Position.ofFormat1(last));
+        return Objects.requireNonNull(spool.oldest());
     }
 
-    private void upload(SpoolFile file) throws SpoolFile.DamagedException {
-        Segment.upload(file, DataCipher.NONE, FileBlobs.inDatabase(root, DataCipher.NONE), database(), "generation");
+    private void uploadWrites(Generation generation, long first, long last, int bytes) throws Exception {
+        upload(spooled(first, last, bytes), generation.id());
+    }
+
+    private void upload(SpoolFile file, String generation) throws SpoolFile.DamagedException {
+        Segment.upload(file, DataCipher.NONE, FileBlobs.inDatabase(root, DataCipher.NONE), database(), generation);
     }
 }

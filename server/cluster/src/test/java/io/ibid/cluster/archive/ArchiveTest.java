@@ -23,6 +23,7 @@ import io.ibid.server.backup.BackupFile;
 import io.ibid.server.backup.BackupWriter;
 import io.ibid.server.backup.Restore;
 import io.ibid.server.database.DatabaseArchive;
+import io.ibid.server.database.RestorePoint;
 import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -36,6 +37,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
@@ -69,11 +71,12 @@ final class ArchiveTest {
     private @Nullable EncryptionKey key;
     private int restores;
     private boolean acceptsPartial;
+    private Set<String> abandoned = Set.of();
 
     /** While this is not null, the uploads of the bases whose names begin with it hang. */
     private volatile @Nullable String slowBases;
 
-    /** This object is deleted just before the server next lists its file, so that no rewrite undoes the loss. */
+    /** This object is deleted just before the server next reads it, so that no rewrite undoes the loss. */
     private volatile @Nullable Path doomed;
 
     /** A folder that can fail and hang. */
@@ -106,16 +109,16 @@ final class ArchiveTest {
 
         @Override
         public byte @Nullable [] get(String name) {
+            Path lost = doomed;
+            if (lost != null && lost.endsWith(name)) {
+                doomed = null;
+                folder.delete(name);
+            }
             return reach().get(name);
         }
 
         @Override
         public Page list(String prefix, String after, String position) {
-            Path lost = doomed;
-            if (lost != null && lost.getParent().endsWith(prefix)) {
-                doomed = null;
-                folder.delete(prefix + lost.getFileName());
-            }
             return reach().list(prefix, after, position);
         }
 
@@ -131,16 +134,25 @@ final class ArchiveTest {
     }
 
     private ArchivedServer serve(String data) {
-        return new ArchivedServer(root.resolve(data), new ArchiveSettings(Unreliable::new, retention, spoolBytes), key);
+        return new ArchivedServer(
+                root.resolve(data),
+                new ArchiveSettings(Unreliable::new, retention, spoolBytes).abandoning(abandoned),
+                key);
     }
 
-    private ArchiveRestore.Result restore(String data, @Nullable Instant until, @Nullable String timeline)
+    private ArchiveRestore.Result restore(String data, @Nullable Instant until, @Nullable String branch)
             throws IOException {
         return ArchiveRestore.run(
                 new FolderStore(root.resolve("archive")),
                 root.resolve(data),
                 new ArchiveRestore.Request(
-                        until, timeline, key, Restore.OnDamage.REFUSE, Restore.Amendment.NONE, acceptsPartial));
+                        until == null ? RestorePoint.NEWEST : new RestorePoint.Time(until),
+                        null,
+                        branch,
+                        key,
+                        Restore.OnDamage.REFUSE,
+                        Restore.Amendment.NONE,
+                        acceptsPartial));
     }
 
     private ArchivedServer restored(@Nullable Instant until) throws IOException {
@@ -343,7 +355,9 @@ final class ArchiveTest {
 
     @Test
     void other_servers_leave_the_archive_whole() throws Exception {
+        String real;
         try (ArchivedServer server = serve("data")) {
+            real = server.archive(MAIN).status().branch();
             server.order(MAIN, 1);
             server.flush();
             assertThatThrownBy(() -> serve("empty")).hasMessageContaining("restore --archive");
@@ -360,9 +374,8 @@ final class ArchiveTest {
             server.flush();
         }
         assertThatThrownBy(() -> restore("first", null, null))
-                .hasMessageContaining("side by side")
-                .satisfies(
-                        failure -> restore("first", null, failure.getMessage().replaceFirst(".*: \\[(\\w+) .*", "$1")));
+                .hasMessageContainingAll("2 branches", "--branch " + real);
+        restore("first", null, real);
         try (ArchivedServer first = new ArchivedServer(root.resolve("first"), null, null)) {
             assertThat(first.orders(MAIN)).containsExactly(1, 2);
         }
@@ -378,11 +391,12 @@ final class ArchiveTest {
             server.flush();
             restore("drill", null, null);
             try (ArchivedServer drill = serve("drill")) {
+                drill.order(MAIN, 9);
                 drill.flush();
             }
             server.order("north", 1);
             Wait.until(() -> String.valueOf(catchThrowable(() -> restore("restored-" + ++restores, null, null)))
-                    .contains("side by side"));
+                    .contains("2 branches"));
         }
     }
 
@@ -564,7 +578,8 @@ final class ArchiveTest {
     @Test
     void many_segments_bring_the_next_base_forward() throws Exception {
         int segmentsPerBase = 6;
-        ArchiveSettings settings = new ArchiveSettings(Unreliable::new, retention, spoolBytes, segmentsPerBase, null);
+        ArchiveSettings settings =
+                new ArchiveSettings(Unreliable::new, retention, spoolBytes).withSegmentsPerBase(segmentsPerBase);
         int orders = 0;
         try (ArchivedServer server = new ArchivedServer(root.resolve("data"), settings, null)) {
             server.flush();
@@ -595,7 +610,11 @@ final class ArchiveTest {
             server.flush();
         }
         Instant beforeCopy = Instant.now();
+        String refusal = catchThrowable(() -> serve("copy")).getMessage();
+        abandoned = Set.of(refusal.replaceFirst(".*--archive-abandon ", ""));
+        String rolledBack;
         try (ArchivedServer copy = serve("copy")) {
+            rolledBack = copy.archive(MAIN).status().branch();
             copy.order(MAIN, 3);
             copy.flush();
             Wait.until(() -> copy.archive(MAIN).status().lastBase().isAfter(beforeCopy));
@@ -603,7 +622,7 @@ final class ArchiveTest {
         assertThat(restoredOrders(beforeCopy)).containsExactly(1, 2);
 
         Files.write(files("bases").getLast(), new byte[100]);
-        assertThat(restore("newest", null, null).notes()).anyMatch(note -> note.contains("used an older base"));
+        assertThat(restore("newest", null, rolledBack).notes()).anyMatch(note -> note.contains("used an older base"));
         try (ArchivedServer newest = new ArchivedServer(root.resolve("newest"), null, null)) {
             assertThat(newest.orders(MAIN)).containsExactly(1, 3);
         }
@@ -628,7 +647,10 @@ final class ArchiveTest {
             server.order(MAIN, 3);
             server.flush();
             assertThat(files("bases")).hasSize(1);
-            assertThat(restoredOrders(null)).containsExactly(1, 3);
+            restore("third", null, server.archive(MAIN).status().branch());
+            try (ArchivedServer third = new ArchivedServer(root.resolve("third"), null, key)) {
+                assertThat(third.orders(MAIN)).containsExactly(1, 3);
+            }
             slowBases = null;
         }
     }
@@ -917,7 +939,7 @@ final class ArchiveTest {
             Wait.until(server.archive(id.equals(MAIN) ? "north" : MAIN)::status, status -> status.lastBase() != null);
             Wait.until(() -> files("generations").size() == 4);
             assertThatThrownBy(() -> restore("third", null, null))
-                    .hasMessageContainingAll(id + ": the writes of the timeline", "--partial");
+                    .hasMessageContainingAll(id + ": the writes after", "did not complete the base", "--partial");
             slowBases = null;
         }
     }
@@ -977,8 +999,8 @@ final class ArchiveTest {
                     .id();
             assertThat(server.download(stored)).contains(photo(key == null ? 263_000 : 100));
         }
-        Files.writeString(root.resolve("archive/ibid-archive"), "ibid archive 2\n");
-        assertThatThrownBy(() -> restore("newer", null, null)).hasMessageContaining("has format 2");
+        Files.writeString(root.resolve("archive/ibid-archive"), "ibid archive 3\n");
+        assertThatThrownBy(() -> restore("newer", null, null)).hasMessageContaining("has format 3");
     }
 
     @Test

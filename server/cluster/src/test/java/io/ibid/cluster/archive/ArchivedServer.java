@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +30,6 @@ final class ArchivedServer implements AutoCloseable {
 
     private final OpenDatabase main;
     private final @Nullable ContinuousArchive archive;
-    private final Map<String, DatabaseArchive> archives = new ConcurrentHashMap<>();
 
     ArchivedServer(Path data, @Nullable ArchiveSettings settings, @Nullable EncryptionKey key) {
         DatabaseOptions options =
@@ -40,7 +38,7 @@ final class ArchivedServer implements AutoCloseable {
         ServerOptions http = new ServerOptions("127.0.0.1", 0);
         if (opened != null) {
             options = options.recordedBy(opened);
-            http.archive(database -> archives.compute(database.id(), (id, dropped) -> opened.start(database)));
+            http.archive(opened);
         }
         this.archive = opened;
         this.main = OpenDatabase.open(options);
@@ -57,7 +55,7 @@ final class ArchivedServer implements AutoCloseable {
     }
 
     DatabaseArchive archive(String id) {
-        return Objects.requireNonNull(archives.get(id));
+        return Objects.requireNonNull(archive).of(id);
     }
 
     /** Waits until a restore would have every write so far. */

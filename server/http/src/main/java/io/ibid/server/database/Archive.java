@@ -1,8 +1,14 @@
 package io.ibid.server.database;
 
 /** A server's continuous backup. The module {@code ibid-cluster} implements it, because it has the object store. */
-@FunctionalInterface
 public interface Archive {
-    /** Archives a database until it closes. The main database comes first. */
-    DatabaseArchive start(HostedDatabase database);
+    /** Archives a database until it closes, once {@link #start} has been called. The main database comes first. */
+    DatabaseArchive add(HostedDatabase database);
+
+    /**
+     * Begins to archive, after the server has added the databases that it has.
+     *
+     * @throws io.ibid.core.error.IbidException if the archive has changes that those databases lack
+     */
+    void start();
 }

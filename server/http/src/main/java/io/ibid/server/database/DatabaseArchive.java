@@ -2,10 +2,11 @@ package io.ibid.server.database;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** The continuous backup of one database. Thread-safe, and no call blocks. */
+/** The continuous backup of one database. Thread-safe, and only {@link #openSpan} blocks. */
 public interface DatabaseArchive {
     /**
      * The state of the archive.
@@ -16,13 +17,20 @@ public interface DatabaseArchive {
      *     that has not changed gets no new one
      * @param pendingBytes the size of the writes that wait on the local disk
      * @param error why archiving fails at present
+     * @param branch the id of this server's branch
+     * @param otherBranches a sentence for each other server that writes to the archive, or has left changes there which
+     *     this one lacks and has not abandoned
+     * @param expiryError why the deletion of what has expired fails at present
      */
     record Status(
             String location,
             Duration lag,
             @Nullable Instant lastBase,
             long pendingBytes,
-            @Nullable String error) {}
+            @Nullable String error,
+            String branch,
+            List<String> otherBranches,
+            @Nullable String expiryError) {}
 
     /**
      * Archives the writes so far without the usual delay.
@@ -36,4 +44,13 @@ public interface DatabaseArchive {
     long archivedCommit();
 
     Status status();
+
+    /**
+     * Archives the writes so far, and restores a temporary copy of this server's own branch.
+     *
+     * @param from the state in which the copy begins
+     * @param to the last state to which it steps
+     * @throws io.ibid.core.error.IbidException if the archive fails, or lacks a part of the span
+     */
+    ArchivedSpan openSpan(RestorePoint from, RestorePoint to);
 }

@@ -39,7 +39,7 @@ public final class Rebuild {
 
     /** The metadata that is derived, or that a store with a new id starts without. */
     private static final List<Byte> DISCARDED_METADATA =
-            List.of(Keys.ARCHIVED_ACTORS, Keys.COUNT, Keys.EVICTIONS, Keys.APPLYING, Keys.PLACE, Keys.LOG_POSITION);
+            List.of(Keys.ARCHIVED_ACTORS, Keys.COUNT, Keys.EVICTIONS, Keys.APPLYING, Keys.PLACE);
 
     private final DamagedTables tables;
 
@@ -134,6 +134,11 @@ public final class Rebuild {
             tables.clear(table);
         }
         DISCARDED_METADATA.forEach(letter -> tables.clear(Keys.META, letter));
+        tables.forEach(Keys.meta(Keys.LOG_POSITION), (key, value) -> {
+            if (!begins(key, Keys.archivePosition())) {
+                tables.batch().remove(key);
+            }
+        });
         tables.forEach(new byte[] {RetainedKeys.TABLE}, (key, value) -> {
             if (key.length < 2 || key[1] > RetainedKeys.SUSPENSION) {
                 tables.batch().remove(key); // it holds no undelivered work

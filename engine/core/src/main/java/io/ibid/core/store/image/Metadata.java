@@ -169,6 +169,13 @@ public final class Metadata {
         return isHead ? Corruption.read(key, () -> new ByteReader(put.value()).varint()) : 0;
     }
 
+    /** Works like {@link #commitOf}, but also returns a staged commit from the write on after which recovery completes it. */
+    public static long commitPointOf(Batch.Put put) {
+        byte[] key = put.key();
+        boolean isStaged = key.length == 2 && key[0] == Keys.META && key[1] == Keys.APPLYING;
+        return isStaged ? Corruption.read(key, () -> new ByteReader(put.value()).varint()) : commitOf(put);
+    }
+
     public static Identity identity(Snapshot snapshot) {
         byte[] value = required(snapshot, Keys.IDENTITY);
         return Corruption.read(Keys.meta(Keys.IDENTITY), () -> Identity.decode(new ByteReader(value)));

@@ -302,6 +302,11 @@ public final class Keys {
     public static final byte INDEXES = 'x';
     public static final byte INDEX_NUMBER = 'y';
 
+    /** Returns the prefix of an archive's entries. They follow a replica's, and stay in backups and salvaged stores. */
+    public static byte[] archivePosition() {
+        return new byte[] {META, LOG_POSITION, 'a'};
+    }
+
     public static byte[] meta(byte letter) {
         return new byte[] {META, letter};
     }

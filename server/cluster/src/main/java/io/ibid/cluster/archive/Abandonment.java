@@ -1,0 +1,52 @@
+package io.ibid.cluster.archive;
+
+import io.ibid.core.storage.Batch;
+import io.ibid.core.storage.Snapshot;
+import io.ibid.core.value.ByteReader;
+import io.ibid.core.value.ByteWriter;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The operator's choice to continue without the changes of a branch. It covers only the changes that the branch had
+ * then, so it lapses if that branch's server is still writing.
+ *
+ * @param changes the branch's {@link ArchiveBranch#changes} at that time
+ * @param uptimeUs the time of the choice, from which the branch's retention counts
+ */
+record Abandonment(String run, long changes, long uptimeUs) {
+    Abandonment(ArchiveBranch branch, long uptimeUs) {
+        this(branch.run(), branch.changes(), uptimeUs);
+    }
+
+    /** Returns the abandonment that covers a branch, or null. */
+    static @Nullable Abandonment of(ArchiveBranch branch, List<Abandonment> all) {
+        return all.stream()
+                .filter(choice -> choice.run.equals(branch.run()) && branch.changes() <= choice.changes)
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** Returns the batch that replaces the abandonments in the main database's store. */
+    static Batch storing(List<Abandonment> all) {
+        ByteWriter out = new ByteWriter().varint(all.size());
+        all.forEach(choice -> out.text(choice.run).varint(choice.changes).varint(choice.uptimeUs));
+        Batch batch = new Batch();
+        batch.put(ArchiveKeys.ABANDONED, out.toByteArray());
+        return batch;
+    }
+
+    static List<Abandonment> storedIn(Snapshot main) {
+        byte[] bytes = main.get(ArchiveKeys.ABANDONED);
+        if (bytes == null) {
+            return List.of();
+        }
+        ByteReader in = new ByteReader(bytes);
+        List<Abandonment> all = new ArrayList<>();
+        for (int left = in.count(3); left > 0; left--) {
+            all.add(new Abandonment(in.text(), in.varint(), in.varint()));
+        }
+        return List.copyOf(all);
+    }
+}
