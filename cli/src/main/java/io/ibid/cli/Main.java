@@ -13,6 +13,7 @@ import io.ibid.cli.admin.ProvidersCommand;
 import io.ibid.cli.admin.RevocationsCommand;
 import io.ibid.cli.admin.StatusCommand;
 import io.ibid.cli.admin.SubscriptionsCommand;
+import io.ibid.cli.admin.UndoCommand;
 import io.ibid.cli.checkout.BenchCommand;
 import io.ibid.cli.checkout.InstallCommand;
 import io.ibid.cli.checkout.PackageCommand;
@@ -88,6 +89,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
             AuditCommand.class,
             BackupCommand.class,
             RestoreCommand.class,
+            UndoCommand.class,
             CheckCommand.class,
             ConvertCommand.class,
             DecryptCommand.class,

@@ -77,7 +77,7 @@ class ArchitectureTest {
             "peer",
                     "sdk app runtime radio discovery transport rocksdb engine logging encryption disk platform threshold .",
             "server",
-                    ". forward admin feed transfer api metrics sync auth audit console filter routing admission database backup http tls threshold",
+                    ". forward admin undo feed transfer api metrics sync auth audit console filter routing admission database backup http tls threshold",
             "cluster", "archive node feed objects replica control placement .",
             "postgres", ". wal table",
             "transfer", ". json csv file client message",

@@ -73,6 +73,7 @@ import io.ibid.server.sync.SyncEndpoint;
 import io.ibid.server.tls.ListenerAuthority;
 import io.ibid.server.tls.TlsChoice;
 import io.ibid.server.transfer.TransferHandler;
+import io.ibid.server.undo.UndoHandler;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -167,6 +168,7 @@ final class Features {
         Archive archive = options.archive();
         this.archives = archive == null ? null : databases.attach(archive::add);
         addBackups(sinks, audits);
+        addUndo();
     }
 
     private void addKeys() {
@@ -338,6 +340,13 @@ final class Features {
         BackupHandler backups = new BackupHandler(databases, audit, audits, sinks, options.tls(), monitor);
         routes.add(Route.database(GET, "/api/v5/backup", backups::send));
         routes.add(Route.database(GET, "/api/v5/backup-status", monitor::send));
+    }
+
+    /** Comes after the archive, so that a running undo ends before the archive closes. */
+    private void addUndo() {
+        UndoHandler undo = new UndoHandler(databases, archives, cluster != null, audit);
+        drain.endStreamsWith(undo::stop);
+        routes.add(Route.database(POST, "/api/v5/undo", undo::undo));
     }
 
     /** Adds the filters, the outermost one first. */

@@ -100,6 +100,7 @@ public final class AccessRules {
         route(ADMIN, "POST /api/v5/connectors/{name}/connection");
         route(ADMIN, "POST /api/v5/connectors/{name}/resync");
         route(ADMIN, "GET /api/v5/backup");
+        route(ADMIN, "POST /api/v5/undo");
         route(ADMIN, "GET /api/v5/settings");
         route(ADMIN, "GET /api/v5/limits");
         route(ADMIN, "GET /api/v5/audit");

@@ -35,8 +35,14 @@ public final class AuditLog {
     private static final String LOGIN = "login";
 
     /** The actions that change no configuration, and that a program may repeat all day. */
-    private static final Set<String> ROUTINE =
-            Set.of(LOGIN, "export", "backup.create", "remote_query", "statement.evict", "statement.execute_function");
+    private static final Set<String> ROUTINE = Set.of(
+            LOGIN,
+            "export",
+            "backup.create",
+            "undo.preview",
+            "remote_query",
+            "statement.evict",
+            "statement.execute_function");
 
     /** How an attempt ended. */
     enum Outcome {

@@ -995,6 +995,26 @@ paths:
         '200': {description: What a lost disk would lose., content: {application/json: {schema: {$ref: '#/components/schemas/BackupStatus'}}}}
         <<: *errors
 
+  /api/v5/undo:
+    post:
+      operationId: undo
+      tags: [operations]
+      summary: Preview or apply the undo of a mistaken DELETE or UPDATE
+      description: The server reads the span from its archive. The request has no time limit, and can be repeated.
+      x-role: admin
+      requestBody:
+        required: true
+        content:
+          application/json: {schema: {$ref: '#/components/schemas/UndoRequest'}, example: {from: 1, to: 1, collections: [cars]}}
+      responses:
+        '200':
+          description: >-
+            What was changed, or would be. With `Accept: text/event-stream`, events with `progress` come first, and the last event
+            has this object as `report`, or has an `error`.
+          content: {application/json: {schema: {$ref: '#/components/schemas/UndoReport'}}}
+        '409': {description: '`http/conflict`: there is no archive, another undo is running, or `apply` meets an `obstacle`.', content: *failure}
+        <<: *bodyErrors
+
   /api/v5/settings:
     get:
       operationId: listSettings
@@ -1860,6 +1880,74 @@ components:
         backupAgeMs: {type: integer, format: int64, nullable: true, description: The time since the server last sent a complete backup; null if it never has.}
         archiveLagMs: {type: integer, format: int64, nullable: true, description: The age of the oldest write that is not archived; null without an archive.}
         findings: {type: array, items: *object, description: In the form of the rows of `system:sync_diagnosis`.}
+    UndoRequest:
+      type: object
+      required: [from]
+      additionalProperties: false
+      properties:
+        from: {description: 'The first commit of the span as a number, or a time before it as a string with a zone.'}
+        to: {description: 'The last commit, or a time after it. The default is the newest commit, but `apply` needs it.'}
+        collections: {type: array, items: {type: string}, description: The default is all.}
+        origins: {type: array, items: {type: string}, description: 'Whose commits are mistaken, or `all`. Needed if the span has several origins.'}
+        erasedAttachments: {type: string, enum: [restore, omit], description: Needed if the server has erased attachments that the mistake has removed.}
+        apply: {type: boolean, default: false}
+    UndoReport:
+      type: object
+      required: [applied, span, commits, collections, changed, examples, erasedAttachments, obstacle]
+      properties:
+        applied: {type: boolean}
+        span:
+          type: object
+          description: The commits that have changed documents of the collections, and the documents that they have inserted and evicted.
+          properties:
+            from: {type: integer, format: int64, nullable: true}
+            to: {type: integer, format: int64, nullable: true}
+            commits: {type: integer, format: int64}
+            inserted: {type: integer, format: int64}
+            evicted: {type: integer, format: int64}
+        commits:
+          type: array
+          description: At most 100. Of more, the selected and the largest are listed.
+          items:
+            type: object
+            properties:
+              commit: {type: integer, format: int64}
+              time: {type: string, format: date-time}
+              origin: {type: string, description: '`server`, `connector`, or the name of the store that has sent the commit.'}
+              peerKey: {type: string, nullable: true, description: 'The device of that store, if it is known.'}
+              collections: {type: array, items: {type: string}, description: The first 20.}
+              deleted: {type: integer, format: int64}
+              updated: {type: integer, format: int64}
+              inserted: {type: integer, format: int64}
+              evicted: {type: integer, format: int64}
+              selected: {type: boolean, description: Whether it has updates or deletions of a chosen origin.}
+        collections:
+          type: array
+          description: The numbers of documents. Only the restored and the reverted ones are written.
+          items:
+            type: object
+            properties:
+              collection: {type: string}
+              restored: {type: integer, format: int64}
+              reverted: {type: integer, format: int64}
+              alreadyUndone: {type: integer, format: int64}
+              overwrittenSince: {type: integer, format: int64}
+              deletedSince: {type: integer, format: int64}
+              evictedSince: {type: integer, format: int64}
+              tooManyWriters: {type: integer, format: int64}
+        changed: {type: integer, format: int64, description: The documents that are written.}
+        examples:
+          type: array
+          description: The first 10 of them.
+          items:
+            type: object
+            properties:
+              collection: {type: string}
+              id: {description: Any value.}
+              before: {type: object, nullable: true, additionalProperties: true, description: The fields that change; null if the document is deleted.}
+              after: {type: object, nullable: true, additionalProperties: true}
+        erasedAttachments: {type: integer, format: int64, description: The removed attachments whose data the server has erased since.}
+        obstacle: {type: string, nullable: true, description: A choice that the request must make before it can be applied.}
     SettingList:
       type: object
       required: [settings]

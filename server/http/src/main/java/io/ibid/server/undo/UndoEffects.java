@@ -1,0 +1,101 @@
+package io.ibid.server.undo;
+
+import io.ibid.core.store.decision.UndoDecision;
+import io.ibid.core.store.decision.UndoDecision.Outcome;
+import io.ibid.core.store.record.Record;
+import io.ibid.core.value.Json;
+import io.ibid.core.value.Value;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** What an undo does to the documents: the counts by collection, and the first changes. Confined to one thread. */
+final class UndoEffects {
+    static final int EXAMPLES = 10;
+    private static final int EXAMPLE_CHARS = 2_000;
+
+    private final SortedMap<String, long[]> counts = new TreeMap<>();
+    private final List<Value> examples = new ArrayList<>();
+    private long changed;
+
+    void add(UndoDecision.Plan plan) {
+        long[] ofCollection =
+                counts.computeIfAbsent(plan.key().collection(), name -> new long[Outcome.values().length]);
+        ofCollection[plan.outcome().ordinal()]++;
+        if (plan.write() == null) {
+            return;
+        }
+        changed++;
+        if (examples.size() < EXAMPLES) {
+            examples.add(example(plan));
+        }
+    }
+
+    /** Returns the number of documents that are written. */
+    long changed() {
+        return changed;
+    }
+
+    private static Value example(UndoDecision.Plan plan) {
+        Record stored = plan.stored();
+        Value.Struct before = stored == null || stored.isTombstone()
+                ? null
+                : stored.document().reading().root().value();
+        Value.Struct after = plan.result().isTombstone()
+                ? null
+                : plan.result().reading().root().value();
+        return Value.Struct.builder()
+                .put("collection", Value.of(plan.key().collection()))
+                .put("id", plan.key().id().value())
+                .put("before", differences(before, after))
+                .put("after", differences(after, before))
+                .build();
+    }
+
+    /** Returns the fields that the other version lacks or has otherwise. Long ones are only named. */
+    private static Value differences(Value.@Nullable Struct version, Value.@Nullable Struct other) {
+        if (version == null) {
+            return Value.NULL;
+        }
+        Value.Struct.Builder fields = Value.Struct.builder();
+        long chars = 0;
+        for (int i = 0; i < version.size() && chars < EXAMPLE_CHARS; i++) {
+            Value value = version.value(i);
+            if (other == null || !other.get(version.name(i)).equals(value)) {
+                chars += version.name(i).length() + Json.write(value).length();
+                fields.put(version.name(i), chars < EXAMPLE_CHARS ? value : Value.of("…"));
+            }
+        }
+        return fields.build();
+    }
+
+    Value examples() {
+        return new Value.Array(List.copyOf(examples));
+    }
+
+    Value collections() {
+        List<Value> rows = new ArrayList<>();
+        counts.forEach((collection, ofCollection) -> {
+            Value.Struct.Builder row = Value.Struct.builder().put("collection", Value.of(collection));
+            for (Outcome outcome : Outcome.values()) {
+                row.put(nameOf(outcome), Value.of(ofCollection[outcome.ordinal()]));
+            }
+            rows.add(row.build());
+        });
+        return new Value.Array(rows);
+    }
+
+    private static String nameOf(Outcome outcome) {
+        return switch (outcome) {
+            case RESTORED -> "restored";
+            case REVERTED -> "reverted";
+            case ALREADY_UNDONE -> "alreadyUndone";
+            case OVERWRITTEN -> "overwrittenSince";
+            case DELETED -> "deletedSince";
+            case EVICTED -> "evictedSince";
+            case TOO_MANY_WRITERS -> "tooManyWriters";
+        };
+    }
+}
