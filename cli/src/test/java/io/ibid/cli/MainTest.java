@@ -69,7 +69,8 @@ class MainTest {
                         "simulate",
                         "status",
                         "subscriptions",
-                        "test");
+                        "test",
+                        "undo");
     }
 
     @ParameterizedTest

@@ -124,7 +124,7 @@ final class UndoReport {
         if (report.get("applied").equals(Value.TRUE)) {
             return "undone in " + documents;
         }
-        return "nothing is written yet. To change " + documents + ", repeat the command with --from "
-                + number(span, "from") + " --to " + number(span, "to") + " --apply";
+        return "nothing is written yet. To change " + documents + ", give the span as --from " + number(span, "from")
+                + " --to " + number(span, "to") + ", and add --apply";
     }
 }

@@ -46,11 +46,12 @@ final class UndoEffects {
         Value.Struct after = plan.result().isTombstone()
                 ? null
                 : plan.result().reading().root().value();
+        boolean isWhole = plan.outcome() == Outcome.RESTORED;
         return Value.Struct.builder()
                 .put("collection", Value.of(plan.key().collection()))
                 .put("id", plan.key().id().value())
-                .put("before", differences(before, after))
-                .put("after", differences(after, before))
+                .put("before", differences(before, isWhole ? null : after))
+                .put("after", differences(after, isWhole ? null : before))
                 .build();
     }
 
