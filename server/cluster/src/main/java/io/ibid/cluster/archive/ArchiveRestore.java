@@ -187,7 +187,7 @@ public final class ArchiveRestore {
 
     /** Returns the path to the state of a database, or null if it has none. Records what the operator must know. */
     private @Nullable ReplayPath pathOf(RestorePlan plan, DatabaseKey database) {
-        ReplayPath.Location location = plan.locate(database);
+        ReplayPath.Location location = plan.locateListed(database);
         if (location.note() != null) {
             notes.add(database.id() + ": " + location.note());
         }

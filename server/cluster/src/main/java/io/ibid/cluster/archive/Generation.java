@@ -36,14 +36,18 @@ record Generation(
         SortedMap<String, byte[]> keys) {
     static final String ID_PATTERN = "\\d{16}-[0-9a-f]{8}";
 
-    /** A position, with the wall clock's time and the {@linkplain ArchiveClock uptime} at which the store had it. */
-    record Bound(Position position, long timeUs, long uptimeUs) {
+    /** A {@link Stamp}, with the {@linkplain ArchiveClock uptime} at which the store had its position. */
+    record Bound(Position position, long timeUs, long uptimeUs, long monotonicMs) {
+        Bound(Position position, long timeUs, long uptimeUs) {
+            this(position, timeUs, uptimeUs, Stamp.NO_READING);
+        }
+
         long write() {
             return position.write();
         }
 
         Stamp stamp() {
-            return new Stamp(position, timeUs);
+            return new Stamp(position, timeUs, monotonicMs);
         }
     }
 
@@ -57,6 +61,11 @@ record Generation(
 
     String run() {
         return lineage.run();
+    }
+
+    /** Returns the run that has made a write. After a kill or a restore, a generation begins with those of earlier runs. */
+    String runOf(long write) {
+        return lineage.at(write - 1).run();
     }
 
     boolean isFormat1() {
@@ -84,8 +93,8 @@ record Generation(
                 .varint(retentionUs)
                 .varint(keys.size());
         keys.forEach((name, content) -> out.text(name).blob(content));
-        start.position().writeTo(out).varint(start.uptimeUs());
-        end.position().writeTo(out).varint(end.uptimeUs());
+        start.position().writeTo(out).varint(start.uptimeUs()).fixed64(start.monotonicMs());
+        end.position().writeTo(out).varint(end.uptimeUs()).fixed64(end.monotonicMs());
         return lineage.writeTo(out).u8(isClosed ? 1 : 0).toByteArray();
     }
 
@@ -101,8 +110,8 @@ record Generation(
         Lineage lineage = Lineage.rootedIn(id);
         boolean isClosed = false;
         if (in.remaining() > 0) {
-            start = new Bound(Position.read(in), start.timeUs(), in.varint());
-            end = new Bound(Position.read(in), end.timeUs(), in.varint());
+            start = new Bound(Position.read(in), start.timeUs(), in.varint(), in.fixed64());
+            end = new Bound(Position.read(in), end.timeUs(), in.varint(), in.fixed64());
             lineage = Lineage.read(in);
             isClosed = in.u8() == 1;
         }

@@ -299,7 +299,7 @@ final class RecordingStorage implements Storage {
     Stamp cut() {
         return get(() -> {
             spool.cut(position);
-            return new Stamp(position, clock.nowUs());
+            return new Stamp(position, clock.nowUs(), ArchiveClock.monotonicMs());
         });
     }
 

@@ -154,7 +154,7 @@ record ReplayPath(History history, List<Stretch> stretches) {
     private Location locateCommit(long commit) {
         for (int index = stretches.size() - 1; index >= 0; index--) {
             Stamp found = generation(index).start().position().commit() <= commit ? lastAt(index, commit) : null;
-            if (found != null) {
+            if (found != null && !isMereResumption(index, found)) {
                 return locate(index, found);
             }
         }
@@ -168,6 +168,22 @@ record ReplayPath(History history, List<Stretch> stretches) {
                         ? ""
                         : "; it has the commits " + from + " to " + to
                                 + (commit < from || commit > to ? "" : ", except those in a gap")));
+    }
+
+    /** Returns whether a state only repeats the end of the stretch before it, which has the exact stamp. */
+    private boolean isMereResumption(int index, Stamp state) {
+        return state.write() == generation(index).start().write()
+                && !generation(index).hasBase()
+                && !followsGap(index);
+    }
+
+    /** Returns the state in which the database was created, if the path begins with that. */
+    @Nullable
+    Location locateCreation() {
+        Generation first = generation(0);
+        return first.hasBase() && first.start().position().changes() == 0
+                ? locate(0, first.start().stamp())
+                : null;
     }
 
     private @Nullable Stamp lastAt(int index, long commit) {

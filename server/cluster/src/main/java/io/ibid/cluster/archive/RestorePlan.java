@@ -23,6 +23,8 @@ final class RestorePlan {
 
     private final Map<DatabaseKey, ReplayPath.Location> locations = new HashMap<>();
 
+    private @Nullable JointTimeSearch timeSearch;
+
     private RestorePlan(Branches branches, ArchiveBranch branch, RestorePoint point, @Nullable String database) {
         this.branches = branches;
         this.branch = branch;
@@ -145,10 +147,17 @@ final class RestorePlan {
                             ? ReplayPath.beginsLater(null)
                             : String.valueOf(damage.getValue().getMessage()));
         }
-        RestorePoint wanted = point instanceof RestorePoint.Commit && !database.equals(leading)
-                ? new RestorePoint.Time(Micros.toInstant(locate(leading).asOfUs()))
-                : point;
-        ReplayPath.Location location = history.pathTo(end).locate(wanted);
+        RestorePoint wanted = point;
+        ReplayPath.Location location;
+        if (point instanceof RestorePoint.Time(Instant time)) {
+            location = atTime(time).locate(database);
+        } else if (point instanceof RestorePoint.Commit && !database.equals(leading)) {
+            Moment moment = momentOfCommit();
+            wanted = new RestorePoint.Time(Micros.toInstant(moment.timeUs()));
+            location = new TimeSearch(history.pathTo(end), moment).run();
+        } else {
+            location = history.pathTo(end).locate(point);
+        }
         Stretch state = location.state();
         if (location.shortfall() != null
                 || state == null
@@ -157,6 +166,38 @@ final class RestorePlan {
         }
         String doubt = whyLaterWritesMayExist(history, end, wanted);
         return doubt == null ? location : location.withShortfall(doubt);
+    }
+
+    private JointTimeSearch atTime(Instant time) {
+        if (timeSearch == null) {
+            Map<DatabaseKey, ReplayPath> paths = new LinkedHashMap<>();
+            branch.ends()
+                    .forEach((key, end) -> paths.put(key, branches.history(key).pathTo(end)));
+            timeSearch = new JointTimeSearch(paths, runs(), Micros.of(time));
+        }
+        return timeSearch;
+    }
+
+    private Moment momentOfCommit() {
+        Stretch state = Objects.requireNonNull(locate(leading).state());
+        Generation generation = state.generation();
+        long write = state.end().write();
+        return new Moment(
+                runs(), write == generation.start().write() ? generation.run() : generation.runOf(write), state.end());
+    }
+
+    private List<String> runs() {
+        return List.copyOf(branches.main().tree().ancestry(branch.run()));
+    }
+
+    /** Locates a database that the restored main one lists. That lists it a moment before it exists. */
+    ReplayPath.Location locateListed(DatabaseKey database) {
+        ReplayPath.Location location = locate(database);
+        Stretch end = branch.ends().get(database);
+        return location.state() != null || end == null
+                ? location
+                : Objects.requireNonNullElse(
+                        branches.history(database).pathTo(end).locateCreation(), location);
     }
 
     /** Returns null if nothing suggests that a database has gone on after the last state that the archive has. */

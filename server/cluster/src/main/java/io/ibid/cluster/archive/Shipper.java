@@ -239,7 +239,7 @@ final class Shipper {
 
     private Generation.Bound boundAt(Stamp state) {
         return new Generation.Bound(
-                state.position(), state.timeUs(), session.clock().uptimeUs());
+                state.position(), state.timeUs(), session.clock().uptimeUs(), state.monotonicMs());
     }
 
     private void publish(Phase.Shipping shipping) {
