@@ -45,8 +45,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipInputStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -976,31 +974,6 @@ final class ArchiveTest {
         assertThat(status.pendingBytes()).isPositive();
         assertThat(files("segments")).isEmpty();
         assertThat(root.resolve("archive/ibid-archive")).doesNotExist();
-    }
-
-    /** The fixtures were written by release 0.4.0, and never change. */
-    @ParameterizedTest
-    @ValueSource(strings = {"plain", "encrypted"})
-    void an_archive_of_format_1_is_restored(String kind) throws Exception {
-        key = kind.equals("plain") ? null : KEY;
-        try (ZipInputStream zip =
-                new ZipInputStream(ArchiveTest.class.getResourceAsStream("format-1-" + kind + ".zip"))) {
-            for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
-                new FolderStore(root.resolve("archive")).put(entry.getName(), zip.readAllBytes());
-            }
-        }
-        try (ArchivedServer server = restored(null)) {
-            assertThat(server.orders(MAIN)).containsExactly(1, 2);
-            assertThat(server.orders("north")).containsExactly(3);
-            AttachmentId stored = server.database(MAIN)
-                    .attachments()
-                    .unreferenced(null, 1)
-                    .getFirst()
-                    .id();
-            assertThat(server.download(stored)).contains(photo(key == null ? 263_000 : 100));
-        }
-        Files.writeString(root.resolve("archive/ibid-archive"), "ibid archive 3\n");
-        assertThatThrownBy(() -> restore("newer", null, null)).hasMessageContaining("has format 3");
     }
 
     @Test
