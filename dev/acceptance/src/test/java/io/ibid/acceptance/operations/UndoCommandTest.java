@@ -123,6 +123,8 @@ class UndoCommandTest {
         assertThat(undo(1, "--from 3 --to 2")).contains("ends before it begins");
         assertThat(undo(1, "--from 2001-01-01T00:00:00Z")).contains("the earliest time");
         assertThat(undo(2, "--from 2 --apply")).contains("--apply needs --to");
+        assertThat(server.send("POST", "/api/v5/undo", KEY, "{\"from\":999}").statusCode())
+                .isEqualTo(400);
         HttpResponse<String> preview = server.send("POST", "/api/v5/undo", KEY, "{\"from\":\"" + from + "\"}");
         assertThat(preview.body()).contains("\"changed\":3", "\"applied\":false");
 

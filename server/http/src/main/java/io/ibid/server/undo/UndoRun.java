@@ -133,6 +133,11 @@ final class UndoRun {
         try {
             begin("fetching");
             return archive.openSpan(from, to);
+        } catch (IbidException e) {
+            // A span outside the archive is the caller's error, and no failure of the server.
+            throw e.code() == ErrorCode.IO_NOT_FOUND
+                    ? new IbidException(ErrorCode.VALIDATION, String.valueOf(e.getMessage()), e)
+                    : e;
         } finally {
             setFetcher(null);
             // An interrupt must not reach the files of the running database.
