@@ -36,7 +36,7 @@ public:
     /// Limits the heap that all databases of the process share. Call this before anything else of the SDK.
     static void set_heap_limit(std::uint64_t bytes);
 
-    /// Returns the release of the library, such as `0.4.0`.
+    /// Returns the release of the library, such as `0.5.0`.
     static std::string get_version();
 
     /// Returns the folder in which relative and default persistence directories lie.

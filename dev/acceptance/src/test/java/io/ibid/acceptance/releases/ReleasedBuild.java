@@ -12,7 +12,8 @@ import java.util.stream.Stream;
 public enum ReleasedBuild {
     V0_1_0("0.1.0", "addb5be1"),
     V0_2_0("0.2.0", "8ffc6b6b"),
-    V0_3_0("0.3.0", "700fd64e");
+    V0_3_0("0.3.0", "700fd64e"),
+    V0_4_0("0.4.0", "1969dfc2a");
 
     private final String version;
     private final String commit;
