@@ -20,6 +20,7 @@ import io.ibid.transfer.message.Printable;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -43,6 +44,9 @@ public final class DoctorCommand implements Callable<Integer> {
     private static final int REQUEST_FAILED = 3;
 
     private static final long RETRY_MS = 250;
+
+    /** Servers up to 0.4.0 do not report this field. */
+    private static final String VERIFICATION_AGE = "archiveVerificationAgeMs";
 
     @Mixin
     private ServerChoice server = new ServerChoice();
@@ -115,6 +119,7 @@ public final class DoctorCommand implements Callable<Integer> {
                     .put("findings", findings.toValue());
             if (backups != null) {
                 List.of("archiveLagMs", "backupAgeMs").forEach(name -> report.put(name, backups.get(name)));
+                report.put(VERIFICATION_AGE, Objects.requireNonNullElse(backups.get(VERIFICATION_AGE), Value.NULL));
             }
             out.println(Printable.json(report.build()));
             return;
@@ -129,8 +134,15 @@ public final class DoctorCommand implements Callable<Integer> {
         if (backups != null) {
             String archive = backups.get("archiveLagMs") instanceof Value.Int(long ms) ? span(ms) + " behind" : "none";
             String backup = backups.get("backupAgeMs") instanceof Value.Int(long ms) ? span(ms) + " ago" : "none";
-            out.println("Archive: " + archive + ". Last backup: " + backup + ".");
+            out.println("Archive: " + archive + "." + verification(backups) + " Last backup: " + backup + ".");
         }
+    }
+
+    private static String verification(Value.Struct backups) {
+        if (backups.get(VERIFICATION_AGE) instanceof Value.Int(long ms)) {
+            return " Last verified: " + span(ms) + " ago.";
+        }
+        return backups.get("archiveLagMs") instanceof Value.Int ? " Last verified: never." : "";
     }
 
     private static String span(long milliseconds) {

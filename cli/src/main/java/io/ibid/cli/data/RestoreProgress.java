@@ -43,6 +43,7 @@ final class RestoreProgress implements RestoreListener, AutoCloseable {
             case LOAD -> "loading the base of " + database;
             case REPLAY -> "replaying the writes of " + database;
             case CHECK -> "checking " + database;
+            case VERIFY -> "reading the segments of " + database;
         };
     }
 

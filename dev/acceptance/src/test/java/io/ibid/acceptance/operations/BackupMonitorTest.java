@@ -4,6 +4,7 @@ import static io.ibid.acceptance.operations.RunningServer.KEY;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.cli.Main;
+import io.ibid.server.database.DatabaseArchive.Verification;
 import io.ibid.testkit.Wait;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -63,6 +64,34 @@ class BackupMonitorTest {
                     .endsWith("Last backup: 23 hours ago.");
             assertThat(doctor(server, "--ignore", "no_archive")).startsWith("0 ");
             assertThat(server.get("/metrics", KEY).body()).contains(AGE + "82800.0");
+        }
+    }
+
+    @Test
+    void no_fault_of_an_archive_leaves_all_well() throws Exception {
+        StubArchive archive = new StubArchive();
+        try (RunningServer server =
+                new RunningServer(folder, options -> archive.addTo(options).clock(InstantSource.fixed(NIGHT)))) {
+            server.database.sync().start(List.of("127.0.0.1:0"), List.of());
+            assertThat(doctor(server)).startsWith("0 All is well").contains("Last verified: never.");
+
+            Instant verified = NIGHT.minus(Duration.ofHours(80));
+            archive.report(List.of("Another server has written."), "DELETE is denied", "it keeps versions",
+                    new Verification(verified, List.of("the segment 7 is missing"), true, "GET is denied"));
+            assertThat(doctor(server))
+                    .startsWith("1 ")
+                    .doesNotContain("All is well")
+                    .contains("archive_damaged", "the segment 7 is missing", "check --archive")
+                    .contains("archive_forked", "Another server has written.", "--archive-abandon ID")
+                    .contains("archive_expiry_failing", "DELETE is denied", "archive_store", "it keeps versions")
+                    .contains("archive_unverified", "GET is denied", "Last verified: 80 hours ago.");
+            assertThat(server.get("/metrics", KEY).body())
+                    .contains(
+                            "ibid_server_archive_damaged_objects{database=\"demo\"} 1.0",
+                            "ibid_server_archive_other_branches{database=\"demo\"} 1.0",
+                            "ibid_server_archive_expiry_failing{database=\"demo\"} 1.0",
+                            "ibid_server_archive_store_misconfigured{database=\"demo\"} 1.0",
+                            "ibid_server_archive_verification_age_seconds{database=\"demo\"} 288000.0");
         }
     }
 

@@ -77,6 +77,13 @@ public enum Cause {
             "Connect the devices that created them. system:missing_attachments lists them with their documents; remove the tokens of those that are lost."),
     NO_ARCHIVE("Start the server with --archive, on another disk or in S3."),
     ARCHIVE_BEHIND("Make the archive writable, and fast enough. It then catches up by itself."),
+    ARCHIVE_DAMAGED(
+            "The server writes a new base by itself. Run ibid check --archive to see which times are lost, and find out what has changed the object. If you have a copy of it, put that back and restart the server. Otherwise this finding ends when those times expire."),
+    ARCHIVE_FORKED(
+            "Stop the other server, and look at its changes with ibid restore --archive and --branch ID. Then start this server with --archive-abandon ID."),
+    ARCHIVE_EXPIRY_FAILING("Let the server list and delete the archive's objects. It tries again within an hour."),
+    ARCHIVE_UNVERIFIED("Let the server list and read the archive's objects, and run ibid check --archive."),
+    ARCHIVE_STORE("Change the bucket as the message says."),
     DOCUMENTS_SET_ASIDE("system:sync_degradations lists the documents, each with its remedy."),
     DATA_LOST("Read system:losses, enter lost work again, and then dismiss the rows with DELETE FROM system:losses.");
 

@@ -108,7 +108,7 @@ public final class ArchiveRestore {
         }
     }
 
-    private static ClusterKey keyOf(Marker marker, @Nullable EncryptionKey given) {
+    static ClusterKey keyOf(Marker marker, @Nullable EncryptionKey given) {
         if (marker.keyId().isEmpty()) {
             return Marker.sealingKey(null);
         }

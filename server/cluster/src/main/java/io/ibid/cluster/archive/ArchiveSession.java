@@ -6,7 +6,7 @@ import java.util.concurrent.Executor;
  * What the databases of one run of a server have in common.
  *
  * @param timeline the store id of the main database
- * @param upkeep runs the retention and the checks of chains, one at a time
+ * @param upkeep runs the retention, the checks of chains and their verification, one at a time
  */
 record ArchiveSession(
         ArchiveSettings settings,

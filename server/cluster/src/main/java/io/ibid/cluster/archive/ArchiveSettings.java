@@ -73,7 +73,11 @@ public record ArchiveSettings(
 
     /** Returns the time between two runs of the retention, and between two checks of the chain of a busy database. */
     long upkeepIntervalUs() {
-        return Math.min(TimeUnit.HOURS.toMicros(1), retentionUs() / 4);
+        return upkeepIntervalUs(retentionUs());
+    }
+
+    static long upkeepIntervalUs(long retentionUs) {
+        return Math.min(TimeUnit.HOURS.toMicros(1), retentionUs / 4);
     }
 
     long retentionUs() {

@@ -40,6 +40,7 @@ final class Archiver implements DatabaseArchive, AutoCloseable {
     private final RecordingStorage storage;
     private final Progress progress;
     private final Shipper shipper;
+    private final ChainVerifier verifier;
     private final Thread thread;
     private final Semaphore wakeUps = new Semaphore(0);
     private final AtomicBoolean isClosing = new AtomicBoolean();
@@ -77,7 +78,9 @@ final class Archiver implements DatabaseArchive, AutoCloseable {
                 oldest == null ? session.clock().nowUs() : oldest.timeUs(),
                 main == null ? null : main.progress,
                 session.clock());
-        this.shipper = new Shipper(session, supervisor, database, storage, progress, () -> isCancelled, this::wake);
+        VerificationLog log = new VerificationLog(scratch.resolveSibling("verified"), destination.location());
+        this.shipper = new Shipper(session, supervisor, database, storage, progress, log, () -> isCancelled, this::wake);
+        this.verifier = new ChainVerifier(session, key(), log, shipper::newestChain, () -> isCancelled);
         this.thread =
                 Thread.ofPlatform().daemon().name("ibid-archive-" + databaseId).unstarted(this::run);
     }
@@ -179,7 +182,11 @@ final class Archiver implements DatabaseArchive, AutoCloseable {
                 outage == null ? failure() : outage,
                 session.run(),
                 supervisor.otherBranches(),
-                expiry.failure());
+                expiry.failure(), destination.advice(), verifier.status());
+    }
+
+    ChainVerifier verifier() {
+        return verifier;
     }
 
     @Override

@@ -68,6 +68,9 @@ public final class ContinuousArchive implements Archive, StoreRecorder, AutoClos
 
     private @Nullable Started started;
 
+    /** Null until the archiving starts, and after it has ended. */
+    private volatile @Nullable VerificationSchedule verification;
+
     /** False until the server has opened its databases. Only then can their place in the archive be judged. */
     private boolean isArchiving;
 
@@ -192,6 +195,12 @@ public final class ContinuousArchive implements Archive, StoreRecorder, AutoClos
         long intervalUs = settings.upkeepIntervalUs();
         Future<?> unusedUpkeep = upkeep.scheduleWithFixedDelay(
                 shared.expiry()::run, Math.min(FIRST_RETENTION_US, intervalUs), intervalUs, TimeUnit.MICROSECONDS);
+        VerificationSchedule schedule = new VerificationSchedule(
+                shared.session(), () -> archivers.stream().map(Archiver::verifier).toList());
+        long sliceGapMs = VerificationSchedule.TICK_MS;
+        Future<?> unusedVerification =
+                upkeep.scheduleWithFixedDelay(schedule::tick, sliceGapMs, sliceGapMs, TimeUnit.MILLISECONDS);
+        verification = schedule;
         isArchiving = true;
         begin(archivers);
     }
@@ -227,6 +236,11 @@ public final class ContinuousArchive implements Archive, StoreRecorder, AutoClos
     @Override
     public void close() {
         watch.shutdown();
+        VerificationSchedule schedule = verification;
+        verification = null;
+        if (schedule != null) {
+            upkeep.execute(schedule::close);
+        }
         upkeep.shutdown();
         destination.close();
     }

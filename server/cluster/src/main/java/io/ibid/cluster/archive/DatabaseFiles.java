@@ -54,6 +54,11 @@ record DatabaseFiles(SealedFiles files, DatabaseKey key) {
         return !list(BASES, generation).isEmpty() || !list(SEGMENTS, generation).isEmpty();
     }
 
+    /** Returns whether nothing is left of a generation. */
+    boolean isGone(String generation) {
+        return !hasDescriptor(generation) && !hasObjects(generation);
+    }
+
     void delete(String kind, String generation) {
         files.deleteIf(name(kind, generation) + "/", any -> true);
     }

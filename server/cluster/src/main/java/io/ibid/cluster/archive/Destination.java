@@ -70,6 +70,12 @@ final class Destination implements AutoCloseable {
         return store.outage();
     }
 
+    /** Returns what the operator should change about the store, or null. */
+    @Nullable
+    String advice() {
+        return store.advice();
+    }
+
     /** Closes the circuit breaker if an outage is over. */
     void probe() {
         store.probe(Marker.NAME);

@@ -12,7 +12,9 @@ public interface RestoreListener {
         LOAD,
         /** Counts the writes after the base. */
         REPLAY,
-        CHECK
+        CHECK,
+        /** Counts the segments of one generation. Only an {@link ArchiveCheck} has this step. */
+        VERIFY
     }
 
     /** @param total 0 for a step that counts nothing */

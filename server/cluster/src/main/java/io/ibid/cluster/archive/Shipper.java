@@ -22,7 +22,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Decides what one database uploads: the spool's files as segments, a base after a gap and at intervals, and the
  * descriptor of its generation. A round that fails can be repeated. It needs neither the database's loop nor its write
- * lock, so a writer may wait for it. Confined to the archiver's thread, but any thread may call {@link #lastBase}, and
+ * lock, so a writer may wait for it. Confined to the archiver's thread, but any thread may call {@link #lastBase} and
+ * {@link #newestChain}, and
  * the checks of the chain run on the archive's upkeep thread.
  */
 final class Shipper {
@@ -84,12 +85,14 @@ final class Shipper {
     private final Blobs blobs;
     private final RecordingStorage storage;
     private final Progress progress;
+    private final VerificationLog log;
     private final BooleanSupplier isCancelled;
     private final Runnable wake;
     private final DatabaseFiles files;
 
     private Phase phase;
     private volatile @Nullable Instant lastBase;
+    private volatile @Nullable ChainEnd newestChain;
     private @Nullable String baseFailure;
     private long backoffUs = FIRST_BACKOFF_US;
     private long archivedKeysMs;
@@ -109,6 +112,7 @@ final class Shipper {
             HostedDatabase database,
             RecordingStorage storage,
             Progress progress,
+            VerificationLog log,
             BooleanSupplier isCancelled,
             Runnable wake) {
         this.session = session;
@@ -118,6 +122,7 @@ final class Shipper {
         this.blobs = FileBlobs.inDatabase(database.open().directory(), cipher);
         this.storage = storage;
         this.progress = progress;
+        this.log = log;
         this.isCancelled = isCancelled;
         this.wake = wake;
         this.files = session.destination().filesOf(new DatabaseKey(database.id(), database.generation()), isCancelled);
@@ -146,6 +151,9 @@ final class Shipper {
             case Phase.NeedsBase needsBase -> {}
         }
         if (phase instanceof Phase.Shipping shipping) {
+            replaceDamagedChain(shipping);
+        }
+        if (phase instanceof Phase.Shipping shipping) {
             ship(shipping, isLast);
         }
         if (phase instanceof Phase.Shipping shipping && !isLast) {
@@ -169,13 +177,14 @@ final class Shipper {
     private void resume(Spool.Shipped shipped) {
         claim();
         Generation base = files.baseOf(shipped.generation());
+        ChainEnd chain = new ChainEnd(base == null ? "" : base.id(), shipped.generation(), shipped.write());
         if (base == null) {
-            onArchiveLost(null, "the base of the generation " + shipped.generation() + " is missing");
+            onArchiveLost(null, chain, "the base of the generation " + shipped.generation() + " is missing");
             return;
         }
         // An older copy of the archive has the base but not the last segment. No restore could pass that hole.
         if (!shipped.segment().isEmpty() && !files.files().exists(shipped.segment())) {
-            onArchiveLost(base, "the segment " + shipped.segment() + " is missing");
+            onArchiveLost(base, chain, "the segment " + shipped.segment() + " is missing");
             return;
         }
         begin(shipped.generation(), new Stamp(shipped.position(), shipped.timeUs()), base);
@@ -244,6 +253,12 @@ final class Shipper {
 
     private void publish(Phase.Shipping shipping) {
         session.survey().onArchived(files.key(), new Stretch(shipping.generation, shipping.reached));
+        newestChain = shipping.base == null ? null : chainOf(shipping);
+    }
+
+    private static ChainEnd chainOf(Phase.Shipping shipping) {
+        return new ChainEnd(
+                shipping.base == null ? "" : shipping.base.id(), shipping.generation.id(), shipping.reached.write());
     }
 
     /** A write that has waited for the archive must stay restorable after a power cut. */
@@ -274,6 +289,7 @@ final class Shipper {
             writeDescriptor(shipping, shipping.reached, true, false);
             shipping.upload = null;
             shipping.base = shipping.generation;
+            publish(shipping);
             // A check of the new chain replaces a running one. The segments that followed meanwhile are part of both.
             shipping.check = null;
             chainCheckedMs = NEVER;
@@ -447,7 +463,7 @@ final class Shipper {
         String id = shipping.generation.id();
         boolean isThere = files.hasDescriptor(id);
         if (!isThere) {
-            onArchiveLost(shipping.base, "the descriptor " + files.name(DatabaseFiles.DESCRIPTORS, id) + " is missing");
+            onArchiveLost(shipping.base, chainOf(shipping), "the descriptor " + files.name(DatabaseFiles.DESCRIPTORS, id) + " is missing");
             rewriteLostDescriptor(shipping.generation);
         }
         return isThere;
@@ -474,7 +490,7 @@ final class Shipper {
                         files.id(),
                         check.exceptionNow().getMessage());
             } else {
-                check.resultNow().ifPresent(cause -> onArchiveLost(shipping.base, cause));
+                check.resultNow().ifPresent(cause -> onArchiveLost(shipping.base, chainOf(shipping), cause));
             }
         } else if (check == null
                 && shipping.base != null
@@ -500,14 +516,27 @@ final class Shipper {
         return loss;
     }
 
+    /** Begins a new base if the verification has found damage in the chain that the segments continue. */
+    private void replaceDamagedChain(Phase.Shipping shipping) {
+        Generation base = shipping.base;
+        log.damages().stream()
+                .filter(damage -> base != null && damage.chain().base().equals(base.id()))
+                .findFirst()
+                .ifPresent(damage -> onArchiveLost(base, damage.chain(), damage.problem()));
+    }
+
     /** @param base the base of the broken chain, from whose time the lag then counts; null if there is none */
-    private void onArchiveLost(@Nullable Generation base, String cause) {
+    private void onArchiveLost(@Nullable Generation base, ChainEnd chain, String cause) {
         claim(); // fails if the whole archive is gone, so that the spool is kept for its return
         LOG.warn(
                 "The archive {} cannot restore the database {}, and gets a new base: {}",
                 session.destination().location(),
                 files.id(),
                 cause);
+        // A first base that is lost during its upload has restored nothing, and a new location has lost nothing.
+        if (base != null || (phase instanceof Phase.Resuming && !files.isGone(chain.generation()))) {
+            log.add(new VerificationLog.Damage(chain, cause));
+        }
         lastBase = null;
         progress.reset(base == null ? session.clock().nowUs() : base.start().timeUs());
         needBase();
@@ -528,6 +557,7 @@ final class Shipper {
     private void needBase() {
         close();
         phase = new Phase.NeedsBase();
+        newestChain = null;
         storage.abandonSpool();
     }
 
@@ -560,6 +590,12 @@ final class Shipper {
     @Nullable
     Instant lastBase() {
         return lastBase;
+    }
+
+    /** Returns the end of what the segments have reached, or null while that has no complete base. */
+    @Nullable
+    ChainEnd newestChain() {
+        return newestChain;
     }
 
     /** Releases the snapshot of a base. */

@@ -16,12 +16,13 @@ import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
-import java.util.List;
+import java.util.stream.Stream;
+import java.time.Instant;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports what a lost disk would lose: the lag of each database's archive and the age of its last backup, as metrics
+ * Reports what a lost disk would lose: the lag and the faults of each database's archive, and the age of its last backup, as metrics
  * and at {@code GET /api/v5/backup-status}. A peer and a server of a cluster report nothing, because their disk is not
  * the only home of their data. Thread-safe.
  */
@@ -55,7 +56,7 @@ public final class BackupMonitor {
     private void addMeters(MeterRegistry registry, HostedDatabase database, LastBackup last) {
         gauge(registry, database, "backup.age.seconds", "Age of the last backup; +Inf if there is none.", () -> {
             LastBackup.Entry backup = last.get();
-            return backup == null ? Double.POSITIVE_INFINITY : ageMs(backup) / 1e3;
+            return backup == null ? Double.POSITIVE_INFINITY : ageMs(backup.time()) / 1e3;
         });
         if (archives != null) {
             DatabaseArchive archive = archives.of(database);
@@ -71,7 +72,24 @@ public final class BackupMonitor {
                     "archive.failing",
                     "1 if the last attempt to write the archive has failed.",
                     () -> archive.status().error() == null ? 0 : 1);
+            addHealthMeters(registry, database, archive);
         }
+    }
+
+    private void addHealthMeters(MeterRegistry registry, HostedDatabase database, DatabaseArchive archive) {
+        gauge(registry, database, "archive.damaged.objects", "Damaged or missing objects that the server has found.",
+                () -> archive.status().verification().damage().size());
+        gauge(registry, database, "archive.verification.age.seconds",
+                "Time since the newest state was read back intact; +Inf if it never was.", () -> {
+                    Instant verified = archive.status().verification().time();
+                    return verified == null ? Double.POSITIVE_INFINITY : ageMs(verified) / 1e3;
+                });
+        gauge(registry, database, "archive.expiry.failing", "1 if the last attempt to delete expired objects has failed.",
+                () -> archive.status().expiryError() == null ? 0 : 1);
+        gauge(registry, database, "archive.other.branches", "Other servers that write to the archive, or have left changes there.",
+                () -> archive.status().otherBranches().size());
+        gauge(registry, database, "archive.store.misconfigured", "1 if a setting of the bucket needs a change.",
+                () -> archive.status().advice() == null ? 0 : 1);
     }
 
     /** Adds a gauge, which is removed with the database's other meters. */
@@ -101,18 +119,22 @@ public final class BackupMonitor {
         LastBackup.Entry backup = lastBackups.of(database).get();
         DatabaseArchive.Status archive =
                 archives == null ? null : archives.of(database).status();
-        Finding finding = !isSingleServer ? null : archive == null ? unprotected(database, backup) : behind(archive);
+        Stream<Finding> findings = !isSingleServer
+                ? Stream.empty()
+                : archive == null ? Stream.ofNullable(unprotected(database, backup)) : findingsOf(archive);
+        Instant verified = archive == null ? null : archive.verification().time();
         exchange.sendJson(
                 200,
-                Value.Struct.builder(4)
+                Value.Struct.builder(5)
                         .put("monitored", Value.of(isSingleServer))
-                        .put("backupAgeMs", backup == null ? Value.NULL : Value.of(ageMs(backup)))
+                        .put("backupAgeMs", backup == null ? Value.NULL : Value.of(ageMs(backup.time())))
                         .put(
                                 "archiveLagMs",
                                 archive == null
                                         ? Value.NULL
                                         : Value.of(archive.lag().toMillis()))
-                        .put("findings", new Value.Array(finding == null ? List.of() : List.of(finding.row())))
+                        .put("archiveVerificationAgeMs", verified == null ? Value.NULL : Value.of(ageMs(verified)))
+.put("findings", new Value.Array(findings.<Value>map(Finding::row).toList()))
                         .build());
     }
 
@@ -127,6 +149,30 @@ public final class BackupMonitor {
         return new Finding(Cause.NO_ARCHIVE, "This server has no archive, so a lost disk can lose " + exposed + ".");
     }
 
+    private static Stream<Finding> findingsOf(DatabaseArchive.Status archive) {
+        Stream.Builder<Finding> findings = Stream.builder();
+        Stream.ofNullable(behind(archive)).forEach(findings);
+        DatabaseArchive.Verification verification = archive.verification();
+        for (String damage : verification.damage()) {
+            findings.add(new Finding(Cause.ARCHIVE_DAMAGED, "Some states cannot be restored from the archive: " + damage + "."));
+        }
+        for (String branch : archive.otherBranches()) {
+            findings.add(new Finding(Cause.ARCHIVE_FORKED, branch + " This server's branch is " + archive.branch() + "."));
+        }
+        if (archive.expiryError() != null) {
+            findings.add(new Finding(Cause.ARCHIVE_EXPIRY_FAILING,
+                    "Expired data stays in the archive, erased data included (" + archive.expiryError() + ")."));
+        }
+        if (verification.isOverdue()) {
+            findings.add(new Finding(Cause.ARCHIVE_UNVERIFIED,
+                    "The verification of the archive is overdue" + (verification.error() == null ? "." : " (" + verification.error() + ").")));
+        }
+        if (archive.advice() != null) {
+            findings.add(new Finding(Cause.ARCHIVE_STORE, "The archive's store needs a change: " + archive.advice()));
+        }
+        return findings.build();
+    }
+
     private static @Nullable Finding behind(DatabaseArchive.Status archive) {
         String failure = archive.error();
         if (failure == null && !ARCHIVE_LAG_MS.isExceededBy(archive.lag().toMillis())) {
@@ -138,7 +184,7 @@ public final class BackupMonitor {
                 : new Finding(Cause.ARCHIVE_BEHIND, lag + ", and cannot be written (" + failure + ").");
     }
 
-    private long ageMs(LastBackup.Entry backup) {
-        return Math.max(0, Duration.between(backup.time(), clock.instant()).toMillis());
+    private long ageMs(Instant time) {
+        return Math.max(0, Duration.between(time, clock.instant()).toMillis());
     }
 }

@@ -21,6 +21,7 @@ public interface DatabaseArchive {
      * @param otherBranches a sentence for each other server that writes to the archive, or has left changes there which
      *     this one lacks and has not abandoned
      * @param expiryError why the deletion of what has expired fails at present
+     * @param advice what the operator should change about the store
      */
     record Status(
             String location,
@@ -30,7 +31,21 @@ public interface DatabaseArchive {
             @Nullable String error,
             String branch,
             List<String> otherBranches,
-            @Nullable String expiryError) {}
+            @Nullable String expiryError,
+            @Nullable String advice,
+            Verification verification) {}
+
+    /**
+     * What the server has found by reading its archive back.
+     *
+     * @param time when the newest state was last found intact; null if never
+     * @param damage a sentence for each damaged or missing object, until that is repaired or has expired
+     * @param isOverdue whether several verifications in a row have been missed
+     * @param error why the latest attempt could not read the archive
+     */
+    record Verification(@Nullable Instant time, List<String> damage, boolean isOverdue, @Nullable String error) {
+        public static final Verification NONE = new Verification(null, List.of(), false, null);
+    }
 
     /**
      * Archives the writes so far without the usual delay.

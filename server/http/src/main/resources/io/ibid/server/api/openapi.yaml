@@ -1877,6 +1877,7 @@ components:
       required: [monitored, backupAgeMs, archiveLagMs, findings]
       properties:
         monitored: {type: boolean, description: 'False on a peer and in a cluster, which report nothing.'}
+        archiveVerificationAgeMs: {type: integer, format: int64, nullable: true, description: The time since the archive was last read back intact.}
         backupAgeMs: {type: integer, format: int64, nullable: true, description: The time since the server last sent a complete backup; null if it never has.}
         archiveLagMs: {type: integer, format: int64, nullable: true, description: The age of the oldest write that is not archived; null without an archive.}
         findings: {type: array, items: *object, description: In the form of the rows of `system:sync_diagnosis`.}
