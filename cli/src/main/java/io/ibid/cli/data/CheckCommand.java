@@ -3,30 +3,30 @@ package io.ibid.cli.data;
 import io.ibid.cli.options.DataFolder;
 import io.ibid.cli.options.EncryptionOption;
 import io.ibid.cli.options.FormatOption;
+import io.ibid.cli.options.S3Options;
+import io.ibid.cli.terminal.Console;
+import io.ibid.cluster.archive.ArchiveCheck;
+import io.ibid.cluster.objects.store.ObjectStore;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.store.check.Finding;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
+import io.ibid.peer.runtime.folder.FileTree;
 import io.ibid.peer.runtime.folder.Inspection;
 import io.ibid.peer.runtime.folder.Salvage;
 import io.ibid.transfer.message.CommandFailure;
 import io.ibid.transfer.message.Count;
+import io.ibid.transfer.message.FileErrors;
 import io.ibid.transfer.message.Printable;
+import java.io.IOException;
+import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.io.IOException;
-import java.io.PrintWriter;
+import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import io.ibid.cli.options.S3Options;
-import io.ibid.cli.terminal.Console;
-import io.ibid.cluster.archive.ArchiveCheck;
-import io.ibid.cluster.objects.store.ObjectStore;
-import io.ibid.peer.runtime.folder.FileTree;
-import io.ibid.transfer.message.FileErrors;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -47,20 +47,27 @@ import picocli.CommandLine.Spec;
                     + " an object is damaged or missing."
         },
         footerHeading = "%nExample:%n",
-        footer = {"  ./ibid check --data ./phone", "  ./ibid check --data ./phone --salvage", "  ./ibid check --archive /mnt/archive"})
+        footer = {
+            "  ./ibid check --data ./phone",
+            "  ./ibid check --data ./phone --salvage",
+            "  ./ibid check --archive /mnt/archive"
+        })
 public final class CheckCommand implements Callable<Integer> {
-    @Option(
-            names = "--data",
-            paramLabel = "DIR",
-            description = "The data folder, or an app's persistence directory.")
+    @Option(names = "--data", paramLabel = "DIR", description = "The data folder, or an app's persistence directory.")
     private @Nullable String data;
 
-    @Option(names = "--archive", paramLabel = "DIR|URL",
-            description = "In place of a data folder, the folder or s3://BUCKET[/PREFIX] that serve --archive has written.")
+    @Option(
+            names = "--archive",
+            paramLabel = "DIR|URL",
+            description =
+                    "In place of a data folder, the folder or s3://BUCKET[/PREFIX] that serve --archive has written.")
     private @Nullable String archive;
 
-    @Option(names = "--temp-dir", paramLabel = "DIR",
-            description = "Where --archive builds each database for a moment. It needs room for the largest database and its base. Default: the system's temporary folder.")
+    @Option(
+            names = "--temp-dir",
+            paramLabel = "DIR",
+            description =
+                    "Where --archive builds each database for a moment. It needs room for the largest database and its base. Default: the system's temporary folder.")
     private @Nullable Path tempDir;
 
     @Option(
@@ -103,17 +110,21 @@ public final class CheckCommand implements Callable<Integer> {
 
     private void checkArchive(String location) {
         if (salvage || spec.commandLine().getParseResult().hasMatchedOption("--database")) {
-            throw CommandFailure.usage("--salvage and --database need --data; an archive is checked as a whole, and never changed");
+            throw CommandFailure.usage(
+                    "--salvage and --database need --data; an archive is checked as a whole, and never changed");
         }
         ArchiveCheck.Report report = verify(location);
         PrintWriter out = spec.commandLine().getOut();
         new ArchiveCheckPrinter(out, format.isJson()).print(report);
         if (!report.damages().isEmpty()) {
-            throw CommandFailure.failure("the archive " + location + " is damaged: " + Count.of(report.damages().size(), "fault")
-                    + "; put the objects back from a copy if you have one. If a newest state is lost and its server still has the data, move the damaged object away and restart that server, which then writes a new base");
+            throw CommandFailure.failure(
+                    "the archive " + location + " is damaged: "
+                            + Count.of(report.damages().size(), "fault")
+                            + "; put the objects back from a copy if you have one. If a newest state is lost and its server still has the data, move the damaged object away and restart that server, which then writes a new base");
         }
         if (report.coverage().stream().allMatch(database -> database.spans().isEmpty())) {
-            throw CommandFailure.failure("the archive " + location + " has no complete base, so nothing can be restored");
+            throw CommandFailure.failure(
+                    "the archive " + location + " has no complete base, so nothing can be restored");
         }
         if (!format.isJson()) {
             out.println("the archive " + location + " has no damage");
@@ -130,7 +141,8 @@ public final class CheckCommand implements Callable<Integer> {
         } catch (IbidException e) {
             throw CommandFailure.failure("cannot check the archive " + location + ": " + e.getMessage());
         } catch (IOException e) {
-            throw CommandFailure.failure("cannot check the archive " + location + " in " + scratch + ": " + FileErrors.reason(e));
+            throw CommandFailure.failure(
+                    "cannot check the archive " + location + " in " + scratch + ": " + FileErrors.reason(e));
         } finally {
             FileTree.delete(scratch);
             Runtime.getRuntime().removeShutdownHook(cleanup);
@@ -142,7 +154,8 @@ public final class CheckCommand implements Callable<Integer> {
         try {
             return Files.createTempDirectory(Files.createDirectories(parent), "ibid-check-");
         } catch (IOException e) {
-            throw CommandFailure.failure("cannot create a folder in " + parent + ": " + FileErrors.reason(e) + "; choose another with --temp-dir");
+            throw CommandFailure.failure("cannot create a folder in " + parent + ": " + FileErrors.reason(e)
+                    + "; choose another with --temp-dir");
         }
     }
 

@@ -76,7 +76,10 @@ class BackupMonitorTest {
             assertThat(doctor(server)).startsWith("0 All is well").contains("Last verified: never.");
 
             Instant verified = NIGHT.minus(Duration.ofHours(80));
-            archive.report(List.of("Another server has written."), "DELETE is denied", "it keeps versions",
+            archive.report(
+                    List.of("Another server has written."),
+                    "DELETE is denied",
+                    "it keeps versions",
                     new Verification(verified, List.of("the segment 7 is missing"), true, "GET is denied"));
             assertThat(doctor(server))
                     .startsWith("1 ")
@@ -92,6 +95,10 @@ class BackupMonitorTest {
                             "ibid_server_archive_expiry_failing{database=\"demo\"} 1.0",
                             "ibid_server_archive_store_misconfigured{database=\"demo\"} 1.0",
                             "ibid_server_archive_verification_age_seconds{database=\"demo\"} 288000.0");
+
+            assertThat(doctor(server)).doesNotContain("Other databases");
+            server.send("POST", "/api/v5/databases", KEY, "{\"id\": \"north\"}");
+            assertThat(doctor(server)).contains("Other databases of this server with a damaged archive: 1.");
         }
     }
 

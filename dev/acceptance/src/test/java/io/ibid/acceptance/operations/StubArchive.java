@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /** An archive that stores nothing, and reports the status that a test chooses. */
 final class StubArchive implements Archive, DatabaseArchive {
-    private volatile Status status = new Status("stub", Duration.ZERO, null, 0, null, "stub", List.of(), null, null, Verification.NONE);
+    private volatile Status status =
+            new Status("stub", Duration.ZERO, null, 0, null, "stub", List.of(), null, null, Verification.NONE);
 
     ServerOptions addTo(ServerOptions options) {
         return options.archive(this);
@@ -33,11 +34,17 @@ final class StubArchive implements Archive, DatabaseArchive {
     }
 
     void report(long lagMs, @Nullable String error) {
-        status = new Status("stub", Duration.ofMillis(lagMs), null, 0, error, "stub", List.of(), null, null, Verification.NONE);
+        status = new Status(
+                "stub", Duration.ofMillis(lagMs), null, 0, error, "stub", List.of(), null, null, Verification.NONE);
     }
 
-    void report(List<String> otherBranches, @Nullable String expiryError, @Nullable String advice, Verification verification) {
-        status = new Status("stub", Duration.ZERO, null, 0, null, "stub", otherBranches, expiryError, advice, verification);
+    void report(
+            List<String> otherBranches,
+            @Nullable String expiryError,
+            @Nullable String advice,
+            Verification verification) {
+        status = new Status(
+                "stub", Duration.ZERO, null, 0, null, "stub", otherBranches, expiryError, advice, verification);
     }
 
     @Override

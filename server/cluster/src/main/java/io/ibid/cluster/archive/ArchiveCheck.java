@@ -37,7 +37,11 @@ public final class ArchiveCheck {
     private static final int ATTEMPTS = 3;
 
     /** Consecutive states that can be restored. A commit is null if an archive of format 1 does not name it. */
-    public record Span(Instant from, @Nullable Long fromCommit, Instant to, @Nullable Long toCommit) {}
+    public record Span(
+            Instant from,
+            @Nullable Long fromCommit,
+            Instant to,
+            @Nullable Long toCommit) {}
 
     /**
      * One database in one branch.
@@ -57,7 +61,11 @@ public final class ArchiveCheck {
     private record Suspect(DatabaseFiles.Owner owner, Damage damage) {}
 
     /** The newest state of a database in a tip, and why its build has failed, if so. */
-    private record Built(ArchiveBranch tip, DatabaseKey database, ReplayPath path, @Nullable String failure) {
+    private record Built(
+            ArchiveBranch tip,
+            DatabaseKey database,
+            ReplayPath path,
+            @Nullable String failure) {
         boolean hasBase() {
             return path.isRestorable(path.stretches().size() - 1);
         }
@@ -117,7 +125,8 @@ public final class ArchiveCheck {
         List<Built> builds = new ArrayList<>();
         for (ArchiveBranch tip : branches.tips()) {
             for (var end : tip.ends().entrySet()) {
-                builds.add(build(tip, end.getKey(), branches.history(end.getKey()).pathTo(end.getValue())));
+                builds.add(
+                        build(tip, end.getKey(), branches.history(end.getKey()).pathTo(end.getValue())));
             }
         }
         for (History history : branches.histories()) {
@@ -236,8 +245,8 @@ public final class ArchiveCheck {
         String run = built.tip().run();
         Set<DatabaseKey> catalog = catalogs.get(run);
         boolean isDropped = catalog != null && !catalog.contains(database);
-        coverage.add(new Coverage(
-                run, database.id(), isDropped, spans.spans(), built.hasBase() && built.failure() == null));
+        coverage.add(
+                new Coverage(run, database.id(), isDropped, spans.spans(), built.hasBase() && built.failure() == null));
         String cost = "the newest state of the branch " + run + " cannot be restored";
         if (built.failure() != null && spans.includesNewest()) {
             suspect(database, baseOf(built).generation(), built.failure(), cost);
@@ -254,8 +263,8 @@ public final class ArchiveCheck {
                         database,
                         generation.id(),
                         ChainCheck.damageIn(history.files().missingDescriptor(previous)),
-                        String.valueOf(spans.lossAt(
-                                generation.id(), generation.start().write())));
+                        String.valueOf(
+                                spans.lossAt(generation.id(), generation.start().write())));
             }
         }
         Generation first = path.generation(path.chainStart(path.stretches().size() - 1));

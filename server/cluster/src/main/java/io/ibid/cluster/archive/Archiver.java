@@ -79,7 +79,8 @@ final class Archiver implements DatabaseArchive, AutoCloseable {
                 main == null ? null : main.progress,
                 session.clock());
         VerificationLog log = new VerificationLog(scratch.resolveSibling("verified"), destination.location());
-        this.shipper = new Shipper(session, supervisor, database, storage, progress, log, () -> isCancelled, this::wake);
+        this.shipper =
+                new Shipper(session, supervisor, database, storage, progress, log, () -> isCancelled, this::wake);
         this.verifier = new ChainVerifier(session, key(), log, shipper::newestChain, () -> isCancelled);
         this.thread =
                 Thread.ofPlatform().daemon().name("ibid-archive-" + databaseId).unstarted(this::run);
@@ -182,7 +183,9 @@ final class Archiver implements DatabaseArchive, AutoCloseable {
                 outage == null ? failure() : outage,
                 session.run(),
                 supervisor.otherBranches(),
-                expiry.failure(), destination.advice(), verifier.status());
+                expiry.failure(),
+                destination.advice(),
+                verifier.status());
     }
 
     ChainVerifier verifier() {

@@ -140,7 +140,8 @@ final class ChainVerifier {
     private Pass begin(ChainEnd end, VerificationLog.@Nullable Damage suspected) {
         ChainCheck.Chain chain = ChainCheck.list(files, end.generation(), end.write());
         long bytes = chain.base().bytes();
-        boolean readsBase = suspected != null || isBaseDue(bytes, session.clock().nowUs() - log.largeBaseReadUs());
+        boolean readsBase =
+                suspected != null || isBaseDue(bytes, session.clock().nowUs() - log.largeBaseReadUs());
         requests += 2L * chain.descriptors()
                 + 1
                 + chain.segments().size()

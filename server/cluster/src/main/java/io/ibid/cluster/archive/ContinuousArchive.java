@@ -196,7 +196,8 @@ public final class ContinuousArchive implements Archive, StoreRecorder, AutoClos
         Future<?> unusedUpkeep = upkeep.scheduleWithFixedDelay(
                 shared.expiry()::run, Math.min(FIRST_RETENTION_US, intervalUs), intervalUs, TimeUnit.MICROSECONDS);
         VerificationSchedule schedule = new VerificationSchedule(
-                shared.session(), () -> archivers.stream().map(Archiver::verifier).toList());
+                shared.session(),
+                () -> archivers.stream().map(Archiver::verifier).toList());
         long sliceGapMs = VerificationSchedule.TICK_MS;
         Future<?> unusedVerification =
                 upkeep.scheduleWithFixedDelay(schedule::tick, sliceGapMs, sliceGapMs, TimeUnit.MILLISECONDS);

@@ -87,7 +87,8 @@ final class RestorableSpans {
     private String lossAround(int index) {
         List<Run> earlier =
                 runs.stream().filter(run -> run.firstIndex() <= index).toList();
-        String after = earlier.isEmpty() ? "" : " after " + describe(earlier.getLast().to());
+        String after =
+                earlier.isEmpty() ? "" : " after " + describe(earlier.getLast().to());
         if (earlier.size() == runs.size()) {
             return earlier.isEmpty() ? "no state can be restored" : "no state" + after + " can be restored";
         }

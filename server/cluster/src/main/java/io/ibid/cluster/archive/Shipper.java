@@ -463,7 +463,10 @@ final class Shipper {
         String id = shipping.generation.id();
         boolean isThere = files.hasDescriptor(id);
         if (!isThere) {
-            onArchiveLost(shipping.base, chainOf(shipping), "the descriptor " + files.name(DatabaseFiles.DESCRIPTORS, id) + " is missing");
+            onArchiveLost(
+                    shipping.base,
+                    chainOf(shipping),
+                    "the descriptor " + files.name(DatabaseFiles.DESCRIPTORS, id) + " is missing");
             rewriteLostDescriptor(shipping.generation);
         }
         return isThere;

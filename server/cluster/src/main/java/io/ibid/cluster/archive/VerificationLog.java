@@ -91,7 +91,8 @@ final class VerificationLog {
     /** Records damage, unless its chain is known to be damaged. */
     synchronized void add(Damage damage) {
         if (damages.stream()
-                .noneMatch(known -> known.chain().generation().equals(damage.chain().generation()))) {
+                .noneMatch(known ->
+                        known.chain().generation().equals(damage.chain().generation()))) {
             List<Damage> all = new ArrayList<>(damages);
             all.add(damage);
             damages = List.copyOf(all.subList(Math.max(0, all.size() - MAX_DAMAGES), all.size()));

@@ -46,7 +46,17 @@ class ArchiveBarrierTest {
             if (++reports == 3) {
                 caughtUp.complete(null);
             }
-            return new Status("s3://safe", Duration.ofSeconds(12), null, 0, error, "branch", List.of(), null, null, Verification.NONE);
+            return new Status(
+                    "s3://safe",
+                    Duration.ofSeconds(12),
+                    null,
+                    0,
+                    error,
+                    "branch",
+                    List.of(),
+                    null,
+                    null,
+                    Verification.NONE);
         }
     }
 

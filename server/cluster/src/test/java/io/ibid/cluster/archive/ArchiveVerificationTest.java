@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.cluster.objects.store.FolderStore;
 import io.ibid.peer.runtime.folder.FileTree;
-import io.ibid.runtime.encryption.EncryptionKey;
 import io.ibid.server.database.DatabaseArchive;
 import io.ibid.testkit.Wait;
 import java.io.IOException;
@@ -17,7 +16,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,19 +29,18 @@ final class ArchiveVerificationTest {
     private Path root;
 
     private Duration retention = Duration.ofDays(7);
-    private @Nullable EncryptionKey key;
 
     private FolderStore archive() {
         return new FolderStore(root.resolve("archive"));
     }
 
     private ArchivedServer serve() {
-        return new ArchivedServer(root.resolve("data"), new ArchiveSettings(this::archive, retention), key);
+        return new ArchivedServer(root.resolve("data"), new ArchiveSettings(this::archive, retention), null);
     }
 
     private ArchiveCheck.Report check() throws IOException {
         Path scratch = Files.createDirectories(root.resolve("scratch"));
-        ArchiveCheck.Report report = ArchiveCheck.run(archive(), scratch, key, RestoreListener.NONE);
+        ArchiveCheck.Report report = ArchiveCheck.run(archive(), scratch, null, RestoreListener.NONE);
         assertThat(scratch).isEmptyDirectory();
         return report;
     }
@@ -166,12 +163,17 @@ final class ArchiveVerificationTest {
 
         for (String prefix : List.of("bases/north.0/", "segments/", "generations/shop.0/")) {
             for (Path object : objects(prefix)) {
-                String generation = root.resolve("archive").relativize(object).getName(2).toString();
+                String generation =
+                        root.resolve("archive").relativize(object).getName(2).toString();
                 flipByte(object);
-                assertThat(check().damages()).as("flipped " + object).anyMatch(damage -> damage.problem().contains(generation));
+                assertThat(check().damages())
+                        .as("flipped " + object)
+                        .anyMatch(damage -> damage.problem().contains(generation));
                 flipByte(object);
                 Files.move(object, root.resolve("lost"));
-                assertThat(check().damages()).as("lost " + object).anyMatch(damage -> damage.problem().contains(generation));
+                assertThat(check().damages())
+                        .as("lost " + object)
+                        .anyMatch(damage -> damage.problem().contains(generation));
                 Files.move(root.resolve("lost"), object);
             }
         }
@@ -211,8 +213,12 @@ final class ArchiveVerificationTest {
         ArchiveCheck.Report report = check();
 
         assertThat(report.damages()).isEmpty();
-        assertThat(report.coverage()).extracting(ArchiveCheck.Coverage::database).containsExactly(MAIN, "north");
-        assertThat(report.coverage()).allMatch(database -> database.isNewestRestorable() && database.spans().size() == 1);
+        assertThat(report.coverage())
+                .extracting(ArchiveCheck.Coverage::database)
+                .containsExactly(MAIN, "north");
+        assertThat(report.coverage())
+                .allMatch(database ->
+                        database.isNewestRestorable() && database.spans().size() == 1);
     }
 
     @Test
@@ -224,8 +230,10 @@ final class ArchiveVerificationTest {
         assertThat(ChainVerifier.isBaseDue(large, weekUs)).isTrue();
 
         long dayMs = Duration.ofDays(1).toMillis();
-        assertThat(VerificationSchedule.pauseMs(5, VerificationSchedule.UNPACED_DATABASES, dayMs)).isZero();
-        assertThat(VerificationSchedule.pauseMs(5, VerificationSchedule.UNPACED_DATABASES + 1, dayMs)).isEqualTo(150_000);
+        assertThat(VerificationSchedule.pauseMs(5, VerificationSchedule.UNPACED_DATABASES, dayMs))
+                .isZero();
+        assertThat(VerificationSchedule.pauseMs(5, VerificationSchedule.UNPACED_DATABASES + 1, dayMs))
+                .isEqualTo(150_000);
         assertThat(VerificationSchedule.pauseMs(100_000, 100, dayMs)).isEqualTo(dayMs / 100);
     }
 }

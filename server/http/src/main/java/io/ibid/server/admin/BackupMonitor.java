@@ -14,11 +14,11 @@ import io.ibid.server.routing.Exchange;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
-import java.util.stream.Stream;
-import java.time.Instant;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -77,18 +77,38 @@ public final class BackupMonitor {
     }
 
     private void addHealthMeters(MeterRegistry registry, HostedDatabase database, DatabaseArchive archive) {
-        gauge(registry, database, "archive.damaged.objects", "Damaged or missing objects that the server has found.",
+        gauge(
+                registry,
+                database,
+                "archive.damaged.objects",
+                "Damaged or missing objects that the server has found.",
                 () -> archive.status().verification().damage().size());
-        gauge(registry, database, "archive.verification.age.seconds",
-                "Time since the newest state was read back intact; +Inf if it never was.", () -> {
+        gauge(
+                registry,
+                database,
+                "archive.verification.age.seconds",
+                "Time since the newest state was read back intact; +Inf if it never was.",
+                () -> {
                     Instant verified = archive.status().verification().time();
                     return verified == null ? Double.POSITIVE_INFINITY : ageMs(verified) / 1e3;
                 });
-        gauge(registry, database, "archive.expiry.failing", "1 if the last attempt to delete expired objects has failed.",
+        gauge(
+                registry,
+                database,
+                "archive.expiry.failing",
+                "1 if the last attempt to delete expired objects has failed.",
                 () -> archive.status().expiryError() == null ? 0 : 1);
-        gauge(registry, database, "archive.other.branches", "Other servers that write to the archive, or have left changes there.",
+        gauge(
+                registry,
+                database,
+                "archive.other.branches",
+                "Other servers that write to the archive, or have left changes there.",
                 () -> archive.status().otherBranches().size());
-        gauge(registry, database, "archive.store.misconfigured", "1 if a setting of the bucket needs a change.",
+        gauge(
+                registry,
+                database,
+                "archive.store.misconfigured",
+                "1 if a setting of the bucket needs a change.",
                 () -> archive.status().advice() == null ? 0 : 1);
     }
 
@@ -121,7 +141,9 @@ public final class BackupMonitor {
                 archives == null ? null : archives.of(database).status();
         Stream<Finding> findings = !isSingleServer
                 ? Stream.empty()
-                : archive == null ? Stream.ofNullable(unprotected(database, backup)) : findingsOf(archive);
+                : archive == null
+                        ? Stream.ofNullable(unprotected(database, backup))
+                        : Stream.concat(findingsOf(archive), damageOfOthers(database));
         Instant verified = archive == null ? null : archive.verification().time();
         exchange.sendJson(
                 200,
@@ -134,7 +156,10 @@ public final class BackupMonitor {
                                         ? Value.NULL
                                         : Value.of(archive.lag().toMillis()))
                         .put("archiveVerificationAgeMs", verified == null ? Value.NULL : Value.of(ageMs(verified)))
-.put("findings", new Value.Array(findings.<Value>map(Finding::row).toList()))
+                        .put(
+                                "findings",
+                                new Value.Array(
+                                        findings.<Value>map(Finding::row).toList()))
                         .build());
     }
 
@@ -154,23 +179,45 @@ public final class BackupMonitor {
         Stream.ofNullable(behind(archive)).forEach(findings);
         DatabaseArchive.Verification verification = archive.verification();
         for (String damage : verification.damage()) {
-            findings.add(new Finding(Cause.ARCHIVE_DAMAGED, "Some states cannot be restored from the archive: " + damage + "."));
+            findings.add(new Finding(
+                    Cause.ARCHIVE_DAMAGED, "Some states cannot be restored from the archive: " + damage + "."));
         }
         for (String branch : archive.otherBranches()) {
-            findings.add(new Finding(Cause.ARCHIVE_FORKED, branch + " This server's branch is " + archive.branch() + "."));
+            findings.add(
+                    new Finding(Cause.ARCHIVE_FORKED, branch + " This server's branch is " + archive.branch() + "."));
         }
         if (archive.expiryError() != null) {
-            findings.add(new Finding(Cause.ARCHIVE_EXPIRY_FAILING,
+            findings.add(new Finding(
+                    Cause.ARCHIVE_EXPIRY_FAILING,
                     "Expired data stays in the archive, erased data included (" + archive.expiryError() + ")."));
         }
         if (verification.isOverdue()) {
-            findings.add(new Finding(Cause.ARCHIVE_UNVERIFIED,
-                    "The verification of the archive is overdue" + (verification.error() == null ? "." : " (" + verification.error() + ").")));
+            findings.add(new Finding(
+                    Cause.ARCHIVE_UNVERIFIED,
+                    "The verification of the archive is overdue"
+                            + (verification.error() == null ? "." : " (" + verification.error() + ").")));
         }
         if (archive.advice() != null) {
             findings.add(new Finding(Cause.ARCHIVE_STORE, "The archive's store needs a change: " + archive.advice()));
         }
         return findings.build();
+    }
+
+    /** An operator who asks only the main database must learn of damage in the others. Its keys do not see their names. */
+    private Stream<Finding> damageOfOthers(HostedDatabase asked) {
+        PerDatabase<DatabaseArchive> all = archives;
+        if (all == null || !asked.equals(databases.main())) {
+            return Stream.empty();
+        }
+        long damaged = databases.all().stream()
+                .filter(other -> !other.equals(asked)
+                        && !all.of(other).status().verification().damage().isEmpty())
+                .count();
+        return damaged == 0
+                ? Stream.empty()
+                : Stream.of(new Finding(
+                        Cause.ARCHIVE_DAMAGED,
+                        "Other databases of this server with a damaged archive: " + damaged + "."));
     }
 
     private static @Nullable Finding behind(DatabaseArchive.Status archive) {

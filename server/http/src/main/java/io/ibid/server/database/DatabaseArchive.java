@@ -43,7 +43,11 @@ public interface DatabaseArchive {
      * @param isOverdue whether several verifications in a row have been missed
      * @param error why the latest attempt could not read the archive
      */
-    record Verification(@Nullable Instant time, List<String> damage, boolean isOverdue, @Nullable String error) {
+    record Verification(
+            @Nullable Instant time,
+            List<String> damage,
+            boolean isOverdue,
+            @Nullable String error) {
         public static final Verification NONE = new Verification(null, List.of(), false, null);
     }
 
