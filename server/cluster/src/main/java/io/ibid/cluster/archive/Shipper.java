@@ -493,7 +493,7 @@ final class Shipper {
                         files.id(),
                         check.exceptionNow().getMessage());
             } else {
-                check.resultNow().ifPresent(cause -> onArchiveLost(shipping.base, chainOf(shipping), cause));
+                check.resultNow().ifPresent(cause -> onChainBroken(shipping, chainOf(shipping), cause));
             }
         } else if (check == null
                 && shipping.base != null
@@ -525,7 +525,14 @@ final class Shipper {
         log.damages().stream()
                 .filter(damage -> base != null && damage.chain().base().equals(base.id()))
                 .findFirst()
-                .ifPresent(damage -> onArchiveLost(base, damage.chain(), damage.problem()));
+                .ifPresent(damage -> onChainBroken(shipping, damage.chain(), damage.problem()));
+    }
+
+    /** If the lost object is this generation's own descriptor, that is written again for the retention. */
+    private void onChainBroken(Phase.Shipping shipping, ChainEnd chain, String cause) {
+        if (isStillArchived(shipping)) {
+            onArchiveLost(shipping.base, chain, cause);
+        }
     }
 
     /** @param base the base of the broken chain, from whose time the lag then counts; null if there is none */
