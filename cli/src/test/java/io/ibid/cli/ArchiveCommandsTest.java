@@ -24,8 +24,9 @@ final class ArchiveCommandsTest {
             serve --s3-region eu-west-1                        | need --archive s3://
             restore                                            | either a backup FILE or --archive
             restore @file --archive @a                         | either a backup FILE or --archive
+            restore @.                                         | give it with --archive
             restore @file --partial                            | --partial needs --archive
-            restore @file --until 2026-03-02T09:30Z            | --until and --timeline need --archive
+            restore @file --until 2026-03-02T09:30Z            | --until, --commit and --branch need --archive
             restore --archive @a --until 2026-03-02T09:30      | expected a time with a zone
             restore --archive @a --until 2026-03-02T10:30+01:00 | it is no archive
             """)

@@ -164,8 +164,11 @@ public final class RestoreCommand implements Callable<Integer> {
             throw CommandFailure.usage("--partial needs --archive");
         }
         s3.requireAbsent("--archive");
+        if (Files.isDirectory(source)) {
+            throw failure("it is a folder, not a file; to restore an archive, give it with --archive");
+        }
         if (!Files.isRegularFile(source)) {
-            throw failure(Files.exists(source) ? "it is a folder, pipe or device, not a file" : "no such file");
+            throw failure(Files.exists(source) ? "it is a pipe or device, not a file" : "no such file");
         }
         try (BackupFile backup = BackupFile.open(source, encryption.key())) {
             warnIfPlain(backup.isEncrypted());

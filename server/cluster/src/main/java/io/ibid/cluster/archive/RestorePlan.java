@@ -112,7 +112,8 @@ final class RestorePlan {
         ReplayPath.Location location = locate(database);
         if (location.restorable() == null) {
             throw new IbidException(
-                    ErrorCode.IO_NOT_FOUND, "the database " + database.id() + " is not there: " + location.shortfall());
+                    ErrorCode.IO_NOT_FOUND,
+                    "it lacks that state of the database " + database.id() + ": " + location.shortfall());
         }
     }
 

@@ -235,7 +235,8 @@ final class ArchiveTest {
                     .as("the operator key is the old one")
                     .isNull();
         }
-        assertThatThrownBy(() -> restore("early", Instant.EPOCH, null)).hasMessageContaining("the earliest time");
+        assertThatThrownBy(() -> restore("early", Instant.EPOCH, null))
+                .hasMessageContainingAll("lacks that state", "the earliest time");
         key = null;
         assertThatThrownBy(() -> restore("keyless", null, null)).hasMessageContaining("--encryption-key");
         assertThat(root.resolve("early")).doesNotExist();
