@@ -268,7 +268,7 @@ final class TimeSearch {
             ambiguity = describe(Stream.concat(closer.stream(), choices.stream())
                             .distinct()
                             .toList()) + "; choose one with --commit N";
-        } else if (firstUs > untilUs && firstUs - untilUs < untilUs - last.closestUs()) {
+        } else if (firstUs > untilUs && (jumpsOver(last) || firstUs - untilUs < untilUs - last.closestUs())) {
             ambiguity = "the archive begins at " + Micros.toInstant(firstUs) + ", and has earlier times only because"
                     + " the server's clock was set back: " + describe(last) + "; choose a state with --commit N";
         } else if (choices.size() > 1) {
