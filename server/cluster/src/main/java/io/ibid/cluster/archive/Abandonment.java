@@ -13,9 +13,12 @@ import org.jspecify.annotations.Nullable;
  * then, so it lapses if that branch's server is still writing.
  *
  * @param changes the branch's {@link ArchiveBranch#changes} at that time
- * @param uptimeUs the time of the choice, from which the branch's retention counts
+ * @param uptimeUs when a server first ran with the choice, from which the branch's retention counts; or {@link #NOT_SERVED}
  */
 record Abandonment(String run, long changes, long uptimeUs) {
+    /** In place of the time, for the choice of a restore whose folder may wait long for its first server. */
+    static final long NOT_SERVED = 0;
+
     Abandonment(ArchiveBranch branch, long uptimeUs) {
         this(branch.run(), branch.changes(), uptimeUs);
     }

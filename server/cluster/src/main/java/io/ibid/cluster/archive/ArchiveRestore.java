@@ -257,7 +257,7 @@ public final class ArchiveRestore {
         List<Abandonment> earlier = Abandonment.storedIn(store);
         List<Abandonment> all = branches.tips().stream()
                 .map(tip -> Objects.requireNonNullElse(
-                        Abandonment.of(tip, earlier), new Abandonment(tip, branches.uptimeUs())))
+                        Abandonment.of(tip, earlier), new Abandonment(tip, Abandonment.NOT_SERVED)))
                 .toList();
         main.write(Abandonment.storing(all));
         main.sync();

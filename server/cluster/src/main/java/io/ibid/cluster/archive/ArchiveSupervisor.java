@@ -148,7 +148,8 @@ final class ArchiveSupervisor {
             Abandonment earlier = Abandonment.of(tip, stored);
             boolean isNamed = unused.remove(tip.run());
             if (earlier != null || isNamed) {
-                abandoned.add(earlier != null ? earlier : new Abandonment(tip, uptimeUs));
+                boolean hasBegun = earlier != null && earlier.uptimeUs() != Abandonment.NOT_SERVED;
+                abandoned.add(hasBegun ? earlier : new Abandonment(tip, Math.max(1, uptimeUs)));
                 LOG.info(
                         "The server continues without the abandoned branch {}, which expires with the retention: {}",
                         tip.run(),

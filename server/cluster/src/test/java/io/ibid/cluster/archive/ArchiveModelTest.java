@@ -192,6 +192,9 @@ final class ArchiveModelTest {
             Node clone = scenario.serve(scenario.copy(real, DataFolders.Copy.VOLUME), SYNC);
             scenario.write(clone, ORDER, MAIN);
             scenario.write(real, ORDER, MAIN);
+            // The first generation stays anyway, as the base of all branches.
+            real = scenario.serve(scenario.stop(real), SYNC);
+            scenario.write(real, ORDER, MAIN);
             scenario.stop(real);
             Folder earlier = scenario.restore(first).folders().getFirst();
             scenario.pause(retention.plusSeconds(1));
