@@ -149,7 +149,11 @@ final class ArchiveSupervisor {
             boolean isNamed = unused.remove(tip.run());
             if (earlier != null || isNamed) {
                 boolean hasBegun = earlier != null && earlier.uptimeUs() != Abandonment.NOT_SERVED;
-                abandoned.add(hasBegun ? earlier : new Abandonment(tip, Math.max(1, uptimeUs)));
+                long sinceUs = hasBegun ? Objects.requireNonNull(earlier).uptimeUs() : Math.max(1, uptimeUs);
+                // An earlier run of the branch becomes its tip, if the later ones expire first.
+                branches.all().stream()
+                        .filter(branch -> branches.contains(tip, branch))
+                        .forEach(branch -> abandoned.add(new Abandonment(branch, sinceUs)));
                 LOG.info(
                         "The server continues without the abandoned branch {}, which expires with the retention: {}",
                         tip.run(),

@@ -206,6 +206,24 @@ final class ArchiveModelTest {
     }
 
     @Test
+    @Tag("long")
+    void an_abandoned_branch_expires_with_all_its_runs() {
+        Duration retention = Duration.ofSeconds(4);
+        ArchiveScenario.run("the script", root, retention, scenario -> {
+            Node server = scenario.serve(scenario.newFolder(), SYNC);
+            scenario.flush(server);
+            Folder snapshot = scenario.copy(server, DataFolders.Copy.VOLUME);
+            scenario.write(server, ORDER, MAIN);
+            server = scenario.serve(scenario.stop(server), SYNC);
+            scenario.write(server, ORDER, MAIN);
+            scenario.stop(server);
+            scenario.write(scenario.serve(snapshot, SYNC, ROLLBACK), ORDER, MAIN);
+            scenario.pause(retention.multipliedBy(2));
+            Wait.until(() -> scenario.restoreNewest().refusal().isEmpty());
+        });
+    }
+
+    @Test
     void an_old_folder_starts_only_if_the_operator_abandons_the_newer_writes() {
         run(scenario -> {
             Folder folder = scenario.stop(scenario.serve(scenario.newFolder(), SYNC));
