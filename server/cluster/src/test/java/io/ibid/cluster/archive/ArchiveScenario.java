@@ -340,7 +340,7 @@ final class ArchiveScenario {
             }
         }
         addInvisible(folder.lineage());
-        folder.lineage().openGap(folder.lineage().flushed());
+        folder.lineage().openGap(folder.lineage().stopped());
     }
 
     /** Pauses around the jump, because the archive orders the writes across one by milliseconds. */
@@ -410,6 +410,7 @@ final class ArchiveScenario {
         end(node);
         if (archives.stream().allMatch(archived -> archived.status().lag().isZero())) {
             confirmAll(node);
+            node.run.lineage.onStop(stopping);
             if (mustRespond && now().isBefore(stopping.plus(PROMPT_STOP))) {
                 node.run.lineage.confirmed.addAll(node.responses);
             }

@@ -39,6 +39,9 @@ final class ModelFolder {
 
     private Instant lastSetBack = Instant.MIN;
 
+    /** When its last server has stopped. After a kill, the archive cannot tell how long a database was idle. */
+    private Instant stopped = Instant.MIN;
+
     /** When the archive was last known to have everything. */
     private Instant flushed = Instant.MIN;
 
@@ -53,6 +56,7 @@ final class ModelFolder {
         copy.gaps.clear();
         copy.gaps.addAll(gaps);
         copy.flushed = flushed;
+        copy.stopped = stopped;
         return copy;
     }
 
@@ -74,6 +78,14 @@ final class ModelFolder {
         confirmed.addAll(where(change -> change.kind() != ModelChange.Kind.INVISIBLE));
         gaps.replaceAll(gap -> gap.to().isAfter(now) ? new Gap(gap.from(), now) : gap);
         flushed = now;
+    }
+
+    void onStop(Instant now) {
+        stopped = now;
+    }
+
+    Instant stopped() {
+        return stopped;
     }
 
     Instant flushed() {
