@@ -5,8 +5,13 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.util.ServerErrorMessage;
 
-/** Why a change was not accepted. */
-record Refusal(@Nullable String sqlState, @Nullable String constraint, String message) {
+/**
+ * Why a change was not accepted.
+ *
+ * @param mayPassLater whether waiting can help: the change lacks a parent, needs a row that stays locked, or has met an
+ *     error that does not blame its values. {@code ibid.rejections} does not store this
+ */
+record Refusal(@Nullable String sqlState, @Nullable String constraint, String message, boolean mayPassLater) {
     static final Refusal NO_ROW = new Refusal("02000", null, "the row does not exist");
     static final Refusal READ_ONLY = new Refusal("25006", null, "the table is read-only");
     static final Refusal LOST = new Refusal(
@@ -29,6 +34,36 @@ record Refusal(@Nullable String sqlState, @Nullable String constraint, String me
                 .limit(MESSAGE_CHARS_MAX)
                 .collect(StringBuilder::new, StringBuilder::appendCodePoint, StringBuilder::append)
                 .toString();
+    }
+
+    /** Creates a final refusal. */
+    Refusal(@Nullable String sqlState, @Nullable String constraint, String message) {
+        this(sqlState, constraint, message, false);
+    }
+
+    /** Returns what lets the change pass. It depends on the SQLSTATE alone, so a stored refusal has the same remedy. */
+    String remedy() {
+        String state = String.valueOf(sqlState);
+        return switch (state) {
+            case "23503" -> "Create the row that this one references, or first remove the rows that reference it.";
+            case "23001" -> "First move or delete the rows that reference this one.";
+            case "02000" -> "Insert the document again, if its row should exist.";
+            case "25006" -> "Write to this table in PostgreSQL, or make it writable with `ibid connectors update`.";
+            case "40001" -> "Write the value again, if it should still win.";
+            case "40P01", "55P03" -> "End the transaction that holds the lock; pg_stat_activity lists it.";
+            case "57014" -> "Make the table's triggers faster, or raise statement_timeout for the connector's role.";
+            case "42501" ->
+                "Grant the connector's role the privilege that the message names, or let the policy or the trigger accept"
+                        + " the write. A trigger runs with that role's rights unless its function is SECURITY DEFINER.";
+            case "42704" ->
+                "Define what the message names. A setting that a trigger reads can be given to the connector's role with"
+                        + " ALTER ROLE ... SET.";
+            case "0A000" -> "Remove the rule or the trigger that the message names, or make the table read-only.";
+            default ->
+                state.startsWith("22") || state.startsWith("23")
+                        ? "Correct the values, or change the column, the constraint or the trigger that refuses them."
+                        : "Change the write, or the trigger, rule or policy that fails for it; PostgreSQL's log names it.";
+        };
     }
 
     /** Whether other changes could lift this refusal. They cannot for a bad value, NOT NULL, CHECK or a missing row. */

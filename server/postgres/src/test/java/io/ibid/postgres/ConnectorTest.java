@@ -26,26 +26,18 @@ import io.ibid.core.threshold.ThresholdCoverage;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.Cbor;
 import io.ibid.core.value.DocumentId;
-import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
-import io.ibid.peer.runtime.OpenDatabase;
-import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.postgres.table.SetupSql;
 import io.ibid.postgres.table.Sql;
 import io.ibid.runtime.statement.ExecuteOptions;
-import io.ibid.runtime.statement.Execution;
 import io.ibid.server.feed.Connector;
 import io.ibid.server.feed.Connectors;
 import io.ibid.server.feed.FeedHosts;
 import io.ibid.server.routing.Role;
 import io.ibid.testbed.LocalPostgres;
-import io.ibid.testkit.Programs;
 import io.ibid.testkit.Wait;
-import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
-import java.sql.ResultSet;
-import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -58,65 +50,13 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs a connector between a store and a real PostgreSQL. The acceptance tests add devices, kills and failovers. */
-@Tag("slow")
-class ConnectorTest {
-    private static final String STOCK =
-            "CREATE TABLE stock (id int PRIMARY KEY, shelf int DEFAULT 0 CHECK (shelf >= 0), note varchar(8));";
-
-    private static LocalPostgres postgres;
-
-    @TempDir
-    private Path folder;
-
-    private volatile FeedHosts allowed = new FeedHosts(List.of("*"));
-    private Connection sql;
-    private OpenDatabase database;
-    private Connectors connectors;
-
-    @BeforeAll
-    static void startPostgres() {
-        Programs.require("postgres", LocalPostgres.find());
-        postgres = LocalPostgres.create("fsync=off");
-    }
-
-    @AfterAll
-    static void stopPostgres() {
-        if (postgres != null) {
-            postgres.close();
-        }
-    }
-
-    @BeforeEach
-    void open() throws SQLException {
-        sql = session();
-        sql("DROP PUBLICATION IF EXISTS ibid_shop; DROP SCHEMA public CASCADE; CREATE SCHEMA public");
-        database = OpenDatabase.open(DatabaseOptions.server(folder, "demo"));
-        connectors = new Connectors(database, () -> allowed);
-    }
-
-    @AfterEach
-    void close() throws Exception {
-        try (Connection closedSql = sql;
-                OpenDatabase closedDatabase = database;
-                Connectors closedConnectors = connectors) {
-            if (!connectors.list().isEmpty()) {
-                connectors.delete("shop", false);
-            }
-            assertThat(sql("SELECT slot_name FROM pg_replication_slots")).isEmpty();
-        }
-    }
-
+class ConnectorTest extends ConnectorFixture {
     @Test
     void counters_stay_exact_when_both_sides_write_during_a_stop() throws Exception {
         sql(STOCK + "INSERT INTO stock VALUES (1, 10)");
@@ -1015,91 +955,5 @@ class ConnectorTest {
         System.out.println("Drained after " + (System.nanoTime() - startNs) / 1_000_000 + " ms");
 
         assertThat(sql("SELECT DISTINCT note FROM stock")).containsExactly(String.valueOf(rounds));
-    }
-
-    private void connect(String... names) throws SQLException, InterruptedException {
-        create(names);
-        awaitState(Connector.State.STREAMING);
-    }
-
-    /** Creates the connector, for which {@code prices} is read-only and {@code stock.shelf} a counter. */
-    private void create(String... names) throws SQLException, InterruptedException {
-        List<String> tables =
-                Arrays.stream(names).filter(name -> !name.equals("prices")).toList();
-        List<String> readOnly = tables.size() < names.length ? List.of("prices") : List.of();
-        sql(SetupSql.of("shop", LocalPostgres.USER, tables, readOnly));
-        Value.Struct request = Value.Struct.builder()
-                .put("name", Value.of("shop"))
-                .put("postgres", Value.of(postgres.url(sql.getCatalog())))
-                .put("password", Value.of(postgres.password()))
-                .put("tables", texts(tables))
-                .put("readOnly", texts(readOnly))
-                .put("counters", texts(tables.contains("stock") ? List.of("stock.shelf") : List.of()))
-                .build();
-        connectors.create(request, Role.ADMIN);
-    }
-
-    /** Returns the SQL for the function {@code obstacle}, which runs a statement before each insert. */
-    private static String trigger(String table, String statement) {
-        return """
-                CREATE FUNCTION obstacle() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN %s; RETURN NEW; END $$;
-                CREATE TRIGGER obstacle BEFORE INSERT ON %s FOR EACH ROW EXECUTE FUNCTION obstacle()""".formatted(statement, table);
-    }
-
-    private Connector.Progress progress() {
-        return connectors.show("shop").progress();
-    }
-
-    private Wait waiting() {
-        return Wait.explained(connectors::list);
-    }
-
-    private void awaitState(Connector.State state) {
-        waiting().untilTrue(() -> progress().state() == state);
-    }
-
-    private void awaitConfirmation() {
-        waiting().untilTrue(() -> connectors.show("shop").pendingEvents() == 0);
-    }
-
-    private void awaitDocuments(String query, String... expected) {
-        waiting()
-                .untilValue(
-                        () -> dql(query),
-                        Arrays.stream(expected).map(ConnectorTest::json).toList()::equals);
-    }
-
-    private List<Value> dql(String text) {
-        try (Execution execution = database.execute(text, Value.Struct.EMPTY, ExecuteOptions.STANDARD)) {
-            return execution.rest().stream().<Value>map(row -> row.value()).toList();
-        }
-    }
-
-    /** Returns the first column of the script's results. */
-    private List<String> sql(String script) throws SQLException {
-        List<String> values = new ArrayList<>();
-        try (Statement statement = sql.createStatement()) {
-            for (boolean hasRows = statement.execute(script);
-                    hasRows || statement.getUpdateCount() >= 0;
-                    hasRows = statement.getMoreResults()) {
-                ResultSet rows = statement.getResultSet();
-                while (hasRows && rows.next()) {
-                    values.add(rows.getString(1));
-                }
-            }
-        }
-        return values;
-    }
-
-    private static Connection session() throws SQLException {
-        return DriverManager.getConnection(postgres.jdbcUrl("postgres"), LocalPostgres.USER, postgres.password());
-    }
-
-    private static Value texts(List<String> texts) {
-        return new Value.Array(texts.stream().<Value>map(Value::of).toList());
-    }
-
-    private static Value.Struct json(String singleQuoted) {
-        return (Value.Struct) Json.parse(singleQuoted.replace('\'', '"'));
     }
 }
