@@ -25,9 +25,9 @@ final class JointTimeSearch {
             locations.put(database, search.run());
             neighbours.addAll(search.neighbours());
         });
-        Moment moment = neighbours.stream()
+        RunInstant moment = neighbours.stream()
                 .min(Comparator.comparingLong(item -> Math.abs(item.stamp().timeUs() - untilUs)))
-                .map(closest -> new Moment(runs, closest.run(), closest.stamp()).shiftedTo(untilUs))
+                .map(closest -> new RunInstant(runs, closest.run(), closest.stamp()).shiftedTo(untilUs))
                 .orElse(null);
         if (moment == null || !isTorn(neighbours, runs, untilUs)) {
             return;
@@ -43,7 +43,7 @@ final class JointTimeSearch {
     private static boolean isTorn(List<TimeSearch.Item> neighbours, List<String> runs, long untilUs) {
         return neighbours.stream()
                 .filter(included -> included.stamp().timeUs() <= untilUs)
-                .map(included -> new Moment(runs, included.run(), included.stamp()))
+                .map(included -> new RunInstant(runs, included.run(), included.stamp()))
                 .anyMatch(included -> neighbours.stream()
                         .anyMatch(other -> other.stamp().timeUs() > untilUs
                                 && included.timeOf(other.run(), other.stamp()) <= included.timeUs()));

@@ -9,6 +9,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The stores that a server has open, and their place among the branches of its archive. Thread-safe. */
 final class OwnStores {
+    /** An unrelated store lacks even the state before the first write, which a base of format 1 may fill. */
+    private static final Position UNRELATED = new Position(0, -1, 0);
+
     private final DatabaseKey mainKey;
     private final Map<DatabaseKey, RecordingStorage> stores = new ConcurrentHashMap<>();
 
@@ -99,7 +102,7 @@ final class OwnStores {
                             .tree()
                             .with(store.lineage())
                             .common(new RunTree.State(store.lineage().run(), store.position()), end.state());
-            shared.put(database, common == null ? Position.ORIGIN : common);
+            shared.put(database, common == null ? UNRELATED : common);
         });
         return shared;
     }

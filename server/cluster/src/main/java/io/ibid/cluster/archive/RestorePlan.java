@@ -153,7 +153,7 @@ final class RestorePlan {
         if (point instanceof RestorePoint.Time(Instant time)) {
             location = atTime(time).locate(database);
         } else if (point instanceof RestorePoint.Commit && !database.equals(leading)) {
-            Moment moment = momentOfCommit();
+            RunInstant moment = momentOfCommit();
             wanted = new RestorePoint.Time(Micros.toInstant(moment.timeUs()));
             location = new TimeSearch(history.pathTo(end), moment).run();
         } else {
@@ -179,11 +179,11 @@ final class RestorePlan {
         return timeSearch;
     }
 
-    private Moment momentOfCommit() {
+    private RunInstant momentOfCommit() {
         Stretch state = Objects.requireNonNull(locate(leading).state());
         Generation generation = state.generation();
         long write = state.end().write();
-        return new Moment(
+        return new RunInstant(
                 runs(), write == generation.start().write() ? generation.run() : generation.runOf(write), state.end());
     }
 

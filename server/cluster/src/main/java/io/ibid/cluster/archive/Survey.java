@@ -135,9 +135,19 @@ final class Survey {
             }
             return Optional.empty();
         }
-        Stretch whole = new Stretch(generation, endOf(database, generation));
+        Stretch whole = new Stretch(withFoundBase(database, generation), endOf(database, generation));
         seen.put(owner, new Seen(version, whole));
         return Optional.of(whole);
+    }
+
+    /** A request that has timed out may still arrive, and replace a descriptor by its version from before the base. */
+    private static Generation withFoundBase(DatabaseFiles database, Generation generation) {
+        boolean isFound = !generation.hasBase()
+                && generation.previous().isEmpty()
+                && database.list(DatabaseFiles.BASES, generation.id()).stream().anyMatch(database.files()::isWhole);
+        return isFound
+                ? generation.updated(generation.end(), true, generation.isClosed(), generation.keys())
+                : generation;
     }
 
     private static Stamp endOf(DatabaseFiles database, Generation generation) {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * Among several, those do not count at which the clock is known to have jumped over the time. The last of the others is
  * the result, unless an earlier one comes closer to the time: then the operator must choose by commit.
  *
- * <p>A search for a {@link Moment} corrects the times first, and so has only one crossing. Used once.
+ * <p>A search for a {@link RunInstant} corrects the times first, and so has only one crossing. Used once.
  */
 final class TimeSearch {
 
@@ -50,7 +50,7 @@ final class TimeSearch {
     private final long untilUs;
     private final List<Crossing> crossings = new ArrayList<>();
 
-    private final @Nullable Moment moment;
+    private final @Nullable RunInstant moment;
 
     private long closestUs = Long.MIN_VALUE;
     private @Nullable Item first;
@@ -65,7 +65,7 @@ final class TimeSearch {
         this.moment = null;
     }
 
-    TimeSearch(ReplayPath path, Moment moment) {
+    TimeSearch(ReplayPath path, RunInstant moment) {
         this.path = path;
         this.untilUs = moment.timeUs();
         this.moment = moment;
@@ -293,7 +293,8 @@ final class TimeSearch {
         if (next == null || last.monotonicMs() == Stamp.NO_READING || next.monotonicMs() < last.monotonicMs()) {
             return false;
         }
-        long elapsedUs = TimeUnit.MILLISECONDS.toMicros(next.monotonicMs() - last.monotonicMs()) + Moment.TOLERANCE_US;
+        long elapsedUs =
+                TimeUnit.MILLISECONDS.toMicros(next.monotonicMs() - last.monotonicMs()) + RunInstant.TOLERANCE_US;
         return untilUs > last.timeUs() + elapsedUs && untilUs < next.timeUs() - elapsedUs;
     }
 

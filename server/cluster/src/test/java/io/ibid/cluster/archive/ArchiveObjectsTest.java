@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -101,6 +102,24 @@ final class ArchiveObjectsTest {
 
         uploadWrites(killed, 3, 3, 10);
         assertThat(tips()).containsExactlyInAnyOrder(killed.id(), restarted.id());
+    }
+
+    @Test
+    void a_base_counts_although_a_late_request_has_put_back_the_descriptor_from_before_it() {
+        Generation based = archived(0, 100, 0, 100);
+        database().write(based.updated(based.end(), false, false, based.keys()));
+        Supplier<Generation> surveyed = () -> new Survey("shop")
+                .read(database().files(), Survey.Depth.EXACT)
+                .main()
+                .generations()
+                .getFirst();
+        assertThat(surveyed.get().hasBase()).isFalse();
+
+        database()
+                .files()
+                .create(database().name(DatabaseFiles.BASES, based.id()))
+                .finishWithTrailer();
+        assertThat(surveyed.get().hasBase()).isTrue();
     }
 
     @Test

@@ -11,18 +11,19 @@ import java.util.concurrent.TimeUnit;
  * @param timeUs what the wall clock showed
  * @param monotonicMs or {@link Stamp#NO_READING}
  */
-record Moment(List<String> runs, String run, long timeUs, long monotonicMs) {
+record RunInstant(List<String> runs, String run, long timeUs, long monotonicMs) {
     /** The wall clock and the monotonic one may disagree by this much without a jump. */
     static final long TOLERANCE_US = TimeUnit.MILLISECONDS.toMicros(100);
 
-    Moment(List<String> runs, String run, Stamp stamp) {
+    RunInstant(List<String> runs, String run, Stamp stamp) {
         this(runs, run, stamp.timeUs(), stamp.monotonicMs());
     }
 
     /** Returns the moment at which the clock would have shown another time, had it not jumped. */
-    Moment shiftedTo(long otherUs) {
+    RunInstant shiftedTo(long otherUs) {
         long shiftMs = TimeUnit.MICROSECONDS.toMillis(otherUs - timeUs);
-        return new Moment(runs, run, otherUs, monotonicMs == Stamp.NO_READING ? monotonicMs : monotonicMs + shiftMs);
+        return new RunInstant(
+                runs, run, otherUs, monotonicMs == Stamp.NO_READING ? monotonicMs : monotonicMs + shiftMs);
     }
 
     /** Returns the time of a run's stamp, corrected so that it is later than this moment's only if the stamp is. */
