@@ -6,6 +6,7 @@ import io.ibid.core.value.Value;
 import io.ibid.postgres.table.Catalog;
 import io.ibid.postgres.table.RowImage;
 import io.ibid.postgres.table.Table;
+import io.ibid.postgres.table.TableShape;
 import io.ibid.postgres.wal.Pages;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -38,7 +39,7 @@ final class Backfill {
     private long pageLsn;
     private long differingDocuments;
 
-    private Backfill(Session session, Connection sql, Table table, Table.Additions additions) throws SQLException {
+    private Backfill(Session session, Connection sql, Table table, TableShape.Additions additions) throws SQLException {
         this.session = session;
         this.sql = sql;
         this.table = table;
@@ -52,7 +53,7 @@ final class Backfill {
     static @Nullable Backfill start(Session session, Connection sql, Map<String, Table> tables) throws SQLException {
         Value.Struct shapes = session.store().configuration().shapes();
         for (Table table : tables.values()) {
-            Table.Additions additions = table.additionsSince(shapes.get(table.collection()));
+            TableShape.Additions additions = new TableShape(table).additionsSince(shapes.get(table.collection()));
             if (!additions.isEmpty()) {
                 return new Backfill(session, sql, table, additions);
             }

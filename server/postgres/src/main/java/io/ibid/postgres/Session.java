@@ -7,6 +7,7 @@ import io.ibid.postgres.table.Catalog;
 import io.ibid.postgres.table.ConnectorSettings;
 import io.ibid.postgres.table.Halt;
 import io.ibid.postgres.table.Table;
+import io.ibid.postgres.table.TableShape;
 import io.ibid.server.feed.Connector;
 import io.ibid.server.http.Fields;
 import java.sql.Connection;
@@ -15,6 +16,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +38,7 @@ final class Session {
     private final Worker push;
     private final List<Worker> workers;
     private volatile Map<String, Table> tables = Map.of();
+    private volatile Map<String, Connector.Problem> pauses = Map.of();
     private volatile Connector.@Nullable Problem halt;
 
     /** The last checkpoint of the pull; null until the stream has opened. Guarded by this object's monitor. */
@@ -98,12 +101,22 @@ final class Session {
         return tables;
     }
 
+    /** Returns the collections whose writes must wait. {@link #tables} may lack them. */
+    Set<String> pausedCollections() {
+        return pauses.keySet();
+    }
+
+    /** Returns why each of the {@link #pausedCollections} is paused. */
+    Map<String, Connector.Problem> pauses() {
+        return pauses;
+    }
+
     /** Reads the catalog, and halts the connector if a table has changed in a way that needs a resync. */
     Map<String, Table> reloadTables(Connection sql) throws SQLException {
         Value.Struct shapes =
                 store.configuration().shapes(); // first, because a backfill may store newer ones at any time
         List<Table> read = Catalog.read(sql, settings);
-        read.forEach(table -> table.requireShape(shapes.get(table.collection())));
+        read.forEach(table -> new TableShape(table).requireShape(shapes.get(table.collection())));
         Map<String, Table> byCollection =
                 read.stream().collect(Collectors.toUnmodifiableMap(Table::collection, table -> table));
         tables = byCollection;

@@ -6,6 +6,7 @@ import io.ibid.core.store.image.FeedDefinition;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.feed.FeedStore;
 import io.ibid.postgres.table.Table;
+import io.ibid.postgres.table.TableShape;
 import io.ibid.server.http.Fields;
 import java.util.List;
 import java.util.Objects;
@@ -49,13 +50,15 @@ final class StoredConfiguration {
 
     private static Value shapesOf(List<Table> tables) {
         Value.Struct.Builder shapes = Value.Struct.builder();
-        tables.forEach(table -> shapes.put(table.collection(), table.shape()));
+        tables.forEach(table -> shapes.put(table.collection(), new TableShape(table).shape()));
         return shapes.build();
     }
 
     void extendShape(Table table) throws InterruptedException {
         Value.Struct shapes = shapes();
-        store(SHAPES, shapes.with(table.collection(), table.shapeExtending(shapes.get(table.collection()))));
+        store(
+                SHAPES,
+                shapes.with(table.collection(), new TableShape(table).shapeExtending(shapes.get(table.collection()))));
     }
 
     /** Whether pushes are recorded in the {@link Ledger}. In a restored store, this holds since the backup. */

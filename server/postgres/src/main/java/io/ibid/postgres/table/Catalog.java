@@ -118,12 +118,12 @@ public final class Catalog {
             if (column == null) {
                 column = new Column(entry.getKey(), 0, type, type.resolve(connection), Column.Role.REGISTER);
             } else if (!column.declared().equals(type)) {
-                throw table.redefined(column);
+                throw new TableShape(table).redefined(column);
             }
             columns.add(column);
         }
         if (!columns.containsAll(table.key())) {
-            throw table.changed("its primary key was redefined");
+            throw new TableShape(table).changed("its primary key was redefined");
         }
         return table.withColumns(columns);
     }

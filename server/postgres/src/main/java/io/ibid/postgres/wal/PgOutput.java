@@ -10,6 +10,7 @@ import io.ibid.postgres.table.Halt;
 import io.ibid.postgres.table.RowImage;
 import io.ibid.postgres.table.Table;
 import io.ibid.postgres.table.TableName;
+import io.ibid.postgres.table.TableShape;
 import java.nio.ByteBuffer;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -114,7 +115,7 @@ final class PgOutput {
     private Table follow(Table known, SequencedMap<String, DeclaredType> columns) throws SQLException {
         try (Connection connection = settings.connect()) {
             Table current = Catalog.reread(connection, settings, known);
-            current.requireShape(known.shape());
+            new TableShape(current).requireShape(new TableShape(known).shape());
             tables.put(current.oid(), current);
             return Catalog.withColumns(connection, current, columns);
         }

@@ -36,7 +36,7 @@ class CatalogTest {
                 CREATE TABLE %1$s ("shop?" text, "N""o" int, "select" serial, PRIMARY KEY ("N""o", "shop?"));
                 CREATE TABLE lines (_id int GENERATED ALWAYS AS IDENTITY PRIMARY KEY, shop text, n int,
                   ticket int GENERATED ALWAYS AS IDENTITY, FOREIGN KEY (n, shop) REFERENCES %1$s)""".formatted(odd));
-        Value shape = database.setUp("lines", odd).getFirst().shape();
+        Value shape = new TableShape(database.setUp("lines", odd).getFirst()).shape();
 
         List<Table> tables = database.setUp("lines", odd);
 
@@ -46,7 +46,7 @@ class CatalogTest {
                 .extracting(Column::name)
                 .containsExactly("ticket");
         Table orders = tables.getFirst();
-        assertThat(orders.shape()).isEqualTo(shape);
+        assertThat(new TableShape(orders).shape()).isEqualTo(shape);
         Connection connection = database.connect();
         assertThat(Catalog.isEmpty(connection, orders)).isTrue();
         Sql.execute(connection, "INSERT INTO " + orders.sqlName() + " VALUES ('a', 7)");
@@ -115,7 +115,8 @@ class CatalogTest {
         Table table = database.setUp("t").getFirst();
         Connection connection = database.connect();
         database.execute("ALTER TABLE t ADD c int, DROP b; CREATE TABLE t2 PARTITION OF t FOR VALUES FROM (0) TO (9)");
-        Catalog.reread(connection, database.settings(), table).requireShape(table.shape());
+        new TableShape(Catalog.reread(connection, database.settings(), table))
+                .requireShape(new TableShape(table).shape());
 
         for (String line : """
                 ALTER TABLE t RENAME c TO d | renamed to "d"
@@ -126,10 +127,10 @@ class CatalogTest {
                 ALTER PUBLICATION ibid_shop DROP TABLE t; ALTER PUBLICATION ibid_shop ADD TABLE t | for a time
                 DROP TABLE t | does not exist""".lines().toList()) {
             String[] parts = line.split(" \\| ", -1);
-            Value shape = Catalog.reread(connection, database.settings(), table).shape();
+            Value shape = new TableShape(Catalog.reread(connection, database.settings(), table)).shape();
             database.execute(parts[0]);
-            assertThatThrownBy(() -> Catalog.read(connection, database.settings())
-                            .getFirst()
+            assertThatThrownBy(() -> new TableShape(Catalog.read(connection, database.settings())
+                                    .getFirst())
                             .requireShape(shape))
                     .isInstanceOf(Halt.class)
                     .hasMessageContaining(parts[1]);
