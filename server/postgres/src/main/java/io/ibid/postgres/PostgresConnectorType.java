@@ -6,6 +6,7 @@ import io.ibid.postgres.table.Catalog;
 import io.ibid.postgres.table.ConnectorSettings;
 import io.ibid.postgres.table.Halt;
 import io.ibid.postgres.table.Table;
+import io.ibid.postgres.table.TableChoice;
 import io.ibid.server.feed.Connector;
 import io.ibid.server.feed.ConnectorType;
 import io.ibid.server.http.Fields;
@@ -42,6 +43,7 @@ public final class PostgresConnectorType implements ConnectorType {
         String slot = settings.publication() + "_" + HexFormat.of().toHexDigits(new SecureRandom().nextInt());
         return configured
                 .put("type", Value.of(POSTGRES))
+                .put(TableChoice.MAPPING, Value.of(2))
                 .put(SLOT, Value.of(slot))
                 .build();
     }

@@ -19,13 +19,14 @@ public final class ConnectorSettings {
     private ConnectorSettings(Fields fields) {
         name = requireName(fields.text("name"));
         address = new Address(fields);
-        tables = TableChoice.parse(fields.texts("tables"), fields.texts("readOnly"), fields.texts("counters"));
+        tables = TableChoice.parse(fields);
         Value.Struct.Builder shown = Value.Struct.builder().put("postgres", Value.of(address.url()));
-        for (String list : List.of("tables", "readOnly", "counters")) {
+        for (String list : TableChoice.FIELDS) {
             shown.put(
                     list,
-                    new Value.Array(
-                            fields.texts(list).stream().<Value>map(Value::of).toList()));
+                    fields.get(list) instanceof Value.Struct options
+                            ? options
+                            : TableOptions.texts(fields.texts(list)));
         }
         description = shown.build();
     }
@@ -67,17 +68,17 @@ public final class ConnectorSettings {
         return address.user();
     }
 
-    List<TableChoice> tables() {
+    public List<TableChoice> tables() {
         return tables;
     }
 
     public List<String> collections() {
-        return tables.stream().map(table -> table.name().table()).toList();
+        return tables.stream().map(TableChoice::collection).toList();
     }
 
     public boolean isReadOnly(String collection) {
         return tables.stream()
-                .anyMatch(table -> table.isReadOnly() && table.name().table().equals(collection));
+                .anyMatch(table -> table.isReadOnly() && table.collection().equals(collection));
     }
 
     /** Returns the settings that may be shown. */

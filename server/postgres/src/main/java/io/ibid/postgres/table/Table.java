@@ -28,7 +28,7 @@ public final class Table {
 
     private final TableName name;
     private final Storage storage;
-    private final boolean isReadOnly;
+    private final TableChoice choice;
 
     /** All columns, in the order of a row's values. */
     private final List<Column> all;
@@ -37,10 +37,10 @@ public final class Table {
     private final List<Column> columns;
     private final Map<String, Column> byField = new HashMap<>();
 
-    Table(TableName name, Storage storage, boolean isReadOnly, List<Column> all) {
-        this.name = name;
+    Table(TableChoice choice, Storage storage, List<Column> all) {
+        this.name = choice.name();
         this.storage = storage;
-        this.isReadOnly = isReadOnly;
+        this.choice = choice;
         this.all = List.copyOf(all);
         this.key = all.stream().filter(Column::isKey).toList();
         this.columns = all.stream().filter(column -> !column.isKey()).toList();
@@ -56,7 +56,7 @@ public final class Table {
     }
 
     public String collection() {
-        return name.table();
+        return choice.collection();
     }
 
     public String sqlName() {
@@ -64,7 +64,16 @@ public final class Table {
     }
 
     public boolean isReadOnly() {
-        return isReadOnly;
+        return choice.isReadOnly();
+    }
+
+    /** Whether documents are only inserted, and reach PostgreSQL one at a time. */
+    public boolean isLog() {
+        return choice.isLog();
+    }
+
+    public TableChoice choice() {
+        return choice;
     }
 
     public List<Column> key() {
@@ -86,7 +95,7 @@ public final class Table {
     }
 
     Table withColumns(List<Column> others) {
-        return new Table(name, storage, isReadOnly, others);
+        return new Table(choice, storage, others);
     }
 
     /** Returns this table with only its key and these other columns. */

@@ -1,59 +1,147 @@
 package io.ibid.postgres.table;
 
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.value.Value;
 import io.ibid.server.feed.Connector;
 import io.ibid.server.http.Fields;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
- * A table as the user has chosen it.
+ * A table as the user has chosen it. Two choices are equal if they mean the same.
  *
+ * @param isLog whether documents are only inserted, and reach PostgreSQL one at a time
+ * @param id the columns of {@code _id}; none stands for the primary key
  * @param counters the columns to which devices add
+ * @param listed the only columns that sync beside those of {@code _id}; none stands for all
+ * @param omitted the columns that never sync
+ * @param filter the DQL condition that the rows which sync meet; empty for all rows
+ * @param otherDecimals applies to the columns that {@code decimals} lacks
  */
-record TableChoice(TableName name, boolean isReadOnly, Set<String> counters) {
+public record TableChoice(
+        TableName name,
+        String collection,
+        boolean isReadOnly,
+        boolean isLog,
+        Set<String> id,
+        Set<String> counters,
+        Set<String> listed,
+        Set<String> omitted,
+        Set<String> readOnlyColumns,
+        String filter,
+        Map<String, Decimals> decimals,
+        Decimals otherDecimals) {
     static final int TABLES_MAX = 256;
 
-    /** Parses the lists of a request. A read-only table may also stand among the others. */
+    /** The fields of a request that choose tables. */
+    public static final List<String> FIELDS = List.of("tables", "readOnly", "counters");
+
+    /** The field that a stored configuration has since release 0.5.0, whose default for decimals differs. */
+    public static final String MAPPING = "mapping";
+
+    public Decimals decimalsOf(String column) {
+        return decimals.getOrDefault(column, otherDecimals);
+    }
+
+    /** Whether the user has left out a column that is not in {@code _id}. */
+    boolean omits(String column) {
+        return omitted.contains(column) || (!listed.isEmpty() && !listed.contains(column));
+    }
+
     static List<TableChoice> parse(List<String> tables, List<String> readOnly, List<String> counters) {
-        Map<String, TableName> names = new LinkedHashMap<>();
-        Stream.concat(tables.stream(), readOnly.stream()).map(TableName::parse).forEach(name -> add(names, name));
-        if (names.isEmpty() || names.size() > TABLES_MAX) {
+        return parse(new Fields(Value.Struct.builder()
+                .put("tables", TableOptions.texts(tables))
+                .put("readOnly", TableOptions.texts(readOnly))
+                .put("counters", TableOptions.texts(counters))
+                .build()));
+    }
+
+    /**
+     * Parses the {@link #FIELDS} of a request or of a stored configuration. {@code tables} is a list of names, or an
+     * object with the options of each table. A read-only table may also stand among the others.
+     *
+     * @throws io.ibid.core.error.IbidException {@code validation/invalid}, with the path of the wrong value
+     */
+    public static List<TableChoice> parse(Fields request) {
+        Map<TableName, TableOptions> tables = options(request);
+        if (tables.isEmpty() || tables.size() > TABLES_MAX) {
             throw Fields.invalid("a connector needs 1 to " + TABLES_MAX + " tables");
         }
-        List<TableName> readOnlyNames = readOnly.stream().map(TableName::parse).toList();
-        Map<TableName, Set<String>> counted = counters.stream()
-                .collect(Collectors.groupingBy(
-                        counter -> tableOf(counter, names),
-                        Collectors.mapping(counter -> TableName.split(counter).getLast(), Collectors.toSet())));
-        return names.values().stream()
-                .map(name -> new TableChoice(name, readOnlyNames.contains(name), counted.getOrDefault(name, Set.of())))
-                .toList();
+        Decimals otherDecimals = request.has(MAPPING) ? Decimals.DEFAULT : Decimals.LEGACY;
+        List<TableChoice> choices = new ArrayList<>();
+        Map<String, TableName> byCollection = new HashMap<>();
+        tables.forEach((name, options) -> {
+            TableChoice choice = options.choice(name, otherDecimals);
+            choice.requireUnreserved();
+            TableName other = byCollection.put(choice.collection, name);
+            if (other != null) {
+                throw Fields.invalid("the tables " + other + " and " + name + " would be the same collection");
+            }
+            choices.add(choice);
+        });
+        return List.copyOf(choices);
     }
 
-    private static void add(Map<String, TableName> names, TableName name) {
-        if (!DocumentKey.isOfUsers(name.table())
-                || name.table().equals(Connector.REJECTIONS)
+    /** Returns the options of each table of a request, with those that its lists of names add. */
+    static Map<TableName, TableOptions> options(Fields request) {
+        Map<TableName, TableOptions> tables = new LinkedHashMap<>();
+        if (request.get("tables") instanceof Value.Struct described) {
+            for (int i = 0; i < described.size(); i++) {
+                TableName name = TableName.parseExact(described.name(i));
+                if (tables.put(name, TableOptions.of(described.name(i), described.value(i))) != null) {
+                    throw Fields.invalid("tables names the table " + name + " twice");
+                }
+            }
+        } else {
+            names(request).forEach(name -> tables.put(name, TableOptions.none(name)));
+        }
+        for (String text : request.texts("readOnly")) {
+            TableName name = TableName.parse(text);
+            tables.put(name, tables.getOrDefault(name, TableOptions.none(name)).withReadOnly(true));
+        }
+        for (String counter : request.texts("counters")) {
+            String column = TableName.split(counter).getLast();
+            tables.computeIfPresent(
+                    tableOf(counter, tables.keySet()), (name, options) -> options.withCounter(column, true));
+        }
+        return tables;
+    }
+
+    private static List<TableName> names(Fields request) {
+        if (request.get("tables") instanceof Value.Array(List<Value> entries)
+                && entries.stream().anyMatch(Value.Struct.class::isInstance)) {
+            throw Fields.invalid("tables must be a list of names, or map each name to its options without a list");
+        }
+        return request.texts("tables").stream().map(TableName::parse).toList();
+    }
+
+    private void requireUnreserved() {
+        if (!DocumentKey.isOfUsers(collection)
+                || collection.equals(Connector.REJECTIONS)
                 || name.equals(TableName.POSITIONS)
                 || name.equals(TableName.REJECTIONS)) {
-            throw Fields.invalid("the name of the table " + name + " is reserved for Ibid");
-        }
-        TableName other = names.put(name.table(), name);
-        if (other != null && !other.equals(name)) {
-            throw Fields.invalid("the tables " + other + " and " + name + " would be the same collection");
+            String subject = collection.equals(name.table()) ? "table " + name : "collection " + collection;
+            throw Fields.invalid("the name of the " + subject + " is reserved for Ibid");
         }
     }
 
-    private static TableName tableOf(String counter, Map<String, TableName> names) {
+    static TableName tableOf(String counter, Set<TableName> names) {
         List<String> parts = TableName.split(counter);
-        TableName name = parts.size() == 2 || parts.size() == 3 ? names.get(parts.get(parts.size() - 2)) : null;
-        if (name == null || (parts.size() == 3 && !name.schema().equals(parts.getFirst()))) {
+        List<TableName> matching = names.stream()
+                .filter(name ->
+                        parts.size() == 2 || (parts.size() == 3 && name.schema().equals(parts.getFirst())))
+                .filter(name -> name.table().equals(parts.get(parts.size() - 2)))
+                .toList();
+        if (matching.size() > 1) {
+            throw Fields.invalid("the counter " + counter + " needs the schema of its table: " + matching);
+        }
+        if (matching.isEmpty()) {
             throw Fields.invalid("the counter " + counter + " is not TABLE.COLUMN for a table of the connector");
         }
-        return name;
+        return matching.getFirst();
     }
 }

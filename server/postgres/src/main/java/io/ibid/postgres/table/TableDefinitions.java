@@ -71,7 +71,7 @@ final class TableDefinitions {
         List<Column> columns = new ArrayList<>();
         Sql.query(connection, ATTRIBUTES, row -> columns(choice, row), storage.oid())
                 .forEach(columns::addAll);
-        return new Table(name, storage, choice.isReadOnly(), columns);
+        return new Table(choice, storage, columns);
     }
 
     private void requireSuitable(TableName name, ResultSet row) throws SQLException {

@@ -9,7 +9,7 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The name of a table. Its collection has that name without the schema. */
+/** The name of a table. By default, its collection has that name without the schema. */
 public record TableName(String schema, String table) {
     public static final TableName POSITIONS = new TableName("ibid", "positions");
     public static final TableName REJECTIONS = new TableName("ibid", "rejections");
@@ -21,7 +21,15 @@ public record TableName(String schema, String table) {
 
     /** Parses {@code TABLE} or {@code SCHEMA.TABLE}. The default schema is {@code public}. */
     static TableName parse(String text) {
-        List<String> parts = split(text);
+        return of(text, split(text));
+    }
+
+    /** Like {@link #parse}, but capitals count without quotes, which YAML and JSON would remove. */
+    static TableName parseExact(String text) {
+        return of(text, split(text, false));
+    }
+
+    private static TableName of(String text, List<String> parts) {
         if (parts.size() > 2) {
             throw Fields.invalid("the table " + text + " is neither TABLE nor SCHEMA.TABLE");
         }
@@ -30,6 +38,10 @@ public record TableName(String schema, String table) {
 
     /** Splits a name at its dots. As in SQL, only a part in double quotes keeps its capitals and dots. */
     static List<String> split(String text) {
+        return split(text, true);
+    }
+
+    private static List<String> split(String text, boolean foldsCapitals) {
         List<String> parts = new ArrayList<>();
         Matcher part = PART.matcher(text);
         int at = 0;
@@ -40,7 +52,8 @@ public record TableName(String schema, String table) {
             String name = part.group(1) != null
                     ? part.group(1).replace("\"\"", "\"")
                     : CAPITAL.matcher(part.group(2))
-                            .replaceAll(capital -> capital.group().toLowerCase(Locale.ROOT));
+                            .replaceAll(capital ->
+                                    foldsCapitals ? capital.group().toLowerCase(Locale.ROOT) : capital.group());
             if (name.getBytes(UTF_8).length > IDENTIFIER_BYTES_MAX) {
                 throw Fields.invalid("the name " + name + " is longer than " + IDENTIFIER_BYTES_MAX + " bytes");
             }
@@ -48,6 +61,15 @@ public record TableName(String schema, String table) {
             at = part.end();
         } while (at < text.length());
         return parts;
+    }
+
+    /** Returns the shortest text from which {@link #parseExact} reads this name. */
+    String toExact() {
+        return (schema.equals("public") ? "" : exact(schema) + ".") + exact(table);
+    }
+
+    private static String exact(String part) {
+        return part.contains(".") || part.contains("\"") ? Sql.identifier(part) : part;
     }
 
     /** Returns the quoted name with its schema. */
