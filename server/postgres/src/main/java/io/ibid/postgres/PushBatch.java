@@ -5,6 +5,7 @@ import io.ibid.core.store.image.ConnectorEvent;
 import io.ibid.core.value.Value;
 import io.ibid.postgres.table.Column;
 import io.ibid.postgres.table.RowImage;
+import io.ibid.postgres.table.SearchPath;
 import io.ibid.postgres.table.UnfitValue;
 import io.ibid.postgres.wal.TableReader;
 import java.sql.Connection;
@@ -182,13 +183,13 @@ final class PushBatch {
 
     /** Applies all statements or none. Deferred constraints are checked here, since a failed COMMIT names no event. */
     private boolean attempt(List<RowStatement> statements) throws SQLException {
-        execute("SAVEPOINT attempt; SET CONSTRAINTS ALL DEFERRED");
+        execute("SAVEPOINT attempt; SET CONSTRAINTS ALL DEFERRED; " + SearchPath.USUAL);
         List<RowStatement> withoutRow = new ArrayList<>();
         try {
             for (int start = 0; start < statements.size(); ) {
                 start = executeAlike(statements, start, withoutRow);
             }
-            execute("SET CONSTRAINTS ALL IMMEDIATE; RELEASE SAVEPOINT attempt");
+            execute("SET CONSTRAINTS ALL IMMEDIATE; RELEASE SAVEPOINT attempt; " + SearchPath.SAFE);
         } catch (SQLException e) {
             Refusal refusal = Refusal.of(e);
             if (refusal == null) {
@@ -276,11 +277,13 @@ final class PushBatch {
             }
         }
         List<RowStatement> patching = new ArrayList<>();
+        execute(SearchPath.SAFE);
         for (RowImage row :
                 TableReader.lock(sql, first.pending().change().table(), patched, List.copyOf(byId.keySet()))) {
             RowStatement statement = Objects.requireNonNull(byId.get(row.id()));
             patching.add(row.fields() == null ? statement : statement.patching(row.fields()));
         }
+        execute(SearchPath.USUAL);
         patchedRowsMax = Math.min(2 * patching.size(), PATCHED_ROWS_PER_QUERY);
         return patching;
     }

@@ -2,6 +2,7 @@ package io.ibid.postgres;
 
 import io.ibid.core.value.Value;
 import io.ibid.postgres.table.Column;
+import io.ibid.postgres.table.SearchPath;
 import io.ibid.postgres.table.Table;
 import io.ibid.postgres.table.UnfitValue;
 import java.sql.PreparedStatement;
@@ -17,7 +18,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The SQL for one event. Its text holds only quoted names from the catalog, and all values are arguments.
+ * The SQL for one event. Its text holds only quoted names from the catalog, and all values are arguments. It runs
+ * under {@link SearchPath#USUAL}, so it must qualify each operator, function and type.
  *
  * @param arguments in PostgreSQL's input syntax
  * @param needsRow whether the event is rejected if the statement affects no row
@@ -108,7 +110,10 @@ record RowStatement(PendingChange pending, String text, List<@Nullable String> a
         for (Column column : columns) {
             Long increment = change.increment(column);
             String name = column.sqlName();
-            assignments.add(name + (increment == null ? " = ?" : " = COALESCE(" + name + ", 0) + CAST(? AS bigint)"));
+            assignments.add(name
+                    + (increment == null
+                            ? " = ?"
+                            : " = COALESCE(" + name + ", 0)" + SearchPath.PLUS + "CAST(? AS bigint)"));
             arguments.add(increment == null ? column.toSql(change.newValueIn(row, column)) : increment.toString());
         }
         arguments.addAll(key);
@@ -118,7 +123,7 @@ record RowStatement(PendingChange pending, String text, List<@Nullable String> a
     }
 
     private static String whereKey(Table table) {
-        return " WHERE " + join(table.key(), " AND ", column -> column.sqlOperand() + " = ?");
+        return " WHERE " + join(table.key(), " AND ", column -> column.sqlOperand() + SearchPath.EQUALS + "?");
     }
 
     private static String join(List<Column> columns, String separator, Function<Column, String> text) {

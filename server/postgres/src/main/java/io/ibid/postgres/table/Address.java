@@ -128,7 +128,7 @@ final class Address {
         String jdbcUrl = "jdbc:postgresql://" + hostAndPort + "/" + URLEncoder.encode(database, UTF_8);
         Connection connection = Objects.requireNonNull(new Driver().connect(jdbcUrl, properties(forReplication)));
         try {
-            Sql.execute(connection, SESSION);
+            Sql.execute(connection, SESSION + "; " + SearchPath.START);
             return connection;
         } catch (SQLException e) {
             connection.close();

@@ -268,7 +268,8 @@ class TypesTest {
 
     /** Returns the field as it comes back, or the SQLSTATE of the rejection. */
     private static Object write(Connection connection, Table table, Column column, Value value) throws SQLException {
-        try (PreparedStatement update = connection.prepareStatement("UPDATE t SET " + column.sqlName() + " = ?")) {
+        try (PreparedStatement update =
+                connection.prepareStatement("UPDATE public.t SET " + column.sqlName() + " = ?")) {
             update.setObject(1, column.toSql(value), Types.OTHER);
             update.execute();
         } catch (UnfitValue e) {
