@@ -50,6 +50,10 @@ record RowChange(Table table, ConnectorEvent event) {
                 orEmpty(event.before()).get(field), orEmpty(event.after()).get(field));
     }
 
+    Value oldValue(Column column) {
+        return orEmpty(event.before()).get(column.name());
+    }
+
     Value newValue(Column column) {
         return orEmpty(event.after()).get(column.name());
     }

@@ -108,6 +108,7 @@ record RowStatement(PendingChange pending, String text, List<@Nullable String> a
         List<String> assignments = new ArrayList<>();
         List<@Nullable String> arguments = new ArrayList<>();
         for (Column column : columns) {
+            column.requireIntended(change.oldValue(column), change.newValue(column));
             Long increment = change.increment(column);
             String name = column.sqlName();
             assignments.add(name

@@ -21,6 +21,11 @@ record ArrayType(ColumnType element, char delimiter) implements ColumnType {
         return element.isOpaque();
     }
 
+    @Override
+    public ColumnType with(Decimals chosen) {
+        return new ArrayType(element.with(chosen), delimiter);
+    }
+
     private boolean staysText(String text) {
         return text.startsWith("[") || (elementMayBeArray() && text.startsWith("{{"));
     }

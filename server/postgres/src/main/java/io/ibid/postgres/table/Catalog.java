@@ -116,7 +116,12 @@ public final class Catalog {
                     .findAny()
                     .orElse(null);
             if (column == null) {
-                column = new Column(entry.getKey(), 0, type, type.resolve(connection), Column.Role.REGISTER);
+                column = new Column(
+                        entry.getKey(),
+                        0,
+                        type,
+                        type.resolve(connection).with(table.choice().decimalsOf(entry.getKey())),
+                        Column.Role.REGISTER);
             } else if (!column.declared().equals(type)) {
                 throw new TableShape(table).redefined(column);
             }

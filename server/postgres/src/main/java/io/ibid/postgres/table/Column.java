@@ -81,8 +81,21 @@ public final class Column {
         try {
             return type.conversion().toSql(value);
         } catch (UnfitValue e) {
-            throw new UnfitValue(e.sqlState(), "the column " + sqlName() + " cannot hold the value: " + e.getMessage());
+            throw named(e);
         }
+    }
+
+    /** Rejects an update of the field that would erase the column by accident. */
+    public void requireIntended(Value before, Value after) throws UnfitValue {
+        try {
+            type.conversion().requireIntended(before, after);
+        } catch (UnfitValue e) {
+            throw named(e);
+        }
+    }
+
+    private UnfitValue named(UnfitValue e) {
+        return new UnfitValue(e.sqlState(), "the column " + sqlName() + " cannot hold the value: " + e.getMessage());
     }
 
     Value fromSql(@Nullable String text) {

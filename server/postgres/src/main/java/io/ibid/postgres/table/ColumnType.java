@@ -19,6 +19,14 @@ sealed interface ColumnType permits ScalarType, CharacterType, NumericType, Time
      */
     String toSql(Value value) throws UnfitValue;
 
+    /** Checks an update of a field, whose new value {@link #toSql} converts. */
+    default void requireIntended(Value before, Value after) throws UnfitValue {}
+
+    /** Returns this conversion with the user's choice, which only decimals and their arrays follow. */
+    default ColumnType with(Decimals chosen) {
+        return this;
+    }
+
     /** Whether only PostgreSQL knows the syntax of the values, so that a malformed one may cause any SQLSTATE. */
     default boolean isOpaque() {
         return false;

@@ -24,7 +24,11 @@ public record DeclaredType(long oid, int modifier) {
      *
      * @param sqlName quoted, with its schema and without a modifier, so that a cast to it cuts nothing
      */
-    record Resolved(ColumnType conversion, String sqlName) {}
+    record Resolved(ColumnType conversion, String sqlName) {
+        Resolved with(Decimals chosen) {
+            return new Resolved(conversion.with(chosen), sqlName);
+        }
+    }
 
     private record Entry(
             String kind,
@@ -87,6 +91,8 @@ public record DeclaredType(long oid, int modifier) {
             case "timestamp" -> TimeType.of(TimeType.Kind.TIMESTAMP, modifier);
             case "date" -> TimeType.of(TimeType.Kind.DATE, modifier);
             case "time" -> TimeType.of(TimeType.Kind.TIME, modifier);
+            case "regclass", "regtype", "regproc", "regprocedure", "regconfig", "regdictionary", "regcollation" ->
+                ScalarType.OBJECT_NAME;
             default -> ScalarType.OTHER;
         };
     }

@@ -21,6 +21,8 @@ enum ScalarType implements ColumnType {
     /** The catalog's {@code name} and {@code "char"}, which cut a long string without an error. */
     NAME,
     CHAR,
+    /** Such as {@code regclass}. The safe {@link SearchPath} adds the schema {@code public}, which the usual one omits. */
+    OBJECT_NAME,
     /** Any type without a conversion of its own. PostgreSQL parses the string, and returns it in its own spelling. */
     OTHER;
 
@@ -37,6 +39,7 @@ enum ScalarType implements ColumnType {
             case INTEGER -> Value.of(Long.parseLong(text));
             case REAL, DOUBLE -> NOT_FINITE.contains(text) ? Value.of(text) : Value.of(Double.parseDouble(text));
             case BYTES -> new Value.Binary(HexFormat.of().parseHex(text, HEX_PREFIX.length(), text.length()));
+            case OBJECT_NAME -> Value.of(text.replaceFirst("^public\\.", ""));
             case UUID, NAME, CHAR, OTHER -> Value.of(text);
         };
     }
@@ -51,18 +54,18 @@ enum ScalarType implements ColumnType {
             case UUID -> uuid(value);
             case NAME -> upTo(TableName.IDENTIFIER_BYTES_MAX, value);
             case CHAR -> upTo(1, value);
-            case OTHER -> CharacterType.TEXT.toSql(value);
+            case OBJECT_NAME, OTHER -> CharacterType.TEXT.toSql(value);
         };
     }
 
     @Override
     public boolean isOpaque() {
-        return this == OTHER;
+        return this == OBJECT_NAME || this == OTHER;
     }
 
     @Override
     public @Nullable ColumnType asKey() {
-        return this == REAL || this == DOUBLE || this == OTHER ? null : this;
+        return this == REAL || this == DOUBLE || isOpaque() ? null : this;
     }
 
     private static String bool(Value value) throws UnfitValue {
@@ -90,10 +93,9 @@ enum ScalarType implements ColumnType {
             case Value.Int(long given) -> exactly(given);
             default -> throw UnfitValue.expected("a number", value);
         };
-        // Both 0.1 and a device's 0.1f, which is 0.10000000149011612, name the same real.
-        float real = (float) number;
-        if (this == REAL && real != number && Double.parseDouble(Float.toString(real)) != number) {
-            throw rounded(number);
+        // A float is approximate, so PostgreSQL stores the nearest real. An integer is exact.
+        if (this == REAL && value instanceof Value.Int(long given) && (float) number != number) {
+            throw rounded(given);
         }
         return Double.toString(number);
     }
@@ -106,7 +108,7 @@ enum ScalarType implements ColumnType {
         return number;
     }
 
-    private static UnfitValue rounded(Number number) {
+    private static UnfitValue rounded(long number) {
         return new UnfitValue(UnfitValue.OUT_OF_RANGE, number + " would be rounded");
     }
 

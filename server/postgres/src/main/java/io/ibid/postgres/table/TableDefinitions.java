@@ -131,7 +131,7 @@ final class TableDefinitions {
         String name = row.getString("attname");
         String subject = "column " + Sql.identifier(name) + " of the table " + choice.name();
         DeclaredType declared = new DeclaredType(row.getLong("atttypid"), row.getInt("atttypmod"));
-        DeclaredType.Resolved type = resolve(declared);
+        DeclaredType.Resolved type = resolve(declared).with(choice.decimalsOf(name));
         Column.Role role = row.getBoolean("is_generated") ? Column.Role.GENERATED : Column.Role.REGISTER;
         if (row.getBoolean("is_key")) {
             role = Column.Role.KEY;

@@ -27,7 +27,7 @@ record TimeType(Kind kind, int fractionDigits, boolean isKey) implements ColumnT
 
     enum Kind {
         INSTANT("2026-03-15T10:30:45.120Z", beyondIso(CLOCK + "\\+00")),
-        TIMESTAMP("2026-03-15T10:30:45.120, without a zone", beyondIso(CLOCK)),
+        TIMESTAMP("2026-03-15T10:30:45.120, with Z or without a zone", beyondIso(CLOCK)),
         DATE("2026-03-15", beyondIso("")),
         TIME("10:30:45", "24:00:00");
 
@@ -76,7 +76,8 @@ record TimeType(Kind kind, int fractionDigits, boolean isKey) implements ColumnT
                                     .withOffsetSameInstant(ZoneOffset.UTC)
                                     .toLocalDateTime())
                             + UTC;
-                case TIMESTAMP -> format(LocalDateTime.parse(iso));
+                case TIMESTAMP ->
+                    format(LocalDateTime.parse(iso.endsWith("Z") ? iso.substring(0, iso.length() - 1) : iso));
                 case DATE -> format(LocalDate.parse(iso));
                 case TIME -> format(LocalTime.parse(iso));
             };

@@ -8,6 +8,7 @@ public final class UnfitValue extends Exception {
 
     static final String TOO_LONG = "22001";
     static final String OUT_OF_RANGE = "22003";
+    static final String NULL_NOT_ALLOWED = "22004";
     static final String INVALID_TIME = "22007";
     static final String INVALID_CHARACTER = "22021";
     static final String INVALID_VALUE = "22P02";
