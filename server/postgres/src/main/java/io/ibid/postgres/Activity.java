@@ -9,6 +9,7 @@ final class Activity {
     private final AtomicLong copiedRows = new AtomicLong();
     private final AtomicLong pulledRows = new AtomicLong();
     private final AtomicLong pushedEvents = new AtomicLong();
+    private final AtomicLong endings = new AtomicLong();
     private volatile long retainedWalBytes = -1;
     private volatile long pullLagMs;
 
@@ -23,6 +24,15 @@ final class Activity {
 
     void onPushed(long events) {
         pushedEvents.addAndGet(events);
+    }
+
+    /** Counts that the operator has ended waits. */
+    void onEnded() {
+        endings.incrementAndGet();
+    }
+
+    long endings() {
+        return endings.get();
     }
 
     void onMeasured(long walBytes) {

@@ -9,15 +9,17 @@ import io.ibid.postgres.wal.TableReader;
 import io.ibid.postgres.wal.WalMessage;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One push as it comes back through the replication stream. A row that the push has changed comes back with it. Every
@@ -36,13 +38,24 @@ final class Confirmation {
      */
     private final Map<String, Map<Value, Boolean>> unechoed = new HashMap<>();
 
-    private final Map<Long, Refusal> refusals = new HashMap<>();
+    private final Map<Long, Positions.Outcome> outcomes = new HashMap<>();
+
+    private boolean hasMarkers;
 
     Confirmation(ConnectorFeed feed, Outbox.Position confirmed, long sequence) {
         this.feed = feed;
         this.start = confirmed;
         this.end = feed.readUpTo(confirmed, sequence, stored -> {
             ConnectorEvent event = ConnectorEvent.decode(stored);
+            RetryMarker marker = RetryMarker.of(event);
+            if (marker != null) {
+                hasMarkers = true;
+                WaitingWrite write = feed.findWaiting(marker.sequence());
+                if (write == null) {
+                    return;
+                }
+                event = write.event();
+            }
             Map<Value, Boolean> ids = unechoed.computeIfAbsent(event.key().collection(), any -> new HashMap<>());
             Value id = event.key().id().value();
             boolean keepsRow = event.isHusk() || event.origin() == ConnectorEvent.Origin.LOSS;
@@ -62,47 +75,97 @@ final class Confirmation {
     }
 
     void onRejected(WalMessage.Rejected rejected) {
-        refusals.put(rejected.sequence(), new Refusal(rejected.sqlState(), rejected.constraint(), rejected.message()));
+        outcomes.put(rejected.sequence(), Positions.Outcome.of(rejected));
     }
 
-    /** Adds the rows that have not come back, and returns the rejections. */
-    List<Rejection> finish(Session session, Connection sql, PulledRows rows) throws SQLException {
-        List<Rejection> rejections = new ArrayList<>();
-        if (refusals.isEmpty() && unechoed.values().stream().allMatch(Map::isEmpty)) {
-            return rejections;
+    /** Adds the rows that have not come back, and returns what else the push has changed. */
+    Settlement finish(Session session, Connection sql, PulledRows rows) throws SQLException {
+        if (outcomes.isEmpty() && !hasMarkers && unechoed.values().stream().allMatch(Map::isEmpty)) {
+            return new Settlement();
         }
-        Map<Table, Set<Value>> stale = new LinkedHashMap<>();
+        Map<String, Set<Value>> stale = new LinkedHashMap<>();
         Map<String, Table> tables = session.tables();
-        AtomicLong lastSequence = new AtomicLong(start.sequence());
-        feed.readUpTo(start, end.sequence(), stored -> {
-            ConnectorEvent event = ConnectorEvent.decode(stored);
+        Settlement settlement = settle(session, tables, (event, isRejected) -> {
             String collection = event.key().collection();
             Value id = event.key().id().value();
-            RowChange change = new RowChange(Objects.requireNonNull(tables.get(collection)), event);
-            long sequence = lastSequence.incrementAndGet();
-            Refusal refusal = refusals.get(sequence);
-            if (refusal != null) {
-                rejections.add(
-                        new Rejection(collection, id, sequence, change.operation(), change.attemptedValues(), refusal));
-            }
-            if ((refusal != null || change.concernsRow())
+            Table table = tables.get(collection);
+            if ((isRejected || table == null || new RowChange(table, event).concernsRow())
                     && unechoed.getOrDefault(collection, Map.of()).containsKey(id)) {
-                stale.computeIfAbsent(change.table(), any -> new LinkedHashSet<>())
-                        .add(id);
-                if (event.after() == null && event.before() != null) {
-                    rows.restoreFields(change.table(), id, event.before());
+                stale.computeIfAbsent(collection, any -> new LinkedHashSet<>()).add(id);
+                if (table != null && event.after() == null && event.before() != null) {
+                    rows.restoreFields(table, id, event.before());
                 }
             }
         });
         if (!stale.isEmpty()) {
             session.positions().awaitVisible(sql);
             Map<String, Table> current = session.reloadTables(sql);
-            for (Map.Entry<Table, Set<Value>> entry : stale.entrySet()) {
-                readAfresh(
-                        sql, Objects.requireNonNull(current.get(entry.getKey().collection())), entry.getValue(), rows);
+            for (Map.Entry<String, Set<Value>> entry : stale.entrySet()) {
+                Table table = current.get(entry.getKey());
+                if (table != null) { // otherwise it is removed, or all its rows will be read again
+                    readAfresh(sql, table, entry.getValue(), rows);
+                }
             }
         }
-        return rejections;
+        return settlement;
+    }
+
+    /** Stores the outcome of the pushes up to a sequence number, for a copy, whose new slot will never show them. */
+    static Checkpoint recover(Session session, Connection sql, Checkpoint stored, long pushed, List<Table> tables)
+            throws SQLException, InterruptedException {
+        Confirmation push = new Confirmation(session.feed(), stored.confirmed(), pushed);
+        session.positions().unconfirmedOutcomes(sql, stored).forEach(push::onRejected);
+        Settlement settlement = push.settle(
+                session,
+                tables.stream().collect(Collectors.toMap(Table::collection, table -> table)),
+                (event, isRejected) -> {});
+        return session.store()
+                .commit(
+                        stored,
+                        stored.advanced(stored.lsn(), push.end),
+                        (head, documents) -> settlement.write(documents));
+    }
+
+    /** @param onSettled gets each write that is applied or rejected, and whether it is rejected */
+    private Settlement settle(
+            Session session, Map<String, Table> tables, BiConsumer<ConnectorEvent, Boolean> onSettled) {
+        Settlement settlement = new Settlement();
+        String generation = session.store().checkpoint().generation();
+        AtomicLong lastSequence = new AtomicLong(start.sequence());
+        feed.readUpTo(start, end.sequence(), stored -> {
+            long sequence = lastSequence.incrementAndGet();
+            ConnectorEvent event = ConnectorEvent.decode(stored);
+            Positions.Outcome outcome = outcomes.get(sequence);
+            Table table = tables.get(event.key().collection());
+            RetryMarker marker = RetryMarker.of(event);
+            WaitingWrite write = marker == null ? null : settlement.find(feed::findWaiting, marker.sequence());
+            if (marker != null && write == null) {
+                return; // an earlier marker has settled it
+            }
+            if (outcome == null || !outcome.waits()) {
+                if (write != null) {
+                    settlement.remove(write);
+                    event = write.event();
+                }
+                if (outcome != null) {
+                    settlement.reject(
+                            rejectionOf(write == null ? sequence : write.sequence(), table, event, outcome.refusal()));
+                }
+                onSettled.accept(event, outcome != null);
+            } else if (write == null) {
+                List<UUID> queues = WaitingWrite.queuesOf(event, session.settings());
+                long nowMs = System.currentTimeMillis();
+                settlement.store(
+                        new WaitingWrite(sequence, generation, nowMs, outcome.refusal(), queues, event), null, table);
+            } else if (!write.refusal().equals(outcome.refusal())) {
+                settlement.store(write.with(outcome.refusal()), write, table);
+            }
+        });
+        return settlement;
+    }
+
+    private static Rejection rejectionOf(long sequence, @Nullable Table table, ConnectorEvent event, Refusal refusal) {
+        return Rejection.of(sequence, table, event, refusal);
     }
 
     private static void readAfresh(Connection sql, Table table, Set<Value> stale, PulledRows rows) throws SQLException {

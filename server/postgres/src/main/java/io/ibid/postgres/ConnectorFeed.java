@@ -1,5 +1,10 @@
 package io.ibid.postgres;
 
+import io.ibid.core.crdt.HybridClock;
+import io.ibid.core.store.change.Change;
+import io.ibid.core.store.change.FeedStep;
+import io.ibid.core.store.image.ConnectorEvent;
+import io.ibid.core.store.image.FeedDefinition;
 import io.ibid.core.store.image.FeedEvent;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.Outbox;
@@ -11,6 +16,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Reads and acknowledges the events of one connector. Thread-safe. */
 final class ConnectorFeed {
@@ -30,6 +36,42 @@ final class ConnectorFeed {
 
     <T> T read(Function<Image, T> reading) {
         return feeds.readPublished(published -> reading.apply(published.image()));
+    }
+
+    ConnectorEntries entries() {
+        return new ConnectorEntries(feed);
+    }
+
+    WaitingWrites waiting(Image image) {
+        return new WaitingWrites(entries(), image);
+    }
+
+    <T> T readWaiting(Function<WaitingWrites, T> reading) {
+        return read(image -> reading.apply(waiting(image)));
+    }
+
+    @Nullable
+    WaitingWrite findWaiting(long sequence) {
+        return feeds.<@Nullable WaitingWrite>readPublished(
+                published -> waiting(published.image()).find(sequence));
+    }
+
+    /** Returns the size of the events that may be added without bringing the feed near its retention. */
+    long spareBytes(Image image) {
+        FeedDefinition definition = image.feeds().definitions().get(feed);
+        return definition == null
+                ? 0
+                : definition.retentionBytes() / 2 - image.feeds().outbox(feed).pendingBytes();
+    }
+
+    /** Adds {@link RetryMarker}s, which are harmless even if the write of an interrupted thread runs late. */
+    void append(List<ConnectorEvent> markers) throws InterruptedException {
+        long nowMs = System.currentTimeMillis();
+        List<FeedEvent> encoded =
+                markers.stream().map(marker -> marker.encode(nowMs)).toList();
+        feeds.write(head -> head.newest().image().feeds().definitions().containsKey(feed)
+                ? new Change.Feeds(HybridClock.at(nowMs), new FeedStep.Backfill(feed, encoded, null))
+                : Change.NOTHING);
     }
 
     /** Returns the sequence number of the last durable event. */

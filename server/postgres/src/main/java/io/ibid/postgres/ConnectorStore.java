@@ -113,7 +113,8 @@ final class ConnectorStore {
                     usual.hintFields(),
                     usual.retention()));
             transaction.writeAsConnector();
-            DocumentWriter documents = new DocumentWriter(name, image, transaction, actors);
+            DocumentWriter documents =
+                    new DocumentWriter(name, next.generation(), events.entries(), image, transaction, actors);
             writing.run(image, documents);
             Checkpoint counted = next.withMoreRejections(documents.rejections());
             written.set(counted);

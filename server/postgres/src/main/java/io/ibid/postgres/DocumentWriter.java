@@ -8,10 +8,13 @@ import io.ibid.core.query.data.Row;
 import io.ibid.core.query.data.Target;
 import io.ibid.core.query.data.Typing;
 import io.ibid.core.store.decision.Transaction;
+import io.ibid.core.store.image.ConnectorEvent;
 import io.ibid.core.store.image.Image;
+import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.value.DocumentId;
+import io.ibid.core.value.Json;
 import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
 import io.ibid.postgres.table.Column;
@@ -20,6 +23,7 @@ import io.ibid.postgres.table.Table;
 import io.ibid.server.feed.Connector;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -32,18 +36,31 @@ final class DocumentWriter {
     /** SQLSTATE {@code program_limit_exceeded}. */
     private static final String TOO_LARGE = "54000";
 
+    /** The characters of JSON in one part of a rejection. Each takes at most 3 bytes. */
+    private static final int PART_CHARS = 64 << 10;
+
     private static final Set<ErrorCode> VALUE_ERRORS =
             Set.of(ErrorCode.QUERY_EVALUATION, ErrorCode.QUERY_EXECUTION, ErrorCode.STORE_CRDT, ErrorCode.VALIDATION);
 
     private final String connector;
+    private final String generation;
+    private final ConnectorEntries keys;
     private final Image head;
     private final Transaction transaction;
     private final Set<Actor> actors;
     private long rejections;
 
     /** @param actors receives each actor under which the transaction writes */
-    DocumentWriter(String connector, Image head, Transaction transaction, Set<Actor> actors) {
+    DocumentWriter(
+            String connector,
+            String generation,
+            ConnectorEntries keys,
+            Image head,
+            Transaction transaction,
+            Set<Actor> actors) {
         this.connector = connector;
+        this.generation = generation;
+        this.keys = keys;
         this.head = head;
         this.transaction = transaction;
         this.actors = actors;
@@ -126,14 +143,56 @@ final class DocumentWriter {
         list(new Rejection(table.collection(), id, 0, "pull", Value.Struct.EMPTY, refusal));
     }
 
-    /** Adds a rejection to {@code connector_rejections}, without its values if no document can hold them. */
+    void changeWaits(Collection<WaitingWrite> stored, Collection<WaitingWrite> removed) {
+        new WaitingWrites(keys, head).changing(stored, removed).forEach(transaction::put);
+    }
+
+    /** Adds a rejection to {@code connector_rejections}, and keeps its write for a retry. */
     void list(Rejection rejection) {
+        DocumentId id = rejection.documentId();
         Value.Struct document = rejection.describe(connector, Instant.now());
-        transaction.delete(Connector.REJECTIONS, rejection.documentId());
-        if (attempt(() -> insertRejection(document.with("values", rejection.values()))) != null) {
-            insertRejection(document.with("values", Value.NULL));
+        unlist(id);
+        int parts = 0;
+        if (attempt(() -> insertRejection(Values.withAll(document, rejection.contents()))) != null) {
+            parts = rejection.isWaiting() ? 0 : insertParts(rejection);
+            insertRejection(document.with("values", Value.NULL).with("parts", Value.of(parts)));
         }
-        rejections++;
+        ConnectorEvent write = rejection.retriableWrite();
+        if (write != null) {
+            transaction.put(
+                    new SidePut(RejectedWrite.key(keys, id), new RejectedWrite(generation, parts, write).encode()));
+        }
+        rejections += rejection.isWaiting() ? 0 : 1;
+    }
+
+    /** Writes contents that no document can hold as JSON in several documents, and returns their number. */
+    private int insertParts(Rejection rejection) {
+        String json = Json.write(rejection.contents());
+        int parts = 0;
+        for (int start = 0, end; start < json.length(); start = end) {
+            end = Math.min(json.length(), start + PART_CHARS);
+            end -= Character.isHighSurrogate(json.charAt(end - 1)) ? 1 : 0;
+            insertRejection(Value.Struct.builder()
+                    .put(
+                            Values.ID,
+                            Rejection.partId(rejection.documentId(), ++parts).value())
+                    .put("state", Value.of("part"))
+                    .put("json", Value.of(json.substring(start, end)))
+                    .build());
+        }
+        return parts;
+    }
+
+    /** Removes a rejection with its parts and the copy of its write. */
+    void unlist(DocumentId id) {
+        transaction.delete(Connector.REJECTIONS, id);
+        RejectedWrite write = RejectedWrite.find(keys, head, id);
+        if (write != null) {
+            transaction.put(new SidePut(RejectedWrite.key(keys, id), null));
+            for (int part = 1; part <= write.parts(); part++) {
+                transaction.delete(Connector.REJECTIONS, Rejection.partId(id, part));
+            }
+        }
     }
 
     private void insertRejection(Value.Struct document) {

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -56,6 +57,7 @@ final class LargeCommit {
     }
 
     private final Session session;
+    private final WaitGate gate;
     private final Checkpoint from;
     private final Map<String, Table> tables;
     private final long commit;
@@ -71,12 +73,14 @@ final class LargeCommit {
 
     private LargeCommit(
             Session session,
+            WaitGate gate,
             Checkpoint from,
             Map<String, Table> tables,
             long commit,
             long end,
             Set<String> collections) {
         this.session = session;
+        this.gate = gate;
         this.from = from;
         this.tables = tables;
         this.commit = commit;
@@ -85,14 +89,15 @@ final class LargeCommit {
     }
 
     /** Returns the commit with which a batch begins, or null if the batch has retried all of it already. */
-    static @Nullable LargeCommit beyond(Session session, Connection sql, Checkpoint from, List<ConnectorEvent> batch)
+    static @Nullable LargeCommit beyond(
+            Session session, Connection sql, Checkpoint from, List<ConnectorEvent> batch, WaitGate gate)
             throws SQLException {
         long commit = batch.getFirst().commit();
         Set<String> collections = new HashSet<>();
         long end = scan(session.feed(), from, commit, collections);
         long start = from.confirmed().sequence();
         return end > start + batch.size() || start < from.copyEnd()
-                ? new LargeCommit(session, from, session.reloadTables(sql), commit, end, collections)
+                ? new LargeCommit(session, gate, from, session.reloadTables(sql), commit, end, collections)
                 : null;
     }
 
@@ -129,8 +134,12 @@ final class LargeCommit {
         return end;
     }
 
-    /** Applies the events in the open transaction, retries the refused ones while that helps, and records the rest. */
-    void apply(Connection sql) throws SQLException {
+    /**
+     * Applies the events in the open transaction, retries the refused ones while that helps, and records the rest.
+     * Returns false if the transaction must be repeated without an event that has to wait.
+     */
+    boolean apply(Connection sql) throws SQLException {
+        gate.begin();
         forEachPart(sequence -> true, part -> {
             pushed.putAll(session.ledger().findPushed(sql, part));
             session.ledger().record(sql, part);
@@ -143,11 +152,17 @@ final class LargeCommit {
             }
             isLeft = left::contains;
         }
+        AtomicBoolean mustRepeat = new AtomicBoolean();
         forEachPart(refusals::containsKey, part -> {
             Map<PendingChange, Refusal> rejected = new HashMap<>();
             part.forEach(change -> rejected.put(change, Objects.requireNonNull(refusals.get(change.sequence()))));
-            session.positions().reject(sql, from.generation(), rejected);
+            if (gate.mustRepeat(rejected, List.of())) {
+                mustRepeat.set(true);
+            } else {
+                gate.reject(sql, rejected);
+            }
         });
+        return !mustRepeat.get();
     }
 
     /** Attempts events again while they become fewer, and returns those that are left. */
@@ -223,8 +238,11 @@ final class LargeCommit {
         while (at.sequence() < end) {
             for (FeedEvent stored : session.feed().eventsUpTo(at, end)) {
                 Outbox.Position next = at.after(stored);
-                if (isIncluded.test(next.sequence())) {
-                    ConnectorEvent event = ConnectorEvent.decode(stored);
+                PendingChange change = isIncluded.test(next.sequence())
+                        ? gate.admit(next.sequence(), ConnectorEvent.decode(stored), tables)
+                        : null;
+                if (change != null) {
+                    ConnectorEvent event = change.change().event();
                     boolean followsOtherCommit =
                             !part.isEmpty() && part.firstEntry().getValue().commit() != event.commit();
                     if (part.containsKey(event.key())
@@ -234,9 +252,8 @@ final class LargeCommit {
                         part.clear();
                         bytes = 0;
                     }
-                    Table table = Objects.requireNonNull(tables.get(event.key().collection()));
-                    part.put(event.key(), new PendingChange(next.sequence(), new RowChange(table, event)));
-                    bytes += next.offset() - at.offset();
+                    part.put(event.key(), change);
+                    bytes += gate.hasMarkers() ? WaitingWrite.sizeOf(event) : stored.sizeBytes();
                 }
                 at = next;
             }

@@ -3,20 +3,39 @@ package io.ibid.postgres;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.value.Json;
 import io.ibid.postgres.table.Halt;
+import io.ibid.postgres.table.Sql;
 import io.ibid.postgres.wal.Slots;
+import io.ibid.postgres.wal.WalMessage;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Savepoint;
+import java.util.Collection;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
 import java.util.function.UnaryOperator;
 
 /** The connector's own rows in PostgreSQL's schema {@code ibid}, and its claim on the slot. Immutable. */
 record Positions(String slot) {
     private static final String REJECTIONS_KEPT = "30 days";
+
+    /** Begins the {@code sql_state} of an event that waits. Its row in {@code ibid.rejections} only tells the pull so. */
+    private static final String WAITS = "waits:";
+
+    /** Why an event was not applied, and whether it waits or is rejected. */
+    record Outcome(long sequence, Refusal refusal, boolean waits) {
+        static Outcome of(WalMessage.Rejected row) {
+            boolean waits = row.sqlState().startsWith(WAITS);
+            Refusal refusal = waits
+                    ? new Refusal(row.sqlState().substring(WAITS.length()), row.constraint(), row.message(), true)
+                    : new Refusal(row.sqlState(), row.constraint(), row.message());
+            return new Outcome(row.sequence(), refusal, waits);
+        }
+    }
+
+    /** An event of this document that was not applied. */
+    record Unapplied(DocumentKey key, Outcome outcome) {}
 
     /** Halts the connector unless PostgreSQL's position continues the stored one. */
     static void requireOwn(String generation, long sequence, Checkpoint stored) {
@@ -112,26 +131,49 @@ record Positions(String slot) {
         number(sql, "SELECT count(*) FROM (SELECT FROM ibid.positions WHERE connector = ? FOR SHARE) AS locked", slot);
     }
 
-    /** Records rejections in the transaction of their push. One that the database's encoding cannot hold is escaped. */
-    void reject(Connection sql, String generation, Map<PendingChange, Refusal> refusals) throws SQLException {
-        if (tryInsert(sql, generation, refusals)) {
+    /** Records outcomes in the transaction of their push. One that the database's encoding cannot hold is escaped. */
+    void record(Connection sql, Checkpoint from, Collection<Unapplied> events) throws SQLException {
+        if (events.isEmpty() || tryInsert(sql, from.generation(), events)) {
             return;
         }
-        for (Map.Entry<PendingChange, Refusal> entry : refusals.entrySet()) {
-            Map<PendingChange, Refusal> one = Map.of(entry.getKey(), entry.getValue());
-            if (!tryInsert(sql, generation, one)) {
-                insert(sql, generation, one, Positions::toAscii);
+        for (Unapplied event : events) {
+            if (!tryInsert(sql, from.generation(), List.of(event))) {
+                insert(sql, from.generation(), List.of(event), Positions::toAscii);
             }
         }
     }
 
+    /** Returns the outcomes of the events that PostgreSQL has had since the checkpoint. */
+    List<WalMessage.Rejected> unconfirmedOutcomes(Connection sql, Checkpoint stored) throws SQLException {
+        return Sql.query(
+                sql,
+                "SELECT sequence, sql_state, constraint_name, message FROM ibid.rejections"
+                        + " WHERE connector = ? AND generation = ? AND sequence > ?",
+                row -> new WalMessage.Rejected(
+                        slot, row.getLong(1), row.getString(2), row.getString(3), row.getString(4)),
+                slot,
+                stored.generation(),
+                stored.confirmed().sequence());
+    }
+
+    /** Removes the rows of waiting events after a sequence number that the pull has stored. */
+    void removeConfirmedWaits(Connection sql, long after, Checkpoint stored) throws SQLException {
+        update(
+                sql,
+                "DELETE FROM ibid.rejections WHERE connector = ? AND generation = ? AND sequence > ? AND sequence <= ?"
+                        + " AND sql_state LIKE '" + WAITS + "%'",
+                slot,
+                stored.generation(),
+                after,
+                stored.confirmed().sequence());
+    }
+
     /** Returns false, and inserts nothing, if PostgreSQL cannot store one of the strings. */
-    private boolean tryInsert(Connection sql, String generation, Map<PendingChange, Refusal> refusals)
-            throws SQLException {
+    private boolean tryInsert(Connection sql, String generation, Collection<Unapplied> events) throws SQLException {
         Savepoint savepoint = sql.setSavepoint();
         boolean isInserted = true;
         try {
-            insert(sql, generation, refusals, UnaryOperator.identity());
+            insert(sql, generation, events, UnaryOperator.identity());
         } catch (SQLException e) {
             if (!String.valueOf(e.getSQLState()).startsWith("22")) {
                 throw e;
@@ -157,22 +199,21 @@ record Positions(String slot) {
         return ascii.toString();
     }
 
-    private void insert(
-            Connection sql, String generation, Map<PendingChange, Refusal> refusals, UnaryOperator<String> escape)
+    private void insert(Connection sql, String generation, Collection<Unapplied> events, UnaryOperator<String> escape)
             throws SQLException {
         try (PreparedStatement insert = sql.prepareStatement("""
                 INSERT INTO ibid.rejections (connector, generation, sequence, collection, id, sql_state, constraint_name, message)
                 VALUES (?, ?, ?, ?, ?, ?, ?, ?)""")) {
-            for (Map.Entry<PendingChange, Refusal> entry : refusals.entrySet()) {
-                DocumentKey key = entry.getKey().change().event().key();
+            for (Unapplied event : events) {
+                Refusal refusal = event.outcome().refusal();
                 insert.setString(1, slot);
                 insert.setString(2, generation);
-                insert.setLong(3, entry.getKey().sequence());
-                insert.setString(4, key.collection());
-                insert.setString(5, escape.apply(Json.write(key.id().value())));
-                insert.setString(6, entry.getValue().sqlState());
-                insert.setString(7, entry.getValue().constraint());
-                insert.setString(8, escape.apply(entry.getValue().message()));
+                insert.setLong(3, event.outcome().sequence());
+                insert.setString(4, event.key().collection());
+                insert.setString(5, escape.apply(Json.write(event.key().id().value())));
+                insert.setString(6, (event.outcome().waits() ? WAITS : "") + refusal.sqlState());
+                insert.setString(7, refusal.constraint());
+                insert.setString(8, escape.apply(refusal.message()));
                 insert.addBatch();
             }
             insert.executeBatch();

@@ -8,7 +8,6 @@ import io.ibid.postgres.wal.ChangeStream;
 import io.ibid.postgres.wal.WalMessage;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +26,7 @@ final class Puller implements AutoCloseable {
 
     // What the next commit will store.
     private PulledRows rows;
-    private List<Rejection> rejections = new ArrayList<>();
+    private Settlement settlement = new Settlement();
     private Outbox.Position confirmed;
     private long lsn;
     private long commitTimeMs;
@@ -132,7 +131,7 @@ final class Puller implements AutoCloseable {
                         throw new AssertionError("PostgreSQL repeats the transaction that ends at " + endLsn);
                     }
                     if (confirmation != null) {
-                        rejections.addAll(confirmation.finish(session, sql, rows));
+                        settlement = confirmation.finish(session, sql, rows);
                         confirmed = confirmation.end();
                     }
                     lsn = endLsn;
@@ -153,10 +152,10 @@ final class Puller implements AutoCloseable {
 
     private void commit() throws InterruptedException {
         session.requireAllowed();
-        unconfirmed.confirm(confirmed);
+        unconfirmed.confirm(confirmed, settlement);
         unconfirmed.catchUp(session.tables());
         PulledRows pulled = rows;
-        List<Rejection> rejected = rejections;
+        Settlement settled = settlement;
         stored = store.commit(stored, stored.advanced(lsn, confirmed), (head, documents) -> {
             unconfirmed.catchUp(head);
             pulled.forEach((table, row) -> {
@@ -165,13 +164,13 @@ final class Puller implements AutoCloseable {
                     documents.write(table, key, unconfirmed.replay(head, table, key, row.fields()));
                 }
             });
-            rejected.forEach(documents::list);
+            settled.write(documents);
         });
         session.activity().onPulled(pulled.count(), commitTimeMs);
         session.onStreaming(stored);
         pulled.close();
         rows = new PulledRows(store.database());
-        rejections = new ArrayList<>();
+        settlement = new Settlement();
         hasOwnPosition = false;
     }
 

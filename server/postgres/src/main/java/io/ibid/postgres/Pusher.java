@@ -17,9 +17,9 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Turns the feed's events into SQL transactions, one at a time: the next starts when the pull has confirmed the last.
@@ -52,6 +52,13 @@ final class Pusher {
     /** The commit that is pushed in parts, because it meets a deadlock whenever it locks all its rows; or -1. */
     private long dividedCommit = -1;
 
+    private final RetryRounds rounds;
+    private @Nullable WaitGate gate;
+
+    /** The sequence number up to which {@code ibid.rejections} has no row of a waiting event. */
+    private long tidied;
+
+    private boolean isTidyingDue = true;
     private long progressAtNs = System.nanoTime();
     private long acknowledgedAtNs = System.nanoTime();
 
@@ -60,6 +67,7 @@ final class Pusher {
         this.worker = worker;
         this.feed = session.feed();
         this.sql = sql;
+        this.rounds = new RetryRounds(session);
     }
 
     static void run(Session session, Worker worker) throws SQLException, InterruptedException {
@@ -85,17 +93,28 @@ final class Pusher {
             session.store().configuration().shrinkRetention();
             acknowledgedAtNs = System.nanoTime();
         }
+        if (isTidyingDue) {
+            session.positions().removeConfirmedWaits(sql, tidied, from);
+            tidied = from.confirmed().sequence();
+            isTidyingDue = false;
+        }
+        long idleMs = rounds.advance(from);
         List<ConnectorEvent> events = nextBatch(from.confirmed());
         if (events.isEmpty()) {
             feed.database()
                     .awaitCommit(
                             commit + 1,
-                            isAcknowledgementDue ? IDLE_POLL_MS : StoreThreshold.FEED_ACKNOWLEDGE_MS.value());
+                            Math.min(
+                                    idleMs,
+                                    isAcknowledgementDue ? IDLE_POLL_MS : StoreThreshold.FEED_ACKNOWLEDGE_MS.value()));
             return true;
         }
         session.requireAllowed();
+        WaitGate current = gate != null && gate.startsAt(from) ? gate : new WaitGate(session, from);
+        gate = current;
+        long startNs = System.nanoTime();
         try {
-            long end = push(from, events);
+            long end = push(from, events, current);
             if (end == from.confirmed().sequence()) {
                 return false;
             }
@@ -114,7 +133,10 @@ final class Pusher {
                 worker.onStall(e);
             }
             return false;
+        } finally {
+            rounds.onWorked(current.hasMarkers() ? millisSince(startNs) : 0);
         }
+        isTidyingDue = current.heldEvents() > 0;
         contendedAttempts = 0;
         eventsMax = Math.min(2 * eventsMax, StoreThreshold.FEED_BATCH_EVENTS.intValue());
         return true;
@@ -124,10 +146,10 @@ final class Pusher {
     private List<ConnectorEvent> nextBatch(Outbox.Position from) {
         List<ConnectorEvent> batch = new ArrayList<>();
         Outbox.Position at = from;
+        long bytes = 0;
         for (List<FeedEvent> read = feed.events(at); !read.isEmpty(); read = feed.events(at)) {
             for (FeedEvent stored : read) {
                 ConnectorEvent event = ConnectorEvent.decode(stored);
-                long bytes = at.offset() - from.offset();
                 boolean isFull = batch.size() >= eventsMax || StoreThreshold.FEED_BATCH_BYTES.isReachedBy(bytes);
                 if (CONNECTOR_PUSH_BYTES.isReachedBy(bytes)) {
                     // A commit that does not fit begins a batch of its own.
@@ -141,6 +163,7 @@ final class Pusher {
                     return batch;
                 }
                 batch.add(event);
+                bytes += RetryMarker.sizeOf(stored, event);
                 at = at.after(stored);
             }
         }
@@ -148,15 +171,16 @@ final class Pusher {
     }
 
     /** Returns the sequence number that PostgreSQL has afterwards. */
-    private long push(Checkpoint from, List<ConnectorEvent> events) throws SQLException, InterruptedException {
-        List<PendingChange> changes = changes(from, events, session.tables());
+    private long push(Checkpoint from, List<ConnectorEvent> events, WaitGate gate)
+            throws SQLException, InterruptedException {
+        List<PendingChange> changes = changes(from, events, gate, session.tables());
         if (changesAddedColumn(changes)) {
-            changes = changes(from, events, session.reloadTables(sql));
+            changes = changes(from, events, gate, session.reloadTables(sql));
         }
         changes = Repeats.remove(changes, session.ledger().findPushed(sql, changes));
         // The events are converted before the transaction, which must not be idle for long.
-        PushBatch batch =
-                new PushBatch(sql, changes, session.store().configuration().resyncedMs());
+        PushBatch batch = new PushBatch(
+                sql, gate.combine(changes), session.store().configuration().resyncedMs());
         sql.setAutoCommit(false);
         if (events.size() == 1 && contendedAttempts > 0) {
             // A single event locks no other event's row, so it may keep its place in the lock queue of its own row.
@@ -168,17 +192,19 @@ final class Pusher {
             boolean mayNeedLaterRows = refusals.values().stream().anyMatch(Refusal::mayDependOnOtherRows)
                     || (refusals.containsValue(Refusal.NO_ROW)
                             && from.confirmed().sequence() < from.copyEnd());
-            LargeCommit large = mayNeedLaterRows ? LargeCommit.beyond(session, sql, from, events) : null;
+            LargeCommit large = mayNeedLaterRows ? LargeCommit.beyond(session, sql, from, events, gate) : null;
             if (large != null) {
                 sql.rollback();
-                return pushWhole(from, large);
+                return pushWhole(from, large, gate);
             }
-            if (!refusals.isEmpty()) {
-                session.positions().reject(sql, from.generation(), refusals);
+            if (gate.mustRepeat(refusals, changes)) {
+                end = from.confirmed().sequence();
+                sql.rollback();
+            } else {
+                gate.reject(sql, refusals);
+                session.ledger().record(sql, changes);
+                commit(gate, events.size());
             }
-            session.ledger().record(sql, changes);
-            sql.commit();
-            session.activity().onPushed(events.size());
         } else {
             // An earlier connection or leader has pushed these events, and their confirmation is still to come.
             end = session.positions().applied(sql, from);
@@ -189,7 +215,8 @@ final class Pusher {
     }
 
     /** Returns the sequence number that PostgreSQL has afterwards, or the confirmed one if the push must be repeated. */
-    private long pushWhole(Checkpoint from, LargeCommit large) throws SQLException, InterruptedException {
+    private long pushWhole(Checkpoint from, LargeCommit large, WaitGate gate)
+            throws SQLException, InterruptedException {
         if (large.commit() == dividedCommit) {
             // The time grows with each failure, since a long transaction on an unrelated table uses all of it.
             long othersMs =
@@ -197,16 +224,20 @@ final class Pusher {
             TableLocks.acquireUnlessHeld(sql, large.writtenTables(), othersMs);
         }
         long end = from.confirmed().sequence();
-        if (session.positions().advance(sql, from, large.end())) {
-            large.apply(sql);
-            sql.commit();
-            session.activity().onPushed(large.end() - end);
+        if (session.positions().advance(sql, from, large.end()) && large.apply(sql)) {
+            commit(gate, large.end() - end);
             end = large.end();
         } else {
             sql.rollback();
         }
         sql.setAutoCommit(true);
         return end;
+    }
+
+    private void commit(WaitGate gate, long events) throws SQLException {
+        gate.finish(sql);
+        sql.commit();
+        session.activity().onPushed(events - gate.heldEvents());
     }
 
     /** Costs one query for each table with a changed field that has no known column, unlike a reload of the catalog. */
@@ -228,12 +259,15 @@ final class Pusher {
     }
 
     private static List<PendingChange> changes(
-            Checkpoint from, List<ConnectorEvent> events, Map<String, Table> tables) {
+            Checkpoint from, List<ConnectorEvent> events, WaitGate gate, Map<String, Table> tables) {
+        gate.begin();
         List<PendingChange> changes = new ArrayList<>();
         long sequence = from.confirmed().sequence();
         for (ConnectorEvent event : events) {
-            Table table = Objects.requireNonNull(tables.get(event.key().collection()));
-            changes.add(new PendingChange(++sequence, new RowChange(table, event)));
+            PendingChange change = gate.admit(++sequence, event, tables);
+            if (change != null) {
+                changes.add(change);
+            }
         }
         return changes;
     }

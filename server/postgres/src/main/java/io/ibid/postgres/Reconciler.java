@@ -3,7 +3,6 @@ package io.ibid.postgres;
 import io.ibid.core.store.image.ConnectorEvent;
 import io.ibid.core.store.image.FieldWrite;
 import io.ibid.core.store.image.Image;
-import io.ibid.core.store.image.Outbox;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.value.Value;
@@ -69,8 +68,7 @@ final class Reconciler implements Copy.Documents {
             List<Table> tables = Catalog.read(sql, session.settings());
             // The rows of the snapshot include a push whose confirmation has not arrived.
             long pushed = session.positions().claim(sql, planned);
-            Outbox.Position confirmed = session.feed().readUpTo(planned.confirmed(), pushed, event -> {});
-            Checkpoint claimed = session.store().commit(planned, planned.advanced(planned.lsn(), confirmed));
+            Checkpoint claimed = Confirmation.recover(session, sql, planned, pushed, tables);
             session.ledger().recordAuthors(sql);
             Reconciler reconciler = new Reconciler(session, worker, ledgerSql, claimed, tables);
             if (reconciler.mayResume(sql, tables)) {

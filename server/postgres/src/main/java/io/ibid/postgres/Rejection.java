@@ -1,9 +1,13 @@
 package io.ibid.postgres;
 
 import io.ibid.core.error.IbidException;
+import io.ibid.core.store.image.ConnectorEvent;
+import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
+import io.ibid.postgres.table.Column;
+import io.ibid.postgres.table.Table;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
@@ -12,28 +16,127 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A change that was undone, as {@code connector_rejections} lists it.
+ * A change that was undone or waits, as {@code connector_rejections} lists it.
  *
  * @param sequence the event's number; 0 for a row that no document can hold, and negative in a resync
- * @param values the values that were lost
+ * @param contents the fields of the rejection that hold what was lost: {@code values}, and maybe {@code increments} and
+ *     {@code document}
+ * @param write null if no event is known
+ * @param waitsUntil null unless the write still waits
  */
-record Rejection(String collection, Value id, long sequence, String operation, Value.Struct values, Refusal refusal) {
+record Rejection(
+        String collection,
+        Value id,
+        long sequence,
+        String operation,
+        Value.Struct contents,
+        Refusal refusal,
+        @Nullable ConnectorEvent write,
+        @Nullable Instant waitsUntil) {
+    private static final String VALUES = "values";
     private static final int SHORT_ID_CHARS = 16;
 
     /** Always has three digits for the milliseconds, so that the texts sort by time. */
     private static final DateTimeFormatter TIME =
             new DateTimeFormatterBuilder().appendInstant(3).toFormatter(Locale.ROOT);
 
+    /** Lists values that no event has brought. */
+    Rejection(String collection, Value id, long sequence, String operation, Value.Struct values, Refusal refusal) {
+        this(collection, id, sequence, operation, Value.Struct.EMPTY.with(VALUES, values), refusal, null, null);
+    }
+
+    /** @param table null if it is paused or removed */
+    static Rejection of(long sequence, @Nullable Table table, ConnectorEvent event, Refusal refusal) {
+        return of(sequence, table, event, refusal, null);
+    }
+
+    static Rejection ofWaiting(WaitingWrite write, @Nullable Table table) {
+        Instant until = Instant.ofEpochMilli(write.sinceMs() + WaitThreshold.CONNECTOR_WAIT_MS.value());
+        return of(write.sequence(), table, write.event(), write.refusal(), until);
+    }
+
+    private static Rejection of(
+            long sequence, @Nullable Table table, ConnectorEvent event, Refusal refusal, @Nullable Instant waitsUntil) {
+        Value.Struct before = event.before();
+        Value.Struct after = event.after();
+        Value.Struct.Builder contents = Value.Struct.builder();
+        if (before == null || after == null) {
+            contents.put(VALUES, after == null ? Value.Struct.EMPTY : after.with(Values.ID, Value.MISSING));
+        } else {
+            contents.put(
+                    VALUES,
+                    table == null ? changedFields(before, after) : new RowChange(table, event).attemptedValues());
+            Value.Struct increments = table == null ? Value.Struct.EMPTY : increments(new RowChange(table, event));
+            contents.put("increments", increments.isEmpty() ? Value.MISSING : increments);
+        }
+        // Any update may outlive its document, since the deletion of the row can follow or accompany the rejection.
+        Value.Struct whole = after == null ? before : after;
+        if (before != null && whole != null && event.origin() != ConnectorEvent.Origin.LOSS) {
+            contents.put("document", whole.with(Values.ID, Value.MISSING));
+        }
+        String operation = after == null ? "delete" : before == null && !event.isHusk() ? "insert" : "update";
+        DocumentKey key = event.key();
+        return new Rejection(
+                key.collection(), key.id().value(), sequence, operation, contents.build(), refusal, event, waitsUntil);
+    }
+
+    private static Value.Struct changedFields(Value.Struct before, Value.Struct after) {
+        Value.Struct.Builder changed = Value.Struct.builder();
+        Values.names(Values.withAll(before, after)).stream()
+                .filter(name -> !name.equals(Values.ID) && !Values.areSame(before.get(name), after.get(name)))
+                .forEach(name -> changed.put(name, Values.orNull(after.get(name))));
+        return changed.build();
+    }
+
+    private static Value.Struct increments(RowChange change) {
+        Value.Struct.Builder increments = Value.Struct.builder();
+        for (Column column : change.writtenColumns()) {
+            Long increment = change.increment(column);
+            if (increment != null) {
+                increments.put(column.name(), Value.of((long) increment));
+            }
+        }
+        return increments.build();
+    }
+
+    boolean isWaiting() {
+        return waitsUntil != null;
+    }
+
+    /** Returns what a retry writes, or null if there is nothing to retry. Values without an event are assigned. */
+    @Nullable
+    ConnectorEvent retriableWrite() {
+        if (write != null) {
+            return isWaiting() ? null : write;
+        }
+        return contents.get(VALUES) instanceof Value.Struct values && !values.isEmpty()
+                ? new ConnectorEvent(0, new DocumentKey(collection, DocumentId.of(id)), null, values, false)
+                : null;
+    }
+
+    /** Returns the id of a document that holds a part of a rejection's contents, counted from 1. */
+    static DocumentId partId(DocumentId rejection, int part) {
+        Value.Struct id = ((Value.Struct) rejection.value()).with("part", Value.of(part));
+        try {
+            return DocumentId.of(id);
+        } catch (IbidException tooLong) {
+            return DocumentId.of(id.with("id", abbreviated(id.get("id"))));
+        }
+    }
+
     /** Returns the rejection's {@code _id}. If that would be too long, it holds an abbreviation of the document's id. */
     DocumentId documentId() {
         try {
             return documentId(id);
         } catch (IbidException tooLong) {
-            String json = Json.write(id);
-            int end = json.offsetByCodePoints(0, Math.min(SHORT_ID_CHARS, json.codePointCount(0, json.length())));
-            return documentId(
-                    Value.of(json.substring(0, end) + "..." + HexFormat.of().toHexDigits(json.hashCode())));
+            return documentId(abbreviated(id));
         }
+    }
+
+    private static Value abbreviated(Value id) {
+        String json = Json.write(id);
+        int end = json.offsetByCodePoints(0, Math.min(SHORT_ID_CHARS, json.codePointCount(0, json.length())));
+        return Value.of(json.substring(0, end) + "..." + HexFormat.of().toHexDigits(json.hashCode()));
     }
 
     private DocumentId documentId(Value shownId) {
@@ -44,20 +147,19 @@ record Rejection(String collection, Value id, long sequence, String operation, V
                 .build());
     }
 
-    /** Returns the fields of the rejection's document, without its values. */
+    /** Returns the fields of the rejection's document, without its contents. */
     Value.Struct describe(String connector, Instant now) {
         return Value.Struct.builder()
                 .put(Values.ID, documentId().value())
                 .put("connector", Value.of(connector))
                 .put("operation", Value.of(operation))
-                .put("sqlState", text(refusal.sqlState()))
-                .put("constraint", text(refusal.constraint()))
+                .put("state", Value.of(isWaiting() ? "waiting" : "rejected"))
+                .put("sqlState", Values.text(refusal.sqlState()))
+                .put("constraint", Values.text(refusal.constraint()))
                 .put("message", Value.of(refusal.message()))
+                .put("remedy", write == null ? Value.MISSING : Value.of(WaitingWrite.remedyOf(refusal)))
                 .put("rejectedAt", Value.of(TIME.format(now)))
+                .put("waitsUntil", waitsUntil == null ? Value.MISSING : Value.of(TIME.format(waitsUntil)))
                 .build();
-    }
-
-    private static Value text(@Nullable String text) {
-        return text == null ? Value.NULL : Value.of(text);
     }
 }

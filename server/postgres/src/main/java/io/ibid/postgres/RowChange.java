@@ -106,10 +106,6 @@ record RowChange(Table table, ConnectorEvent event) {
         return event.before() == null ? new Patch.Members(true, columns, update.applyTo(Value.Struct.EMPTY)) : update;
     }
 
-    String operation() {
-        return event.after() == null ? "delete" : event.before() == null && !event.isHusk() ? "insert" : "update";
-    }
-
     /** Returns the values that are lost if the change is rejected. */
     Value.Struct attemptedValues() {
         Value.Struct after = orEmpty(event.after());

@@ -15,13 +15,14 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds a document's unconfirmed events, and replays them on its row. The events stay on disk: the index is a hash
+ * Finds a document's waiting writes and unconfirmed events, and replays them on its row.
+ *
+ * <p>The events stay on disk: the index is a hash
  * table of 8 bytes for each event, whose chains lead from newer events to older ones and end at a confirmed one. So a
  * confirmation removes nothing from it. A document with many events also has a {@link Backlog}, because every
  * confirmation would otherwise read them all again. Used by one thread at a time.
@@ -52,6 +53,12 @@ final class Unconfirmed {
     /** The documents whose event has completed a run of its bucket. Those with many events are nearly always among them. */
     private final Set<DocumentKey> crowded = new HashSet<>();
 
+    /** The last push's, which the store may not have yet. */
+    private Settlement settlement = new Settlement();
+
+    /** Whether the state of the last {@link #catchUp(Image)} has waiting writes. */
+    private boolean hasWaitingWrites;
+
     private long confirmed;
     private Outbox.Position indexed;
 
@@ -59,6 +66,12 @@ final class Unconfirmed {
         this.feed = feed;
         this.confirmed = confirmed.sequence();
         this.indexed = confirmed;
+    }
+
+    /** Confirms a push, some of whose events may begin or cease to wait. */
+    void confirm(Outbox.Position position, Settlement ofPush) {
+        settlement = ofPush;
+        confirm(position);
     }
 
     void confirm(Outbox.Position position) {
@@ -82,7 +95,10 @@ final class Unconfirmed {
         feed.read(image -> {
             catchUp(image);
             for (DocumentKey key : crowded) {
-                combine(image, Objects.requireNonNull(tables.get(key.collection())), key);
+                Table table = tables.get(key.collection());
+                if (table != null) {
+                    combine(image, table, key);
+                }
             }
             crowded.clear();
             return indexed;
@@ -91,6 +107,7 @@ final class Unconfirmed {
 
     /** Indexes all events of a state that is at least as new as any earlier one. */
     void catchUp(Image image) {
+        hasWaitingWrites = feed.waiting(image).totals().writes() > 0;
         for (List<FeedEvent> events = feed.events(image, indexed);
                 !events.isEmpty();
                 events = feed.events(image, indexed)) {
@@ -138,6 +155,9 @@ final class Unconfirmed {
                     : read(image, table, key, sequences).applyTo(value);
         };
         Value replayed = row == null ? Value.MISSING : row;
+        if (hasWaitingWrites || settlement.changesWaits()) {
+            replayed = patchOf(table, waiting(image, key)).applyTo(replayed);
+        }
         if (backlog != null) {
             replayed = backlog.replay(replayed, confirmed, events);
         }
@@ -151,7 +171,8 @@ final class Unconfirmed {
      * @param image the state of the last {@link #catchUp(Image)}
      */
     List<FieldWrite> writes(Image image, DocumentKey key) {
-        return events(image, key, sequences(key, confirmed, newest[bucket(hash(key))]))
+        return Stream.concat(
+                        waiting(image, key), events(image, key, sequences(key, confirmed, newest[bucket(hash(key))])))
                 .flatMap(event -> event.writes().stream())
                 .toList();
     }
@@ -192,15 +213,27 @@ final class Unconfirmed {
     }
 
     private Patch read(Image image, Table table, DocumentKey key, List<Long> sequences) {
-        return events(image, key, sequences)
-                .map(event -> new RowChange(table, event).patch())
-                .reduce(Patch.Members.NONE, Patch::then);
+        return patchOf(table, events(image, key, sequences));
+    }
+
+    private static Patch patchOf(Table table, Stream<ConnectorEvent> events) {
+        return events.map(event -> new RowChange(table, event).patch()).reduce(Patch.Members.NONE, Patch::then);
+    }
+
+    /** Returns a document's waiting writes, which precede all its events in the feed. */
+    private Stream<ConnectorEvent> waiting(Image image, DocumentKey key) {
+        return hasWaitingWrites || settlement.changesWaits()
+                ? settlement
+                        .waitingWritesOf(feed.waiting(image), key)
+                        .filter(write -> write.sequence() <= confirmed)
+                        .map(WaitingWrite::event)
+                : Stream.empty();
     }
 
     private Stream<ConnectorEvent> events(Image image, DocumentKey key, List<Long> sequences) {
         return sequences.stream()
                 .map(sequence -> ConnectorEvent.decode(feed.event(image, sequence - 1)))
-                .filter(event -> event.key().equals(key));
+                .filter(event -> event.key().equals(key) && RetryMarker.of(event) == null);
     }
 
     private static int hash(DocumentKey key) {

@@ -25,6 +25,10 @@ final class Values {
         return value instanceof Value.Null || value instanceof Value.Missing;
     }
 
+    static Value text(@Nullable String text) {
+        return text == null ? Value.NULL : Value.of(text);
+    }
+
     static Value orNull(Value value) {
         return value instanceof Value.Missing ? Value.NULL : value;
     }
@@ -45,6 +49,14 @@ final class Values {
             return (long) real;
         }
         return value instanceof Value.Int(long whole) ? whole : null;
+    }
+
+    static Value.Struct withAll(Value.Struct fields, Value.Struct added) {
+        Value.Struct all = fields;
+        for (int i = 0; i < added.size(); i++) {
+            all = all.with(added.name(i), added.value(i));
+        }
+        return all;
     }
 
     static boolean isMap(Value value) {

@@ -2,6 +2,8 @@ package io.ibid.core.store.change;
 
 import io.ibid.core.crdt.HybridClock;
 import io.ibid.core.storage.Batch;
+import io.ibid.core.storage.Cursor;
+import io.ibid.core.storage.Snapshot;
 import io.ibid.core.store.change.DocumentEvents.Stored;
 import io.ibid.core.store.image.ConnectorEvent;
 import io.ibid.core.store.image.FeedDefinition;
@@ -39,6 +41,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class FeedWriter {
     private final FeedSet before;
+    private final Snapshot snapshot;
     private final Batch batch;
     private final long commit;
     private final long timeMs;
@@ -55,6 +58,7 @@ final class FeedWriter {
 
     FeedWriter(Image base, Batch batch, long commit, Change change) {
         this.before = base.feeds();
+        this.snapshot = base.snapshot();
         this.batch = batch;
         this.commit = commit;
         this.timeMs = HybridClock.milliseconds(change.hlc());
@@ -171,6 +175,7 @@ final class FeedWriter {
                 definitions.remove(feed);
                 batch.remove(FeedKeys.definition(feed));
                 batch.remove(FeedKeys.checkpoint(feed));
+                removeEntries(feed);
                 outboxes.put(feed, outbox(feed).cleared());
             }
             case FeedStep.Acknowledge(int feed, Outbox.Position position) ->
@@ -184,6 +189,15 @@ final class FeedWriter {
             case FeedStep.Sweep sweep -> {}
         }
         sweepAll();
+    }
+
+    private void removeEntries(int feed) {
+        byte[] prefix = FeedKeys.entries(feed);
+        try (Cursor cursor = snapshot.scan(prefix, Keys.after(prefix), false)) {
+            while (cursor.next()) {
+                batch.remove(cursor.key());
+            }
+        }
     }
 
     private void define(int feed, FeedDefinition definition) {

@@ -50,6 +50,12 @@ final class FeedCheck {
         switch (in.u8()) {
             case FeedKeys.STAMP -> {}
             case FeedKeys.DEFINITION, FeedKeys.OUTBOX, FeedKeys.CHECKPOINT -> in.fixed32();
+            case FeedKeys.ENTRY ->
+                check.expect(
+                        feeds.definitions().containsKey(in.fixed32()) && in.bytes(in.remaining()).length > 0,
+                        TABLE,
+                        key,
+                        "the entry belongs to no connector");
             case FeedKeys.EVENT -> event(key, in.fixed32(), in.fixed64(), FeedEvent.decode(value));
             default -> check.add(TABLE, key, "unknown kind of key");
         }

@@ -14,6 +14,7 @@ public final class FeedKeys {
     public static final byte OUTBOX = 2;
     public static final byte EVENT = 3;
     public static final byte CHECKPOINT = 4;
+    public static final byte ENTRY = 5;
 
     private FeedKeys() {}
 
@@ -37,6 +38,11 @@ public final class FeedKeys {
     /** Returns the key of a connector's progress. A commit that writes it adds no event to that connector's feed. */
     public static byte[] checkpoint(int feed) {
         return start(CHECKPOINT, feed).toByteArray();
+    }
+
+    /** Returns the prefix of a connector's further keys, which are opaque to the store and removed with the feed. */
+    public static byte[] entries(int feed) {
+        return start(ENTRY, feed).toByteArray();
     }
 
     public static boolean isCheckpoint(byte[] key) {
