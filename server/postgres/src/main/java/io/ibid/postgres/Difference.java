@@ -26,6 +26,7 @@ final class Difference {
     Difference(Table table, Row present, Value.Struct wanted) {
         this.present = present;
         Value.Struct document = present.document();
+        table.omitted().forEach(name -> remove(Path.of(name), document.get(name)));
         for (Column column : table.columns()) {
             Value have = document.get(column.name());
             Value want = wanted.get(column.name());

@@ -115,7 +115,8 @@ final class DocumentWriter {
     }
 
     private void insert(Table table, DocumentKey key, Value.Struct wanted) {
-        Value.Struct document = wanted.with(Values.ID, key.id().value());
+        Value.Struct document =
+                table.withoutOmitted(wanted).with(Values.ID, key.id().value());
         List<Modification> counters = new ArrayList<>();
         for (Column column : table.columns()) {
             if (column.isCounter() && wanted.get(column.name()) instanceof Value.Int(long start)) {

@@ -242,21 +242,14 @@ final class PushBatch {
     /** Sends consecutive statements of the same text in one round trip, and returns the index after them. */
     private int executeAlike(List<RowStatement> statements, int start, List<RowStatement> withoutRow)
             throws SQLException {
-        String text = statements.get(start).text();
         List<RowStatement> alike = nextAlike(statements.subList(start, statements.size()));
-        try (PreparedStatement prepared = sql.prepareStatement(text)) {
-            for (RowStatement statement : alike) {
-                statement.bind(prepared);
-                prepared.addBatch();
+        int[] counts = RowWriter.execute(sql, alike);
+        for (int i = 0; i < counts.length; i++) {
+            if (counts[i] == 0 && statements.get(start + i).needsRow()) {
+                withoutRow.add(statements.get(start + i));
             }
-            int[] counts = prepared.executeBatch();
-            for (int i = 0; i < counts.length; i++) {
-                if (counts[i] == 0 && statements.get(start + i).needsRow()) {
-                    withoutRow.add(statements.get(start + i));
-                }
-            }
-            return start + alike.size();
         }
+        return start + alike.size();
     }
 
     /** Returns the first statements that can be sent together. Those that patch JSON first lock and read their rows. */

@@ -43,6 +43,7 @@ final class Pusher {
     private final Worker worker;
     private final ConnectorFeed feed;
     private final Connection sql;
+    private final Collisions collisions = new Collisions();
 
     /** Shrinks under contention, because a large batch would meet a deadlock in every attempt. */
     private int eventsMax = StoreThreshold.FEED_BATCH_EVENTS.intValue();
@@ -178,6 +179,7 @@ final class Pusher {
             changes = changes(from, events, gate, session.reloadTables(sql));
         }
         changes = Repeats.remove(changes, session.ledger().findPushed(sql, changes));
+        changes = collisions.mark(sql, changes, feed.lastSequence());
         // The events are converted before the transaction, which must not be idle for long.
         PushBatch batch = new PushBatch(
                 sql, gate.combine(changes), session.store().configuration().resyncedMs());

@@ -181,7 +181,7 @@ final class Reconciler implements Copy.Documents {
     private static Value.@Nullable Struct lostValues(
             Table table, Value.@Nullable Struct loser, Value.@Nullable Struct winner) {
         if (loser == null || winner == null) {
-            return loser == null ? null : loser.with(Values.ID, Value.MISSING);
+            return loser == null ? null : table.withoutOmitted(loser).with(Values.ID, Value.MISSING);
         }
         Value.Struct.Builder lost = Value.Struct.builder();
         for (Column column : table.columns()) {

@@ -47,7 +47,7 @@ record Rejection(
 
     /** @param table null if it is paused or removed */
     static Rejection of(long sequence, @Nullable Table table, ConnectorEvent event, Refusal refusal) {
-        return of(sequence, table, event, refusal, null);
+        return of(sequence, table, table == null ? event : new RowChange(table, event).listedEvent(), refusal, null);
     }
 
     static Rejection ofWaiting(WaitingWrite write, @Nullable Table table) {

@@ -20,7 +20,41 @@ record RowChange(Table table, ConnectorEvent event) {
     boolean concernsRow() {
         return event.before() == null
                 || event.after() == null
+                || isCollision()
+                || forbiddenColumn() != null
                 || table.columns().stream().anyMatch(column -> isChanged(column.name()));
+    }
+
+    boolean isInsert() {
+        return event.before() == null && event.after() != null;
+    }
+
+    /** Whether a device has inserted a key that a sequence, or another device, had given to another row. */
+    boolean isCollision() {
+        return event.concurrentInsert() != null && table.hasSequenceKey();
+    }
+
+    /**
+     * Returns a column that the event writes although it is read-only or left out, or null. The event of a copy has a
+     * whole document, and leaves such columns alone.
+     */
+    @Nullable
+    String forbiddenColumn() {
+        Value.Struct after = event.after();
+        if (after == null || event.commit() == Reconciler.COMMIT) {
+            return null;
+        }
+        for (Column column : table.readOnlyColumns()) {
+            if (isChanged(column.name())) {
+                return column.name();
+            }
+        }
+        for (String name : table.omitted()) {
+            if (isChanged(name) && !Values.isNull(after.get(name))) {
+                return name;
+            }
+        }
+        return null;
     }
 
     /** Whether the event only reports values that have lost a conflict. */
@@ -32,13 +66,16 @@ record RowChange(Table table, ConnectorEvent event) {
     Stream<String> changedOtherFields() {
         return Stream.of(orEmpty(event.before()), orEmpty(event.after()))
                 .flatMap(document -> Values.names(document).stream())
-                .filter(name -> !name.equals(Values.ID) && table.column(name) == null && isChanged(name));
+                .filter(name -> !name.equals(Values.ID)
+                        && table.column(name) == null
+                        && !table.omitted().contains(name)
+                        && isChanged(name));
     }
 
-    /** Returns the columns that an insert gives or an update changes. Generated columns are never written. */
+    /** Returns the columns that an insert gives or an update changes. Generated and read-only ones are never written. */
     List<Column> writtenColumns() {
         return table.columns().stream()
-                .filter(column -> !column.isGenerated())
+                .filter(column -> !column.isGenerated() && !column.isReadOnly())
                 .filter(column -> event.before() == null
                         ? !(newValue(column) instanceof Value.Missing)
                         : isChanged(column.name()))
@@ -91,7 +128,7 @@ record RowChange(Table table, ConnectorEvent event) {
 
     /** Returns what happens to the row if PostgreSQL accepts the change. */
     Patch patch() {
-        if (event.isHusk() || isLoss() || table.isReadOnly()) {
+        if (event.isHusk() || isLoss() || table.isReadOnly() || isCollision() || forbiddenColumn() != null) {
             return Patch.Members.NONE;
         }
         if (event.after() == null) {
@@ -103,7 +140,17 @@ record RowChange(Table table, ConnectorEvent event) {
             columns.put(column.name(), increment == null ? assignment(column) : new Patch.Add(increment));
         }
         Patch update = new Patch.Members(true, columns, Value.MISSING);
-        return event.before() == null ? new Patch.Members(true, columns, update.applyTo(Value.Struct.EMPTY)) : update;
+        Map<String, Patch> onExistingRow = table.hasSequenceKey() ? Map.of() : columns;
+        return isInsert() ? new Patch.Members(true, onExistingRow, update.applyTo(Value.Struct.EMPTY)) : update;
+    }
+
+    /** Returns the event as a rejection shows it: as its author meant it, and without the columns that are left out. */
+    ConnectorEvent listedEvent() {
+        Value.Struct before = isCollision() ? null : event.before();
+        Value.Struct after = isCollision() ? event.concurrentInsert() : event.after();
+        return event.between(
+                before == null ? null : table.withoutOmitted(before),
+                after == null ? null : table.withoutOmitted(after));
     }
 
     /** Returns the values that are lost if the change is rejected. */

@@ -3,6 +3,7 @@ package io.ibid.postgres;
 import io.ibid.core.value.Value;
 import io.ibid.postgres.table.Column;
 import io.ibid.postgres.table.SearchPath;
+import io.ibid.postgres.table.Sql;
 import io.ibid.postgres.table.Table;
 import io.ibid.postgres.table.UnfitValue;
 import java.sql.PreparedStatement;
@@ -25,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param needsRow whether the event is rejected if the statement affects no row
  */
 record RowStatement(PendingChange pending, String text, List<@Nullable String> arguments, boolean needsRow) {
+    private static final String READ_ONLY = "25006";
 
     /**
      * Returns null if the event changes no column that can be written.
@@ -35,6 +37,7 @@ record RowStatement(PendingChange pending, String text, List<@Nullable String> a
         RowChange change = pending.change();
         Table table = change.table();
         List<String> key = table.keyToSql(change.event().key().id().value());
+        requirePermitted(change);
         if (change.event().after() == null) {
             return new RowStatement(
                     pending, "DELETE FROM " + table.sqlName() + whereKey(table), new ArrayList<>(key), false);
@@ -44,6 +47,25 @@ record RowStatement(PendingChange pending, String text, List<@Nullable String> a
             return upsert(pending, key, columns, upserts);
         }
         return columns.isEmpty() ? null : update(pending, key, columns, Value.Struct.EMPTY);
+    }
+
+    private static void requirePermitted(RowChange change) throws UnfitValue {
+        if (change.isCollision()) {
+            throw UnfitValue.forbidden(RowWriter.UNIQUE_VIOLATION, RowWriter.COLLISION);
+        }
+        String column = change.forbiddenColumn();
+        if (column != null) {
+            boolean isOmitted = change.table().omitted().contains(column);
+            throw UnfitValue.forbidden(
+                    READ_ONLY,
+                    "the column " + Sql.identifier(column) + (isOmitted ? " does not sync" : " is read-only"));
+        }
+    }
+
+    /** Returns this insert as one that fails if its row exists. */
+    RowStatement withoutUpdate() {
+        RowChange change = pending.change();
+        return new RowStatement(pending, insertText(change.table(), change.writtenColumns()), arguments, needsRow);
     }
 
     /** Returns this update for a row that is locked, with the members of its JSON that the event leaves alone. */
@@ -88,18 +110,34 @@ record RowStatement(PendingChange pending, String text, List<@Nullable String> a
             arguments.add(column.toSql(pending.change().newValue(column)));
         }
         List<Column> all = Stream.concat(table.key().stream(), columns.stream()).toList();
-        String text = upserts.computeIfAbsent(all, any -> upsertText(table, all, columns));
+        String text = upserts.computeIfAbsent(all, any -> upsertText(table, columns));
         return new RowStatement(pending, text, arguments, !columns.isEmpty());
     }
 
-    private static String upsertText(Table table, List<Column> all, List<Column> columns) {
-        return "INSERT INTO " + table.sqlName() + " (" + join(all, ", ", Column::sqlName)
-                + ") OVERRIDING SYSTEM VALUE VALUES (" + join(all, ", ", column -> "?") + ") ON CONFLICT ("
-                + join(table.key(), ", ", Column::sqlName) + ") DO "
-                + (columns.isEmpty()
-                        ? "NOTHING"
-                        : "UPDATE SET "
-                                + join(columns, ", ", column -> column.sqlName() + " = EXCLUDED." + column.sqlName()));
+    private static String insertText(Table table, List<Column> columns) {
+        List<Column> all = Stream.concat(table.key().stream(), columns.stream()).toList();
+        return "INSERT INTO " + table.sqlName() + " AS present (" + join(all, ", ", Column::sqlName)
+                + ") OVERRIDING SYSTEM VALUE VALUES (" + join(all, ", ", column -> "?") + ")";
+    }
+
+    /** An insert updates the row that has its whole key, unless a sequence may have given that key to another row. */
+    private static String upsertText(Table table, List<Column> columns) {
+        String insert = insertText(table, columns);
+        if (table.hasSequenceKey()) {
+            return insert;
+        }
+        String upsert = insert + " ON CONFLICT (" + join(table.uniqueColumns(), ", ", Column::sqlName) + ") DO ";
+        List<Column> assigned = columns.isEmpty() ? table.scope() : columns;
+        if (assigned.isEmpty()) {
+            return upsert + "NOTHING";
+        }
+        String sameScope = join(
+                table.scope(),
+                " AND ",
+                column -> "present." + column.sqlOperand() + SearchPath.EQUALS + "EXCLUDED." + column.sqlOperand());
+        return upsert + "UPDATE SET "
+                + join(assigned, ", ", column -> column.sqlName() + " = EXCLUDED." + column.sqlName())
+                + (sameScope.isEmpty() ? "" : " WHERE " + sameScope);
     }
 
     private static RowStatement update(PendingChange pending, List<String> key, List<Column> columns, Value.Struct row)

@@ -4,7 +4,6 @@ import io.ibid.server.http.Fields;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,15 +21,11 @@ public final class Catalog {
     private static final String REFERENCED =
             "SELECT confrelid FROM pg_catalog.pg_constraint WHERE contype = 'f' AND conrelid = ?::oid ORDER BY 1";
 
-    private static final String KEY_ORDER = """
-            SELECT attname FROM pg_catalog.pg_constraint
-            JOIN pg_catalog.pg_attribute ON attrelid = conrelid AND attnum = ANY (conkey)
-            WHERE contype = 'p' AND conrelid = ?::oid ORDER BY pg_catalog.array_position(conkey, attnum)""";
-
-    /** A new key or collation replaces the constraint. REINDEX, which follows an update of a collation, replaces the file. */
+    /** A new key or collation replaces the index. REINDEX, which follows an update of a collation, replaces the file. */
     private static final String KEY_VERSION = """
-            SELECT pg_catalog.concat(oid, '/', pg_catalog.pg_relation_filenode(conindid)) FROM pg_catalog.pg_constraint
-            WHERE contype = 'p' AND conrelid = ?::oid""";
+            SELECT pg_catalog.concat(coalesce(k.oid, indexrelid), '/', pg_catalog.pg_relation_filenode(indexrelid))
+            FROM pg_catalog.pg_index LEFT JOIN pg_catalog.pg_constraint k ON conindid = indexrelid AND contype = 'p'
+            WHERE indrelid = ?::oid AND (indexrelid = ?::oid OR indisprimary AND ?)""";
 
     /** A default partition without siblings has no constraint. */
     private static final String PARTITION_CONSTRAINTS = """
@@ -121,7 +116,8 @@ public final class Catalog {
                         0,
                         type,
                         type.resolve(connection).with(table.choice().decimalsOf(entry.getKey())),
-                        Column.Role.REGISTER);
+                        // The stream may know a column that is left out by an earlier name.
+                        table.omitted().isEmpty() ? Column.Role.REGISTER : Column.Role.OMITTED);
             } else if (!column.declared().equals(type)) {
                 throw new TableShape(table).redefined(column);
             }
@@ -133,17 +129,16 @@ public final class Catalog {
         return table.withColumns(columns);
     }
 
-    /** Returns the key's columns in the order of its index. */
-    public static List<Column> keyOrder(Connection connection, Table table) throws SQLException {
-        List<String> names = Sql.strings(connection, KEY_ORDER, table.oid());
-        return table.key().stream()
-                .sorted(Comparator.comparingInt(column -> names.indexOf(column.name())))
-                .toList();
-    }
-
     /** Returns a string that changes whenever the order of a table's keys may have changed. */
     public static String keyVersion(Connection connection, Table table) throws SQLException {
-        return String.join("", Sql.strings(connection, KEY_VERSION, table.oid()));
+        return String.join(
+                "",
+                Sql.strings(
+                        connection,
+                        KEY_VERSION,
+                        table.oid(),
+                        table.uniqueKey().index(),
+                        table.uniqueKey().isPrimary()));
     }
 
     /** Returns the SQL, as PostgreSQL spells it, that selects the rows of the partitions with these files. */

@@ -1,6 +1,7 @@
 package io.ibid.postgres.table;
 
 import io.ibid.core.value.Value;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A column of a {@link Table}. Immutable. */
@@ -10,7 +11,11 @@ public final class Column {
         KEY,
         REGISTER,
         COUNTER,
-        GENERATED
+        GENERATED,
+        READ_ONLY,
+
+        /** Documents lack the column. A table has it only for its filter, or because the stream sends it. */
+        OMITTED
     }
 
     private final String name;
@@ -19,9 +24,15 @@ public final class Column {
     private final DeclaredType declared;
     private final DeclaredType.Resolved type;
     private final Role role;
+    private final long sequence;
 
     /** @param number PostgreSQL's attnum, which a renamed column keeps; 0 if the catalog no longer has the column */
     Column(String name, int number, DeclaredType declared, DeclaredType.Resolved type, Role role) {
+        this(name, number, declared, type, role, 0);
+    }
+
+    Column(String name, int number, DeclaredType declared, DeclaredType.Resolved type, Role role, long sequence) {
+        this.sequence = sequence;
         this.name = name;
         this.sqlName = Sql.identifier(name);
         this.number = number;
@@ -50,6 +61,29 @@ public final class Column {
     /** Returns whether only PostgreSQL may write the column. */
     public boolean isGenerated() {
         return role == Role.GENERATED;
+    }
+
+    /** Returns whether a device's write to the column is rejected. */
+    public boolean isReadOnly() {
+        return role == Role.READ_ONLY;
+    }
+
+    /** Returns the oid of the sequence that fills this key column, or 0. */
+    public long sequence() {
+        return sequence;
+    }
+
+    boolean isDecimal() {
+        return List.of("\"pg_catalog\".\"numeric\"", "\"pg_catalog\".\"_numeric\"")
+                .contains(sqlType());
+    }
+
+    boolean isOmitted() {
+        return role == Role.OMITTED;
+    }
+
+    Column omitted() {
+        return new Column(name, number, declared, type, Role.OMITTED);
     }
 
     /** Returns whether only PostgreSQL knows the syntax of the column's values. */

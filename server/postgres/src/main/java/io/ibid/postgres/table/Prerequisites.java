@@ -89,7 +89,9 @@ final class Prerequisites {
         for (TableChoice choice : settings.tables()) {
             checkPrivileges(choice.name(), choice.isReadOnly());
             try {
-                checkTable(definitions.read(choice), choice);
+                Table table = definitions.read(choice);
+                checkTable(table, choice);
+                definitions.requireNewConnectable(table);
             } catch (Halt e) {
                 add(e);
             }
@@ -122,6 +124,12 @@ final class Prerequisites {
             add(Catalog.lacksFullIdentity(partition));
         }
         if (!table.isReadOnly()) {
+            for (Column column : table.key()) {
+                String forbidden =
+                        "SELECT seqrelid::regclass FROM pg_sequence WHERE seqrelid = ?::oid AND NOT has_sequence_privilege(seqrelid, 'USAGE')";
+                Sql.strings(connection, forbidden, column.sequence())
+                        .forEach(name -> addGrant("USAGE ON SEQUENCE " + name));
+            }
             for (String sequence : Sql.strings(connection, FORBIDDEN_SEQUENCES, table.oid())) {
                 addGrant("USAGE ON SEQUENCE " + sequence);
             }

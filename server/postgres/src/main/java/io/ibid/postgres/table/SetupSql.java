@@ -102,6 +102,11 @@ public final class SetupSql {
                     JOIN pg_class s ON s.oid = d.refobjid AND s.relkind = 'S' WHERE a.adrelid = t LOOP
                   EXECUTE format('GRANT USAGE ON SEQUENCE %%s TO %%I', part, login);
                 END LOOP;
+                -- The connector moves a key's sequence past the keys that devices choose.
+                FOR part IN SELECT seqrelid FROM pg_sequence JOIN pg_depend ON objid = seqrelid
+                    WHERE classid = 'pg_class'::regclass AND refclassid = classid AND refobjid = t LOOP
+                  EXECUTE format('GRANT USAGE, UPDATE ON SEQUENCE %%s TO %%I', part, login);
+                END LOOP;
               END LOOP;
             END
             %1$s;

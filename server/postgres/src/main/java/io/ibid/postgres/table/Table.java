@@ -7,14 +7,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.StringJoiner;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A table and its collection. The primary key is {@code _id}, an object if it has several columns, and each other
- * column is a field. Immutable.
+ * A table and its collection. The key, which is the primary key unless the user has chosen other columns, is
+ * {@code _id}, an object if it has several columns. Each other column that syncs is a field. Immutable.
  */
 public final class Table {
     /**
@@ -26,7 +26,16 @@ public final class Table {
      */
     record Storage(long oid, long membership, boolean isPartitioned, List<Long> partitions) {}
 
+    /**
+     * Which rows and columns sync.
+     *
+     * @param uniqueKey the index that makes {@code _id} unique
+     * @param omitted the columns that the user or the publication leaves out
+     */
+    record Selection(UniqueKey uniqueKey, @Nullable TableFilter filter, Set<String> omitted) {}
+
     private final TableName name;
+    private final Selection selection;
     private final Storage storage;
     private final TableChoice choice;
 
@@ -34,16 +43,27 @@ public final class Table {
     private final List<Column> all;
 
     private final List<Column> key;
+    private final List<Column> scope;
+    private final boolean hasSequenceKey;
     private final List<Column> columns;
+    private final List<Column> readOnlyColumns;
     private final Map<String, Column> byField = new HashMap<>();
 
-    Table(TableChoice choice, Storage storage, List<Column> all) {
+    Table(TableChoice choice, Storage storage, Selection selection, List<Column> all) {
+        this.selection = selection;
         this.name = choice.name();
         this.storage = storage;
         this.choice = choice;
         this.all = List.copyOf(all);
         this.key = all.stream().filter(Column::isKey).toList();
-        this.columns = all.stream().filter(column -> !column.isKey()).toList();
+        this.scope = key.stream()
+                .filter(column -> !selection.uniqueKey.columns().contains(column.name()))
+                .toList();
+        this.hasSequenceKey = key.stream().anyMatch(column -> column.sequence() != 0 && !scope.contains(column));
+        this.columns = all.stream()
+                .filter(column -> !column.isKey() && !column.isOmitted())
+                .toList();
+        this.readOnlyColumns = columns.stream().filter(Column::isReadOnly).toList();
         columns.forEach(column -> byField.put(column.name(), column));
     }
 
@@ -80,7 +100,49 @@ public final class Table {
         return key;
     }
 
-    /** Returns the columns outside the key. */
+    /** Returns the columns that make the key unique, in the order of their index. */
+    public List<Column> uniqueColumns() {
+        return selection.uniqueKey.columns().stream()
+                .flatMap(unique -> key.stream().filter(column -> column.name().equals(unique)))
+                .toList();
+    }
+
+    /** Returns the key's other columns, such as the tenant. A row with other values in them is another document's. */
+    public List<Column> scope() {
+        return scope;
+    }
+
+    UniqueKey uniqueKey() {
+        return selection.uniqueKey;
+    }
+
+    /** Whether a sequence gives out the keys, so that two inserts with the same key mean different rows. */
+    public boolean hasSequenceKey() {
+        return hasSequenceKey;
+    }
+
+    public boolean isFiltered() {
+        return selection.filter != null;
+    }
+
+    /** Returns the names of the columns that are left out. No document has a field of such a name. */
+    public Set<String> omitted() {
+        return selection.omitted;
+    }
+
+    public Value.Struct withoutOmitted(Value.Struct document) {
+        Value.Struct rest = document;
+        for (String column : selection.omitted) {
+            rest = rest.with(column, Value.MISSING);
+        }
+        return rest;
+    }
+
+    public List<Column> readOnlyColumns() {
+        return readOnlyColumns;
+    }
+
+    /** Returns the columns outside the key that sync. */
     public List<Column> columns() {
         return columns;
     }
@@ -95,12 +157,28 @@ public final class Table {
     }
 
     Table withColumns(List<Column> others) {
-        return new Table(choice, storage, others);
+        return new Table(choice, storage, selection, others);
     }
 
-    /** Returns this table with only its key and these other columns. */
+    /** Returns this table with only its key, these other columns, and what its filter reads. */
     public Table narrowedTo(List<Column> others) {
-        return withColumns(Stream.concat(key.stream(), others.stream()).toList());
+        List<Column> kept = new ArrayList<>(key);
+        kept.addAll(others);
+        for (Column column : all) {
+            if (isFilteredBy(column) && !kept.contains(column)) {
+                kept.add(column.omitted());
+            }
+        }
+        return withColumns(kept);
+    }
+
+    private boolean isFilteredBy(Column column) {
+        return selection.filter != null && selection.filter.columns().contains(column.name());
+    }
+
+    /** Whether {@link #image} needs the value at this place of a row. */
+    public boolean reads(int place) {
+        return !all.get(place).isOmitted() || isFilteredBy(all.get(place));
     }
 
     /** Returns the table for a FROM clause, without tables that inherit from it, whose changes are not published. */
@@ -115,6 +193,15 @@ public final class Table {
 
     /** Returns the query for the rows with these results of {@link #keyToSql}. It has no parameters, as COPY requires. */
     public String selectKeys(List<List<String>> keys) {
+        return selectAll() + whereKeys(keys);
+    }
+
+    /** Returns the query for the present value at a place of this row. */
+    public String selectValue(List<@Nullable String> row, int place) {
+        return "SELECT " + all.get(place).sqlName() + " FROM " + source() + whereKeys(List.of(keyTexts(row)));
+    }
+
+    private String whereKeys(List<List<String>> keys) {
         StringJoiner stored = new StringJoiner(", ");
         StringJoiner wanted = new StringJoiner(", ");
         for (int i = 0; i < key.size(); i++) {
@@ -125,7 +212,7 @@ public final class Table {
             wanted.add("pg_catalog.unnest(ARRAY[" + texts + "]::text[]::"
                     + key.get(i).sqlType() + "[])");
         }
-        return selectAll() + " WHERE (" + stored + ") IN (SELECT * FROM ROWS FROM (" + wanted + "))";
+        return " WHERE (" + stored + ") IN (SELECT * FROM ROWS FROM (" + wanted + "))";
     }
 
     /**
@@ -140,7 +227,10 @@ public final class Table {
                 : order.stream()
                         .map(column -> Sql.literal(after.get(key.indexOf(column))) + "::" + column.sqlType())
                         .collect(Collectors.joining(", ", " AND (" + operands + ") > (", ")"));
-        return selectAll() + " WHERE (" + condition + ")" + start + " ORDER BY " + operands;
+        String hasId = key.stream()
+                .map(column -> " AND " + column.sqlName() + " IS NOT NULL")
+                .collect(Collectors.joining());
+        return selectAll() + " WHERE (" + condition + ")" + hasId + start + " ORDER BY " + operands;
     }
 
     /**
@@ -155,7 +245,7 @@ public final class Table {
         }
         List<String> texts = new ArrayList<>(key.size());
         for (Column column : key) {
-            Value part = key.size() > 1 ? ((Value.Struct) id).get(column.name()) : id;
+            Value part = keyPart(id, column);
             String text = column.toSql(part);
             if (text == null) {
                 throw new UnfitValue(UnfitValue.INVALID_VALUE, "_id lacks the key column " + column.sqlName());
@@ -175,6 +265,21 @@ public final class Table {
         return key.stream().map(Column::sqlName).collect(Collectors.joining(", "));
     }
 
+    /** Returns a key column's value in an id that {@link #keyToSql} accepts. */
+    public Value keyPart(Value id, Column column) {
+        return key.size() > 1 ? ((Value.Struct) id).get(column.name()) : id;
+    }
+
+    /** Whether no column of the key is NULL. Other rows do not sync. */
+    public boolean hasId(List<@Nullable String> row) {
+        for (int i = 0; i < all.size(); i++) {
+            if (all.get(i).isKey() && row.get(i) == null) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     /** Returns the id of a row, given PostgreSQL's output for all its columns. */
     public Value id(List<@Nullable String> row) {
         Value.Struct members = convert(row, true);
@@ -188,9 +293,24 @@ public final class Table {
                 .toList();
     }
 
-    /** Converts a row, given PostgreSQL's output for all its columns. */
+    /** Converts a row, given PostgreSQL's output for all its columns. A row outside the filter counts as absent. */
     public RowImage image(List<@Nullable String> row) {
-        return new RowImage(id(row), convert(row, false));
+        Value id = id(row);
+        return new RowImage(id, isSelected(id, row) ? convert(row, false) : null);
+    }
+
+    private boolean isSelected(Value id, List<@Nullable String> row) {
+        TableFilter filter = selection.filter;
+        if (filter == null) {
+            return true;
+        }
+        Value.Struct.Builder values = Value.Struct.builder().put("_id", id);
+        for (int i = 0; i < all.size(); i++) {
+            if (isFilteredBy(all.get(i))) {
+                values.put(all.get(i).name(), all.get(i).fromSql(row.get(i)));
+            }
+        }
+        return filter.matches(values.build());
     }
 
     private Value.Struct convert(List<@Nullable String> row, boolean ofKey) {
@@ -200,7 +320,7 @@ public final class Table {
         Value.Struct.Builder values = Value.Struct.builder(ofKey ? key.size() : columns.size());
         for (int i = 0; i < all.size(); i++) {
             Column column = all.get(i);
-            if (column.isKey() == ofKey) {
+            if (column.isKey() == ofKey && !column.isOmitted()) {
                 values.put(column.name(), column.fromSql(row.get(i)));
             }
         }

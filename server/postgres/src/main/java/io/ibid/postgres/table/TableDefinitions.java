@@ -4,40 +4,85 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Reads tables from PostgreSQL's catalog, and rejects those whose changes the connector could not follow. */
 final class TableDefinitions {
     private static final String RELATION = """
-            SELECT c.oid, relkind, relpersistence, relreplident, pg_catalog.row_security_active(c.oid) AS is_filtered,
-                   relkind = 'r' AND EXISTS (SELECT FROM pg_catalog.pg_inherits WHERE inhparent = c.oid) AS has_heirs,
-                   k.conname AS key_name, k.condeferrable, r.oid AS membership,
-                   coalesce(to_jsonb(r) ->> 'prqual', to_jsonb(r) ->> 'prattrs') IS NOT NULL AS is_partial,
-                   EXISTS (SELECT FROM pg_catalog.pg_publication_tables t
+            SELECT c.oid, relkind, relpersistence, relreplident, row_security_active(c.oid) AS is_secured,
+                   relkind = 'r' AND EXISTS (SELECT FROM pg_inherits WHERE inhparent = c.oid) AS has_heirs,
+                   k.conname AS key_name, r.oid AS membership, to_jsonb(r) ->> 'prqual' IS NOT NULL AS has_row_filter,
+                   EXISTS (SELECT FROM pg_publication_tables t
                            WHERE (t.pubname, schemaname, tablename) = (p.pubname, nspname, relname)) AS is_published
-            FROM pg_catalog.pg_class c JOIN pg_catalog.pg_namespace n ON n.oid = relnamespace
-            LEFT JOIN pg_catalog.pg_constraint k ON k.conrelid = c.oid AND contype = 'p'
-            LEFT JOIN pg_catalog.pg_publication p ON p.pubname = ?
-            LEFT JOIN pg_catalog.pg_publication_rel r ON r.prpubid = p.oid AND r.prrelid = c.oid
+            FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
+            LEFT JOIN pg_constraint k ON k.conrelid = c.oid AND contype = 'p'
+            LEFT JOIN pg_publication p ON p.pubname = ?
+            LEFT JOIN pg_publication_rel r ON r.prpubid = p.oid AND r.prrelid = c.oid
             WHERE nspname = ? AND relname = ?""";
 
-    /** Generated columns are published only from version 18 on, and only if they are stored. */
+    /**
+     * Generated columns are published only from version 18 on, and only if they are stored. A publication has a list
+     * of columns only from version 15 on.
+     */
     private static final String ATTRIBUTES = """
             SELECT attname, attnum, atttypid, atttypmod, attgenerated <> '' OR attidentity = 'a' AS is_generated,
                    attgenerated = '' OR attgenerated = 's' AND current_setting('server_version_num')::int >= 180000
                      AS is_published,
-                   attnum = ANY (conkey) AS is_key, NOT collisdeterministic AS ignores_differences,
-                   pg_catalog.format_type(atttypid, atttypmod) AS type_name
-            FROM pg_catalog.pg_attribute
-            JOIN pg_catalog.pg_constraint ON conrelid = attrelid AND contype = 'p'
-            LEFT JOIN pg_catalog.pg_collation c ON c.oid = attcollation
+                   EXISTS (SELECT FROM pg_publication_rel r WHERE r.oid = ?::oid
+                           AND NOT to_jsonb(r) -> 'prattrs' @> to_jsonb(attnum)
+                           AND to_jsonb(r) ->> 'prattrs' IS NOT NULL) AS is_unlisted,
+                   atthasdef OR attidentity <> '' AS has_default, NOT collisdeterministic AS ignores_differences,
+                   format_type(atttypid, atttypmod) AS type_name,
+                   (SELECT min(seqrelid::bigint) FROM pg_sequence WHERE seqrelid IN (
+                      SELECT refobjid FROM pg_attrdef a JOIN pg_depend ON classid = 'pg_attrdef'::regclass AND objid = a.oid
+                      WHERE adrelid = attrelid AND adnum = attnum AND refclassid = 'pg_class'::regclass
+                      UNION ALL
+                      SELECT objid FROM pg_depend WHERE classid = 'pg_class'::regclass AND refclassid = classid
+                        AND refobjid = attrelid AND refobjsubid = attnum AND deptype = 'i')) AS sequence
+            FROM pg_attribute LEFT JOIN pg_collation c ON c.oid = attcollation
             WHERE attrelid = ?::oid AND attnum > 0 AND NOT attisdropped ORDER BY attnum""";
 
     private static final String PARTITIONS = """
-            SELECT relfilenode FROM pg_catalog.pg_partition_tree(?::oid::regclass)
-            JOIN pg_catalog.pg_class c ON c.oid = relid WHERE isleaf ORDER BY 1""";
+            SELECT relfilenode FROM pg_partition_tree(?::oid::regclass)
+            JOIN pg_class c ON c.oid = relid WHERE isleaf ORDER BY 1""";
+
+    private static final String PARTITIONS_WITHOUT_FULL_IDENTITY = """
+            SELECT relid FROM pg_partition_tree(?::oid::regclass) JOIN pg_class c ON c.oid = relid
+            WHERE isleaf AND relreplident <> 'f'""";
+
+    /** What the catalog says about a table. */
+    private record Relation(
+            Table.Storage storage,
+            @Nullable String keyName,
+            boolean hasFullIdentity,
+            boolean isSecured,
+            boolean isPublished,
+            boolean hasRowFilter) {}
+
+    /**
+     * What the catalog says about a column.
+     *
+     * @param isUnlisted whether the publication has a list of columns that lacks this one
+     * @param sequence the oid of the sequence that gives the default, or 0
+     */
+    private record Attribute(
+            String name,
+            int number,
+            DeclaredType type,
+            String typeName,
+            boolean isGenerated,
+            boolean isPublished,
+            boolean isUnlisted,
+            boolean hasDefault,
+            boolean ignoresDifferences,
+            long sequence) {}
 
     private final Connection connection;
     private final ConnectorSettings settings;
@@ -50,14 +95,53 @@ final class TableDefinitions {
 
     /** @throws Halt if the table is missing or unsuitable */
     Table read(TableChoice choice) throws SQLException {
-        TableName name = choice.name();
-        List<Table.Storage> found = Sql.query(
+        Relation relation = relation(choice.name());
+        Table table = table(choice, relation);
+        if (relation.isSecured) {
+            throw new Halt(
+                    "row-level security hides rows of the table " + choice.name() + " from the connector",
+                    "run ALTER ROLE " + Sql.identifier(settings.user()) + " BYPASSRLS");
+        }
+        requireLoggedIds(table, relation);
+        requirePublished(choice.name(), relation);
+        return table;
+    }
+
+    /** Like {@link #read}, but requires nothing that the setup provides. */
+    Table readBeforeSetup(TableChoice choice) throws SQLException {
+        return table(choice, relation(choice.name()));
+    }
+
+    /** @throws Halt for a fault of the options or of the publication that does not stop a running connector */
+    void requireNewConnectable(Table table) throws SQLException {
+        Relation relation = relation(table.name());
+        List<Attribute> attributes = attributes(relation);
+        List<String> names = attributes.stream().map(Attribute::name).toList();
+        requireColumns(table.choice(), "columns", table.choice().listed(), names);
+        List<String> decimals =
+                table.all().stream().filter(Column::isDecimal).map(Column::name).toList();
+        requireColumns(table.choice(), "decimals", table.choice().decimals().keySet(), decimals);
+        if (relation.hasFullIdentity && attributes.stream().anyMatch(Attribute::isUnlisted)) {
+            throw new Halt(
+                    "PostgreSQL rejects updates of the table " + table.name() + ", because the publication lists"
+                            + " columns and the replica identity is FULL; leave columns out with the option omit",
+                    republish(table.name()));
+        }
+    }
+
+    private Relation relation(TableName name) throws SQLException {
+        List<Relation> found = Sql.query(
                 connection,
                 RELATION,
                 row -> {
                     requireSuitable(name, row);
-                    requirePublished(name, row);
-                    return storage(row);
+                    return new Relation(
+                            storage(row),
+                            row.getString("key_name"),
+                            row.getString("relreplident").equals("f"),
+                            row.getBoolean("is_secured"),
+                            row.getBoolean("is_published"),
+                            row.getBoolean("has_row_filter"));
                 },
                 settings.publication(),
                 name.schema(),
@@ -65,56 +149,20 @@ final class TableDefinitions {
         if (found.isEmpty()) {
             throw new Halt(
                     "the table " + name + " does not exist",
-                    "create it, or correct its name; capitals count only within double quotes");
+                    "create it, or correct its name; in a flag or a list, capitals count only within double quotes");
         }
-        Table.Storage storage = found.getFirst();
-        List<Column> columns = new ArrayList<>();
-        Sql.query(connection, ATTRIBUTES, row -> columns(choice, row), storage.oid())
-                .forEach(columns::addAll);
-        return new Table(choice, storage, columns);
+        return found.getFirst();
     }
 
-    private void requireSuitable(TableName name, ResultSet row) throws SQLException {
-        String table = "the table " + name;
-        String alter = "run ALTER TABLE " + name;
+    private static void requireSuitable(TableName name, ResultSet row) throws SQLException {
         if (!List.of("r", "p").contains(row.getString("relkind"))) {
             throw new Halt(name + " is not a table", "name the tables from which it reads");
         }
         if (!row.getString("relpersistence").equals("p")) {
-            throw new Halt(table + " is not logged", alter + " SET LOGGED");
+            throw new Halt("the table " + name + " is not logged", "run ALTER TABLE " + name + " SET LOGGED");
         }
         if (row.getBoolean("has_heirs")) {
-            throw new Halt("other tables inherit from " + table, "name those tables, or use partitions");
-        }
-        if (row.getString("key_name") == null) {
-            throw new Halt(table + " has no primary key", alter + " ADD PRIMARY KEY (...)");
-        }
-        if (row.getBoolean("condeferrable")) {
-            throw new Halt(
-                    "the primary key of " + table + " is deferrable",
-                    alter + " DROP CONSTRAINT " + Sql.identifier(row.getString("key_name"))
-                            + ", ADD PRIMARY KEY (...)");
-        }
-        if (row.getBoolean("is_filtered")) {
-            throw new Halt(
-                    "row-level security hides rows of " + table + " from the connector",
-                    "run ALTER ROLE " + Sql.identifier(settings.user()) + " BYPASSRLS");
-        }
-        if (!row.getString("relreplident").equals("f")) {
-            throw Catalog.lacksFullIdentity(name.toString());
-        }
-    }
-
-    private void requirePublished(TableName name, ResultSet row) throws SQLException {
-        String publication = "the publication " + settings.publication();
-        String alter = "ALTER PUBLICATION " + settings.publication();
-        if (!row.getBoolean("is_published")) {
-            throw new Halt(publication + " lacks the table " + name, "run " + alter + " ADD TABLE " + name);
-        }
-        if (row.getBoolean("is_partial")) {
-            throw new Halt(
-                    publication + " has only some rows or columns of the table " + name,
-                    "run " + alter + " DROP TABLE " + name + "; " + alter + " ADD TABLE " + name);
+            throw new Halt("other tables inherit from the table " + name, "name those tables, or use partitions");
         }
     }
 
@@ -126,51 +174,198 @@ final class TableDefinitions {
         return new Table.Storage(oid, row.getLong("membership"), isPartitioned, partitions);
     }
 
-    /** Returns the column of an attribute, or none if PostgreSQL does not publish its changes. */
-    private List<Column> columns(TableChoice choice, ResultSet row) throws SQLException {
-        String name = row.getString("attname");
-        String subject = "column " + Sql.identifier(name) + " of the table " + choice.name();
-        DeclaredType declared = new DeclaredType(row.getLong("atttypid"), row.getInt("atttypmod"));
-        DeclaredType.Resolved type = resolve(declared).with(choice.decimalsOf(name));
-        Column.Role role = row.getBoolean("is_generated") ? Column.Role.GENERATED : Column.Role.REGISTER;
-        if (row.getBoolean("is_key")) {
-            role = Column.Role.KEY;
-            type = keyType(subject, type, row);
-        } else if (!row.getBoolean("is_published")) {
-            return List.of();
-        } else if (name.equals("_id")) {
+    /** A deletion must log the whole {@code _id}, and so must an update that changes it. */
+    private void requireLoggedIds(Table table, Relation relation) throws SQLException {
+        List<String> id = table.key().stream().map(Column::name).toList();
+        if (!relation.hasFullIdentity
+                && (relation.storage.isPartitioned()
+                        || UniqueKey.of(connection, table.oid()).stream()
+                                .noneMatch(key ->
+                                        key.isReplicaIdentity() && key.columns().containsAll(id)))) {
+            throw Catalog.lacksFullIdentity(table.sqlName());
+        }
+        // A new partition logs its primary key.
+        if (relation.storage.isPartitioned()
+                && !(table.uniqueKey().isPrimary() && table.scope().isEmpty())) {
+            List<String> partitions = Sql.strings(connection, PARTITIONS_WITHOUT_FULL_IDENTITY, table.oid());
+            if (!partitions.isEmpty()) {
+                throw Catalog.lacksFullIdentity(partitions.getFirst());
+            }
+        }
+    }
+
+    private void requirePublished(TableName name, Relation relation) {
+        String publication = "the publication " + settings.publication();
+        if (!relation.isPublished) {
             throw new Halt(
-                    "the " + subject + " is not its primary key",
+                    publication + " lacks the table " + name,
+                    "run ALTER PUBLICATION " + settings.publication() + " ADD TABLE " + name);
+        }
+        if (relation.hasRowFilter) {
+            throw new Halt(
+                    publication + " has only some rows of the table " + name + "; choose rows with the option filter",
+                    republish(name));
+        }
+    }
+
+    private String republish(TableName name) {
+        String alter = "ALTER PUBLICATION " + settings.publication();
+        return "run " + alter + " DROP TABLE " + name + "; " + alter + " ADD TABLE " + name;
+    }
+
+    private List<Attribute> attributes(Relation relation) throws SQLException {
+        return Sql.query(
+                connection,
+                ATTRIBUTES,
+                row -> new Attribute(
+                        row.getString("attname"),
+                        row.getInt("attnum"),
+                        new DeclaredType(row.getLong("atttypid"), row.getInt("atttypmod")),
+                        row.getString("type_name"),
+                        row.getBoolean("is_generated"),
+                        row.getBoolean("is_published"),
+                        row.getBoolean("is_unlisted"),
+                        row.getBoolean("has_default"),
+                        row.getBoolean("ignores_differences"),
+                        row.getLong("sequence")),
+                relation.storage.membership(),
+                relation.storage.oid());
+    }
+
+    private Table table(TableChoice choice, Relation relation) throws SQLException {
+        List<Attribute> attributes = attributes(relation);
+        TableFilter filter = choice.filter().isEmpty() ? null : new TableFilter(choice.filter());
+        Set<String> filtered = filter == null ? Set.of() : filter.columns();
+        List<String> names = attributes.stream().map(Attribute::name).toList();
+        requireColumns(choice, "id", choice.id(), names);
+        // A secret would otherwise begin to sync when its column is renamed.
+        requireColumns(choice, "omit", choice.omitted(), names);
+        requireColumns(choice, "readOnlyColumns", choice.readOnlyColumns(), names);
+        requireColumns(
+                choice,
+                "filter",
+                filtered,
+                attributes.stream()
+                        .filter(attribute -> attribute.isPublished && !attribute.isUnlisted)
+                        .map(Attribute::name)
+                        .toList());
+
+        List<UniqueKey> keys = UniqueKey.of(connection, relation.storage.oid());
+        List<String> primary = keys.isEmpty() || !keys.getFirst().isPrimary()
+                ? List.of()
+                : keys.getFirst().columns();
+        Set<String> id = choice.id().isEmpty() ? Set.copyOf(primary) : choice.id();
+        UniqueKey uniqueKey = UniqueKey.within(keys, id);
+        if (uniqueKey == null) {
+            throw lacksKey(choice, relation);
+        }
+        List<Column> columns = new ArrayList<>();
+        Set<String> omitted = new HashSet<>();
+        for (Attribute attribute : attributes) {
+            if (id.contains(attribute.name)) {
+                columns.add(keyColumn(choice, attribute));
+            } else if (choice.omits(attribute.name) || attribute.isUnlisted) {
+                omitted.add(attribute.name);
+                if (filtered.contains(attribute.name)) {
+                    columns.add(column(choice, attribute, Column.Role.OMITTED));
+                }
+            } else if (attribute.isPublished) {
+                columns.add(fieldColumn(choice, attribute, primary.contains(attribute.name)));
+            }
+        }
+        return new Table(
+                choice, relation.storage, new Table.Selection(uniqueKey, filter, Set.copyOf(omitted)), columns);
+    }
+
+    private static void requireColumns(
+            TableChoice choice, String option, Collection<String> named, List<String> present) {
+        for (String name : named) {
+            if (!present.contains(name)) {
+                throw new Halt(
+                        "the table " + choice.name() + " has no column " + Sql.identifier(name) + " for its option "
+                                + option,
+                        "correct the option" + (present.isEmpty() ? "" : "; it may name " + quoted(present)));
+            }
+        }
+    }
+
+    private static String quoted(Collection<String> names) {
+        return names.stream().map(Sql::identifier).collect(Collectors.joining(", "));
+    }
+
+    private static Halt lacksKey(TableChoice choice, Relation relation) {
+        String table = "the table " + choice.name();
+        String alter = "run ALTER TABLE " + choice.name();
+        if (!choice.id().isEmpty()) {
+            return new Halt(
+                    "the id of " + table
+                            + " includes neither its primary key nor a unique index that is not deferrable",
+                    alter + " ADD UNIQUE (" + quoted(choice.id()) + ")");
+        }
+        if (relation.keyName == null) {
+            return new Halt(table + " has no primary key, and no option id", alter + " ADD PRIMARY KEY (...)");
+        }
+        return new Halt(
+                "the primary key of " + table + " is deferrable",
+                alter + " DROP CONSTRAINT " + Sql.identifier(relation.keyName) + ", ADD PRIMARY KEY (...)");
+    }
+
+    private Column fieldColumn(TableChoice choice, Attribute attribute, boolean isInPrimaryKey) throws SQLException {
+        if (attribute.name.equals("_id")) {
+            throw new Halt(
+                    "the column \"_id\" of the table " + choice.name() + " is not its primary key",
                     "run ALTER TABLE " + choice.name() + " RENAME _id TO ...");
-        } else if (role == Column.Role.REGISTER
-                && type.conversion() == ScalarType.INTEGER
-                && choice.counters().contains(name)) {
+        }
+        Column.Role role = Column.Role.REGISTER;
+        if (choice.readOnlyColumns().contains(attribute.name) || (isInPrimaryKey && attribute.hasDefault)) {
+            role = Column.Role.READ_ONLY;
+        } else if (attribute.isGenerated) {
+            role = Column.Role.GENERATED;
+        } else if (choice.counters().contains(attribute.name)
+                && resolve(attribute.type).conversion() == ScalarType.INTEGER) {
             role = Column.Role.COUNTER;
         }
-        return List.of(new Column(name, row.getInt("attnum"), declared, type, role));
+        return column(choice, attribute, role);
     }
 
-    private static DeclaredType.Resolved keyType(String subject, DeclaredType.Resolved type, ResultSet row)
-            throws SQLException {
+    private Column column(TableChoice choice, Attribute attribute, Column.Role role) throws SQLException {
+        return new Column(
+                attribute.name,
+                attribute.number,
+                attribute.type,
+                resolve(attribute.type).with(choice.decimalsOf(attribute.name)),
+                role);
+    }
+
+    private Column keyColumn(TableChoice choice, Attribute attribute) throws SQLException {
+        String subject = "the key column " + Sql.identifier(attribute.name) + " of the table " + choice.name();
+        DeclaredType.Resolved type = resolve(attribute.type).with(choice.decimalsOf(attribute.name));
         ColumnType conversion = type.conversion().asKey();
-        String remedy = "use a primary key of integers, text, UUIDs, bytes, enums, decimals, booleans, dates or times";
         if (conversion == null) {
             throw new Halt(
-                    "the key " + subject + " has the type " + row.getString("type_name") + ", which _id cannot hold",
-                    remedy);
+                    subject + " has the type " + attribute.typeName + ", which _id cannot hold",
+                    "use a primary key of integers, text, UUIDs, bytes, enums, decimals, booleans, dates or times");
         }
-        if (row.getBoolean("ignores_differences")) {
+        if (attribute.ignoresDifferences) {
             throw new Halt(
-                    "the key " + subject + " has a collation in which different strings are equal",
+                    subject + " has a collation in which different strings are equal",
                     "give it a deterministic collation");
         }
-        if (!row.getBoolean("is_published")) {
-            throw new Halt("the key " + subject + " is generated", "use a primary key that devices can choose");
+        if (!attribute.isPublished) {
+            throw new Halt(subject + " is generated", "use a primary key that devices can choose");
         }
-        return new DeclaredType.Resolved(conversion, type.sqlName());
+        if (attribute.isUnlisted
+                || choice.omitted().contains(attribute.name)
+                || choice.readOnlyColumns().contains(attribute.name)) {
+            throw new Halt(
+                    subject + " is left out or read-only", "let it sync, or choose other columns with the option id");
+        }
+        DeclaredType.Resolved keyType = new DeclaredType.Resolved(conversion, type.sqlName());
+        return new Column(
+                attribute.name, attribute.number, attribute.type, keyType, Column.Role.KEY, attribute.sequence);
     }
 
-    DeclaredType.Resolved resolve(DeclaredType declared) throws SQLException {
+    private DeclaredType.Resolved resolve(DeclaredType declared) throws SQLException {
         DeclaredType.Resolved type = types.get(declared);
         if (type == null) {
             type = declared.resolve(connection);

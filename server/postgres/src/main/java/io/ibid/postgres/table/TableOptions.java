@@ -2,6 +2,7 @@ package io.ibid.postgres.table;
 
 import io.ibid.core.error.IbidException;
 import io.ibid.core.error.NearestName;
+import io.ibid.core.query.syntax.QueryException;
 import io.ibid.core.value.Value;
 import io.ibid.server.http.Fields;
 import java.util.Collection;
@@ -123,7 +124,17 @@ record TableOptions(String key, Value.Struct values) {
     }
 
     private String filter() {
-        return has(FILTER) ? text(FILTER) : "";
+        if (!has(FILTER)) {
+            return "";
+        }
+        try {
+            if (new TableFilter(text(FILTER)).columns().isEmpty()) {
+                throw invalid(FILTER, "must test a column by its name");
+            }
+        } catch (QueryException e) {
+            throw invalid(FILTER, "is not a condition that a subscription could have: " + e.bareText());
+        }
+        return text(FILTER);
     }
 
     private Map<String, Decimals> decimals() {

@@ -35,7 +35,12 @@ public final class UnfitValue extends Exception {
         return new UnfitValue(INVALID_VALUE, "expected " + expected + ", found " + kind);
     }
 
-    /** Returns an SQLSTATE of class 22. */
+    /** Returns the failure of a write that may not happen, whatever its values are. */
+    public static UnfitValue forbidden(String sqlState, String message) {
+        return new UnfitValue(sqlState, message);
+    }
+
+    /** Returns an SQLSTATE of class 22, unless the write is {@link #forbidden}. */
     public String sqlState() {
         return sqlState;
     }

@@ -140,6 +140,8 @@ public final class ChangeStream implements AutoCloseable {
     /** Closes the connection at once. An orderly end would first read the rest of the current transaction. */
     @Override
     public void close() throws SQLException {
-        connection.abort(Runnable::run);
+        try (decoder) {
+            connection.abort(Runnable::run);
+        }
     }
 }

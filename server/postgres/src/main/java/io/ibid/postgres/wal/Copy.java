@@ -127,7 +127,7 @@ public final class Copy {
         // In another order, the rows before the last key are not those that were copied.
         boolean resumes = !earlier.isEmpty() && earlier.getLast().equals(version);
         List<String> after = resumes ? earlier.subList(0, earlier.size() - 1) : List.of();
-        CopyReader lines = lines(sql, table, table.selectAfter("true", Catalog.keyOrder(sql, table), after));
+        CopyReader lines = lines(sql, table, table.selectAfter("true", table.uniqueColumns(), after));
         List<String> lastKey = List.of();
         List<RowImage> batch = new ArrayList<>();
         long batchBytes = 0;

@@ -27,7 +27,7 @@ public final class Pages {
         this.sql = sql;
         this.table = table;
         this.condition = condition;
-        this.order = Catalog.keyOrder(sql, table);
+        this.order = table.uniqueColumns();
         this.keyVersion = Catalog.keyVersion(sql, table);
     }
 

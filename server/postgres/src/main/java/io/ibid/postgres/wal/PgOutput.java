@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ibid.core.value.Value;
 import io.ibid.postgres.table.Catalog;
+import io.ibid.postgres.table.Column;
 import io.ibid.postgres.table.ConnectorSettings;
 import io.ibid.postgres.table.DeclaredType;
 import io.ibid.postgres.table.Halt;
@@ -16,17 +17,20 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.SequencedMap;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Decodes version 1 of the messages of {@code pgoutput}, PostgreSQL's own plugin for logical replication. */
-final class PgOutput {
+final class PgOutput implements AutoCloseable {
     /** PostgreSQL counts microseconds from this time. */
     static final long EPOCH_MS = Instant.parse("2000-01-01T00:00:00Z").toEpochMilli();
 
@@ -56,7 +60,13 @@ final class PgOutput {
 
     private final Map<Long, Relation> relations = new HashMap<>();
 
+    private final UnsentValues unsentValues;
+
+    /** The id of the current transaction. */
+    private long xid;
+
     PgOutput(ConnectorSettings settings, List<Table> tables) {
+        this.unsentValues = new UnsentValues(settings);
         this.settings = settings;
         tables.forEach(table -> this.tables.put(table.oid(), table));
     }
@@ -67,6 +77,7 @@ final class PgOutput {
             case 'B' -> {
                 in.getLong(); // the LSN of the commit
                 out.add(new WalMessage.Begin(EPOCH_MS + in.getLong() / 1_000));
+                xid = oid(in);
             }
             case 'C' -> {
                 in.get(); // flags
@@ -93,10 +104,15 @@ final class PgOutput {
         long oid = oid(in);
         TableName name = new TableName(string(in), string(in));
         boolean hasFullIdentity = in.get() == 'f';
+        Set<String> logged = new HashSet<>();
         SequencedMap<String, DeclaredType> columns = new LinkedHashMap<>();
         for (int left = in.getShort(); left > 0; left--) {
-            in.get(); // flags
-            columns.put(string(in), new DeclaredType(oid(in), in.getInt()));
+            boolean isLogged = (in.get() & 1) != 0;
+            String column = string(in);
+            if (isLogged) {
+                logged.add(column);
+            }
+            columns.put(column, new DeclaredType(oid(in), in.getInt()));
         }
         Table known = tables.containsKey(oid)
                 ? tables.get(oid)
@@ -105,7 +121,9 @@ final class PgOutput {
                         .findAny()
                         .orElse(null);
         Table table = known == null ? null : follow(known, columns);
-        if (table != null && !hasFullIdentity) {
+        if (table != null
+                && !hasFullIdentity
+                && !table.key().stream().map(Column::name).allMatch(logged::contains)) {
             throw Catalog.lacksFullIdentity(table.sqlName());
         }
         relations.put(oid, new Relation(name, List.copyOf(columns.keySet()), table));
@@ -134,7 +152,9 @@ final class PgOutput {
             old = tuple(in, relation, null);
             if (kind == 'D') {
                 Table deletedFrom = Objects.requireNonNull(table);
-                out.add(new WalMessage.Row(deletedFrom, new RowImage(deletedFrom.id(old), null)));
+                if (deletedFrom.hasId(old)) {
+                    out.add(new WalMessage.Row(deletedFrom, new RowImage(deletedFrom.id(old), null)));
+                }
                 return;
             }
             in.get(); // the mark of the new tuple
@@ -144,12 +164,14 @@ final class PgOutput {
             out.add(isPosition ? position(relation, row) : rejected(relation, row));
             return;
         }
-        RowImage image = table.image(row);
-        Value oldId = old == null ? image.id() : table.id(old);
-        if (!oldId.equals(image.id())) {
+        RowImage image = table.hasId(row) ? table.image(row) : null;
+        Value oldId = old != null && table.hasId(old) ? table.id(old) : null;
+        if (oldId != null && (image == null || !oldId.equals(image.id()))) {
             out.add(new WalMessage.Row(table, new RowImage(oldId, null)));
         }
-        out.add(new WalMessage.Row(table, image));
+        if (image != null) {
+            out.add(new WalMessage.Row(table, image));
+        }
     }
 
     private static WalMessage position(Relation relation, List<@Nullable String> row) {
@@ -168,30 +190,28 @@ final class PgOutput {
                 relation.text("message", row));
     }
 
-    private static List<@Nullable String> tuple(ByteBuffer in, Relation relation, @Nullable List<@Nullable String> old)
+    /** An update omits a large (TOAST) value that it has not changed, so that comes from the old tuple or the table. */
+    private List<@Nullable String> tuple(ByteBuffer in, Relation relation, @Nullable List<@Nullable String> old)
             throws SQLException {
         int count = in.getShort();
         List<@Nullable String> values = new ArrayList<>(count);
+        BitSet unsent = new BitSet(0);
         for (int i = 0; i < count; i++) {
             byte kind = in.get();
             switch (kind) {
                 case 'n' -> values.add(null);
                 case 't' -> values.add(text(in, in.getInt()));
-                case 'u' -> values.add(unchanged(relation, old == null ? null : old.get(i)));
+                case 'u' -> {
+                    values.add(old == null ? null : old.get(i));
+                    unsent.set(i, values.getLast() == null);
+                }
                 default -> throw unexpected(kind);
             }
         }
-        return values;
-    }
-
-    /** An update omits a large (TOAST) value that it has not changed, so the old tuple must have it. */
-    private static String unchanged(Relation relation, @Nullable String oldValue) {
-        if (oldValue == null) {
-            throw new Halt(
-                    "a partition of the table " + relation.name + " does not log its old rows",
-                    "run ALTER TABLE ... REPLICA IDENTITY FULL on each partition");
+        for (int i = unsent.nextSetBit(0); i >= 0; i = unsent.nextSetBit(i + 1)) {
+            values.set(i, unsentValues.read(Objects.requireNonNull(relation.table), values, i, xid));
         }
-        return oldValue;
+        return values;
     }
 
     private void truncate(ByteBuffer in) throws SQLException {
@@ -233,6 +253,11 @@ final class PgOutput {
         byte[] bytes = new byte[length];
         in.get(bytes);
         return new String(bytes, UTF_8);
+    }
+
+    @Override
+    public void close() throws SQLException {
+        unsentValues.close();
     }
 
     static SQLException unexpected(byte kind) {

@@ -66,14 +66,14 @@ class CatalogTest {
         Connection connection = database.connect();
         for (String damage : """
                 ALTER ROLE %1$s NOREPLICATION
-                ALTER TABLE t REPLICA IDENTITY DEFAULT
+                ALTER TABLE t REPLICA IDENTITY NOTHING
                 ALTER TABLE p1 REPLICA IDENTITY DEFAULT
                 ALTER PUBLICATION ibid_shop DROP TABLE t
                 ALTER PUBLICATION ibid_shop DROP TABLE t; ALTER PUBLICATION ibid_shop ADD TABLE t WHERE (a > 0)
                 ALTER PUBLICATION ibid_shop DROP TABLE t; ALTER PUBLICATION ibid_shop ADD TABLE t (id)
                 REVOKE SELECT, DELETE ON t, ibid.positions FROM %1$s
                 REVOKE USAGE ON SCHEMA ibid FROM %1$s
-                REVOKE USAGE ON t_id_seq FROM %1$s
+                REVOKE ALL ON t_id_seq FROM %1$s
                 ALTER TABLE t ENABLE ROW LEVEL SECURITY""".formatted(database.name()).lines().toList()) {
             database.execute(damage);
             Throwable problems = catchThrowable(() -> Catalog.check(connection, database.settings()));

@@ -76,7 +76,7 @@ class ChangeStreamTest {
     }
 
     @Test
-    void partitions_are_one_collection_and_a_lost_large_value_halts() throws Exception {
+    void partitions_are_one_collection_and_an_unsent_large_value_is_read() throws Exception {
         ChangeStream stream = follow("""
                 CREATE TABLE t (id int PRIMARY KEY, body text) PARTITION BY LIST (id);
                 CREATE TABLE t1 (body text, id int NOT NULL); ALTER TABLE t ATTACH PARTITION t1 FOR VALUES IN (1)""");
@@ -87,7 +87,8 @@ class ChangeStreamTest {
                 .containsExactly(row(1, fields), deleted(1), row(2, fields), deleted(2), row(3, fields), deleted(3));
 
         database.execute("INSERT INTO t VALUES (2, '" + LARGE + "'); UPDATE t SET id = 2");
-        assertThatThrownBy(() -> nextRows(stream)).isInstanceOf(Halt.class).hasMessageContaining("a partition");
+        RowImage large = row(2, "{\"body\":\"" + LARGE + "\"}");
+        assertThat(nextRows(stream)).containsExactly(large, large);
     }
 
     @Tag("long")

@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  * @param after null if the document is deleted, even if concurrent updates have left a husk of it
  * @param isHusk whether {@code after} holds only updates that have reached a deleted document
  * @param writes the writes that the event brings
+ * @param concurrentInsert the values of a merged insert whose author did not know that the document existed, or null
  */
 public record ConnectorEvent(
         long commit,
@@ -40,7 +41,11 @@ public record ConnectorEvent(
         Value.@Nullable Struct after,
         boolean isHusk,
         Origin origin,
-        List<FieldWrite> writes) {
+        List<FieldWrite> writes,
+        Value.@Nullable Struct concurrentInsert) {
+
+    /** The member of the stored {@code before} that holds the concurrent insert. No column has this name. */
+    private static final String CONCURRENT_INSERT = "\0insert";
 
     /** What has caused an event. The ordinal is stored. */
     public enum Origin {
@@ -62,6 +67,17 @@ public record ConnectorEvent(
         this(commit, key, before, after, isHusk, Origin.MERGE, List.of());
     }
 
+    public ConnectorEvent(
+            long commit,
+            DocumentKey key,
+            Value.@Nullable Struct before,
+            Value.@Nullable Struct after,
+            boolean isHusk,
+            Origin origin,
+            List<FieldWrite> writes) {
+        this(commit, key, before, after, isHusk, origin, writes, null);
+    }
+
     /** Returns the event of a write or a merge, or null if a connector sees no change. */
     public static @Nullable ConnectorEvent of(long commit, @Nullable Record old, Record now, boolean isLocal) {
         Value.Struct before = old != null && old.isVisible(true) ? old.row().document() : null;
@@ -70,6 +86,13 @@ public record ConnectorEvent(
             return null;
         }
         List<FieldWrite> writes = FieldWrite.between(old == null ? new Document() : old.document(), now.document());
+        ConcurrentInsert insert = isLocal || old == null || before == null || after == null
+                ? null
+                : ConcurrentInsert.find(old.document(), now.document());
+        if (insert != null) {
+            return new ConnectorEvent(
+                    commit, now.key(), before, after, false, Origin.MERGE, insert.withWrite(writes), insert.values());
+        }
         // Writes that change no value still make an event, because they may change one if a device brings them back.
         if (after != null && after.equals(before) && writes.isEmpty()) {
             return null;
@@ -143,11 +166,19 @@ public record ConnectorEvent(
         return new ConnectorEvent(commit, key, from, to, isHusk, origin, writes);
     }
 
+    public ConnectorEvent withConcurrentInsert(Value.Struct values) {
+        return new ConnectorEvent(commit, key, before, after, isHusk, origin, writes, values);
+    }
+
     public FeedEvent encode(long timeMs) {
         ByteWriter out = new ByteWriter(256);
         Cbor.write(out, key.id().value());
         out.varint(commit).varint(2L * origin.ordinal() + (isHusk ? 1 : 0));
-        Cbor.write(out, before == null ? Value.NULL : before);
+        Cbor.write(
+                out,
+                before == null
+                        ? Value.NULL
+                        : concurrentInsert == null ? before : before.with(CONCURRENT_INSERT, concurrentInsert));
         Cbor.write(out, after == null ? Value.NULL : after);
         for (FieldWrite write : writes) {
             write.write(out);
@@ -167,7 +198,12 @@ public record ConnectorEvent(
         while (in.remaining() > 0) {
             writes.add(FieldWrite.read(in));
         }
-        return new ConnectorEvent(commit, key, before, after, kind % 2 == 1, Origin.values()[kind / 2], writes);
+        Origin origin = Origin.values()[kind / 2];
+        if (before != null && before.get(CONCURRENT_INSERT) instanceof Value.Struct insert) {
+            return new ConnectorEvent(
+                    commit, key, before.with(CONCURRENT_INSERT, Value.MISSING), after, false, origin, writes, insert);
+        }
+        return new ConnectorEvent(commit, key, before, after, kind % 2 == 1, origin, writes);
     }
 
     /** Decodes only the key. */
