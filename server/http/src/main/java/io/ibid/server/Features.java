@@ -57,6 +57,7 @@ import io.ibid.server.feed.FeedHosts;
 import io.ibid.server.feed.Feeds;
 import io.ibid.server.feed.FeedsHandler;
 import io.ibid.server.feed.SinkTypes;
+import io.ibid.server.feed.UnappliedWritesHandler;
 import io.ibid.server.filter.AdmitRequests;
 import io.ibid.server.filter.RepeatedRequests;
 import io.ibid.server.filter.TrafficPolicy;
@@ -317,6 +318,9 @@ final class Features {
         routes.add(Route.database(POST, "/api/v5/connectors/{name}/connection", handler::updateConnection));
         routes.add(Route.database(POST, "/api/v5/connectors/{name}/resync", handler::resync));
         routes.add(Route.database(GET, "/api/v5/connector-diagnosis", handler::diagnose));
+        UnappliedWritesHandler unapplied = new UnappliedWritesHandler(connectors, audit);
+        routes.add(Route.database(POST, "/api/v5/connectors/{name}/retry", unapplied::retry));
+        routes.add(Route.database(POST, "/api/v5/connectors/{name}/give-up", unapplied::giveUp));
     }
 
     private void addAdministration(AuditHandler audits) {

@@ -8,12 +8,10 @@ import io.ibid.core.store.change.Change;
 import io.ibid.core.store.change.FeedStep;
 import io.ibid.core.store.decision.Head;
 import io.ibid.core.store.decision.Transaction;
-import io.ibid.core.store.decision.WriteSettings;
 import io.ibid.core.store.image.ConnectorEvent;
 import io.ibid.core.store.image.FeedEvent;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.Outbox;
-import io.ibid.core.store.read.ReadSettings;
 import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.feed.FeedStore;
@@ -105,13 +103,7 @@ final class ConnectorStore {
         AtomicReference<Checkpoint> written = new AtomicReference<>(next);
         feeds.write(head -> {
             Image image = imageAt(head, expected);
-            WriteSettings usual = feeds.writeSettings();
-            Transaction transaction = head.transaction(new WriteSettings(
-                    ReadSettings.SHOWN,
-                    usual.softBytesMax(),
-                    usual.hardBytesMax(),
-                    usual.hintFields(),
-                    usual.retention()));
+            Transaction transaction = DocumentWriter.begin(head, feeds.writeSettings());
             transaction.writeAsConnector();
             DocumentWriter documents =
                     new DocumentWriter(name, next.generation(), events.entries(), image, transaction, actors);

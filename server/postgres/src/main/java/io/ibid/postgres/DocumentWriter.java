@@ -7,10 +7,13 @@ import io.ibid.core.query.data.Modification;
 import io.ibid.core.query.data.Row;
 import io.ibid.core.query.data.Target;
 import io.ibid.core.query.data.Typing;
+import io.ibid.core.store.decision.Head;
 import io.ibid.core.store.decision.Transaction;
+import io.ibid.core.store.decision.WriteSettings;
 import io.ibid.core.store.image.ConnectorEvent;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.SidePut;
+import io.ibid.core.store.read.ReadSettings;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.value.DocumentId;
@@ -67,6 +70,12 @@ final class DocumentWriter {
         actors.add(transaction.lastActor());
     }
 
+    /** Begins a transaction that sees husks. */
+    static Transaction begin(Head head, WriteSettings usual) {
+        return head.transaction(new WriteSettings(
+                ReadSettings.SHOWN, usual.softBytesMax(), usual.hardBytesMax(), usual.hintFields(), usual.retention()));
+    }
+
     long rejections() {
         return rejections;
     }
@@ -88,7 +97,16 @@ final class DocumentWriter {
      * @param wanted null deletes the document. Fields without a column are written only into a new document
      */
     void write(Table table, DocumentKey key, Value.@Nullable Struct wanted) {
-        IbidException refusal = attempt(() -> {
+        IbidException refusal = tryWrite(table, key, wanted);
+        if (refusal != null) {
+            listSkipped(table, key.id().value(), refusal);
+        }
+    }
+
+    /** Writes a document, or returns why no document can hold the values. */
+    @Nullable
+    IbidException tryWrite(Table table, DocumentKey key, Value.@Nullable Struct wanted) {
+        return attempt(() -> {
             Row present = wanted == null ? null : find(key);
             if (wanted == null) {
                 transaction.delete(key.collection(), key.id());
@@ -98,9 +116,6 @@ final class DocumentWriter {
                 update(key, new Difference(table, present, wanted));
             }
         });
-        if (refusal != null) {
-            listSkipped(table, key.id().value(), refusal);
-        }
     }
 
     /** Returns a document. A husk is deleted instead, because an update would leave it a husk. */
@@ -194,6 +209,16 @@ final class DocumentWriter {
                 transaction.delete(Connector.REJECTIONS, Rejection.partId(id, part));
             }
         }
+    }
+
+    /** Leaves the rejection as it is if it has no space for the remedy. */
+    void changeRemedy(DocumentId rejection, String remedy) {
+        DocumentKey key = new DocumentKey(Connector.REJECTIONS, rejection);
+        attempt(() -> modify(key, List.of(new Modification.Set(Path.of("remedy"), Value.of(remedy)))));
+    }
+
+    void removeRetryRequest(DocumentId rejection) {
+        transaction.delete(Connector.RETRIES, rejection);
     }
 
     private void insertRejection(Value.Struct document) {

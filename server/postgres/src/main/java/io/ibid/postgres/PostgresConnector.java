@@ -3,6 +3,7 @@ package io.ibid.postgres;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Value;
 import io.ibid.server.feed.Connector;
+import io.ibid.server.feed.UnappliedWrites;
 import io.ibid.server.http.Fields;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -77,6 +78,11 @@ final class PostgresConnector implements Connector {
             isRunning = false;
             session.stop();
         }
+    }
+
+    @Override
+    public UnappliedWrites unapplied() {
+        return new SetAsideWrites(session);
     }
 
     @Override

@@ -54,6 +54,7 @@ final class Pusher {
     private long dividedCommit = -1;
 
     private final RetryRounds rounds;
+    private final RetryRequests requests;
     private @Nullable WaitGate gate;
 
     /** The sequence number up to which {@code ibid.rejections} has no row of a waiting event. */
@@ -69,6 +70,7 @@ final class Pusher {
         this.feed = session.feed();
         this.sql = sql;
         this.rounds = new RetryRounds(session);
+        this.requests = new RetryRequests(session);
     }
 
     static void run(Session session, Worker worker) throws SQLException, InterruptedException {
@@ -99,6 +101,7 @@ final class Pusher {
             tidied = from.confirmed().sequence();
             isTidyingDue = false;
         }
+        requests.serveIfDue();
         long idleMs = rounds.advance(from);
         List<ConnectorEvent> events = nextBatch(from.confirmed());
         if (events.isEmpty()) {

@@ -114,6 +114,17 @@ record Rejection(
                 : null;
     }
 
+    static DocumentId idOf(WaitingWrite write) {
+        return of(write.sequence(), null, write.event(), write.refusal()).documentId();
+    }
+
+    /** Returns the sequence number in the id of a rejection, or 0 if it has none. */
+    static long sequenceOf(DocumentId rejection) {
+        return rejection.value() instanceof Value.Struct id && id.get("sequence") instanceof Value.Int(long sequence)
+                ? sequence
+                : 0;
+    }
+
     /** Returns the id of a document that holds a part of a rejection's contents, counted from 1. */
     static DocumentId partId(DocumentId rejection, int part) {
         Value.Struct id = ((Value.Struct) rejection.value()).with("part", Value.of(part));

@@ -59,7 +59,7 @@ final class Settlement {
     private void unlist(@Nullable WaitingWrite write) {
         if (write != null && write.isRefused()) {
             listed.remove(write.sequence());
-            outdated.add(Rejection.ofWaiting(write, null).documentId());
+            outdated.add(Rejection.idOf(write));
         }
     }
 

@@ -72,8 +72,15 @@ record WaitingWrites(ConnectorEntries keys, Image image) {
 
     /** Returns the sequence numbers of a document's writes in their order. */
     List<Long> sequencesOf(DocumentKey key) {
+        return sequences(queueKey(WaitingWrite.queueOf(key)).toByteArray());
+    }
+
+    List<Long> sequences() {
+        return sequences(keys.key(Kind.WAITING).toByteArray());
+    }
+
+    private List<Long> sequences(byte[] prefix) {
         List<Long> sequences = new ArrayList<>();
-        byte[] prefix = queueKey(WaitingWrite.queueOf(key)).toByteArray();
         try (Cursor cursor = ConnectorEntries.scanAfter(image, prefix, 0)) {
             while (cursor.next()) {
                 sequences.add(ConnectorEntries.sequenceOf(cursor.key()));
@@ -85,6 +92,10 @@ record WaitingWrites(ConnectorEntries keys, Image image) {
     @Nullable
     WaitingWrite oldestRefused() {
         return find(nextIn(REFUSED, 0));
+    }
+
+    boolean contains(long sequence) {
+        return image.snapshot().get(keys.key(Kind.WAITING, sequence)) != null;
     }
 
     boolean isEnded(long sequence) {
@@ -101,9 +112,8 @@ record WaitingWrites(ConnectorEntries keys, Image image) {
         List<SidePut> puts = new ArrayList<>();
         Totals totals = totals();
         for (WaitingWrite write : stored) {
-            byte[] key = keys.key(Kind.WAITING, write.sequence());
-            totals = image.snapshot().get(key) == null ? totals.plus(1, write.event()) : totals;
-            puts.add(new SidePut(key, write.encode()));
+            totals = contains(write.sequence()) ? totals : totals.plus(1, write.event());
+            puts.add(new SidePut(keys.key(Kind.WAITING, write.sequence()), write.encode()));
             write.queues().forEach(queue -> puts.add(queued(queue, write, true)));
             puts.add(queued(REFUSED, write, write.isRefused()));
         }

@@ -99,6 +99,8 @@ public final class AccessRules {
         route(ADMIN, "DELETE /api/v5/connectors/{name}");
         route(ADMIN, "POST /api/v5/connectors/{name}/connection");
         route(ADMIN, "POST /api/v5/connectors/{name}/resync");
+        route(ADMIN, "POST /api/v5/connectors/{name}/retry");
+        route(ADMIN, "POST /api/v5/connectors/{name}/give-up");
         route(ADMIN, "GET /api/v5/backup");
         route(ADMIN, "POST /api/v5/undo");
         route(ADMIN, "GET /api/v5/settings");

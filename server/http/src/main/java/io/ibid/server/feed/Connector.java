@@ -11,6 +11,9 @@ public interface Connector {
     /** The collection that lists the changes which were undone. */
     String REJECTIONS = "connector_rejections";
 
+    /** The collection in which an app asks for a retry, with a document that has the id of the rejection. */
+    String RETRIES = "connector_retries";
+
     enum State {
         /** The first copy or a resync is running. */
         COPYING,
@@ -64,4 +67,6 @@ public interface Connector {
     void stop();
 
     Progress progress();
+
+    UnappliedWrites unapplied();
 }

@@ -50,6 +50,18 @@ final class ConnectorDiagnosis {
         } else if (progress.state() == Connector.State.STREAMING && lagSeconds >= LAG_SECONDS_MAX) {
             findings.add(finding(Cause.CONNECTOR_BEHIND, connector, subject + " is " + lagSeconds + " s behind."));
         }
+        Connector.Problem refusal = connector.waiting().problem();
+        if (refusal != null) {
+            findings.add(new Finding(
+                    Cause.WRITES_WAITING,
+                    subject + " has set writes aside, which PostgreSQL refuses for now. Writes that wait: "
+                            + connector.waiting().writes() + ".",
+                    null,
+                    connector.name(),
+                    null,
+                    showsErrors ? refusal.remedy() : null,
+                    showsErrors ? refusal.error() : null));
+        }
         if (progress.retainedWalBytes() >= RETAINED_WAL_BYTES_MAX) {
             findings.add(finding(
                     Cause.WAL_RETAINED,

@@ -22,7 +22,11 @@ public final class ConnectorMeters implements AutoCloseable {
             new Measure("pending.events", "Changes that PostgreSQL has not confirmed.", status ->
                     (double) status.pendingEvents()),
             new Measure("pending.bytes", "Size of those changes.", status -> (double) status.pendingBytes()),
-            new Measure("push.lag.seconds", "Age of the oldest of those changes.", ConnectorStatus::pushLagSeconds),
+            new Measure("waiting.writes", "Writes that are set aside until they can pass.", status ->
+                    (double) status.waiting().writes()),
+            new Measure("waiting.bytes", "Size of the waiting writes.", status ->
+                    (double) status.waiting().bytes()),
+            new Measure("push.lag.seconds", "Age of the oldest unconfirmed change.", ConnectorStatus::pushLagSeconds),
             new Measure(
                     "pull.lag.seconds",
                     "How far the documents are behind PostgreSQL.",

@@ -7,7 +7,7 @@ import java.time.Instant;
  * A connector as its operator sees it.
  *
  * @param settings holds no secret
- * @param pendingEvents the changes that PostgreSQL has not confirmed
+ * @param pendingEvents the changes that PostgreSQL has not confirmed, other than those that wait
  * @param pushLagSeconds the age of the oldest of them
  */
 public record ConnectorStatus(
@@ -15,6 +15,7 @@ public record ConnectorStatus(
         Instant createdAt,
         Value.Struct settings,
         Connector.Progress progress,
+        UnappliedWrites.Waiting waiting,
         long pendingEvents,
         long pendingBytes,
         double pushLagSeconds) {}

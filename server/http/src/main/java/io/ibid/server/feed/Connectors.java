@@ -109,6 +109,10 @@ public final class Connectors implements AutoCloseable {
         return status(get(name));
     }
 
+    public UnappliedWrites unapplied(String name) {
+        return get(name).connector.unapplied();
+    }
+
     /** Checks the request against PostgreSQL, stores the connector, and starts its first copy. */
     public ConnectorStatus create(Value.Struct request, Role role) throws InterruptedException {
         ConnectorType type = ConnectorType.load();
@@ -272,6 +276,7 @@ public final class Connectors implements AutoCloseable {
                 SinkSecrets.describe(running.type, definition.sink())
                         .with("retentionBytes", Value.of(definition.retentionBytes())),
                 running.connector.progress(),
+                running.connector.unapplied().waiting(),
                 outbox.pendingEvents(),
                 outbox.pendingBytes(),
                 (double) (nowMs - Math.min(nowMs, database.feeds().oldestMs(running.feed))) / 1_000);

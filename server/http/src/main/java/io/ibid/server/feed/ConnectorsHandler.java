@@ -123,6 +123,8 @@ public final class ConnectorsHandler {
     private static Value.Struct describe(ConnectorStatus connector) {
         Connector.Progress progress = connector.progress();
         Connector.Problem problem = progress.problem();
+        UnappliedWrites.Waiting waiting = connector.waiting();
+        Connector.Problem refusal = waiting.problem();
         long walBytes = progress.retainedWalBytes();
         return definition(connector)
                 .put("state", Value.of(progress.state().name().toLowerCase(Locale.ROOT)))
@@ -131,6 +133,11 @@ public final class ConnectorsHandler {
                 .put("failingSince", problem == null ? Value.NULL : time(problem.since()))
                 .put("pendingEvents", Value.of(connector.pendingEvents()))
                 .put("pendingBytes", Value.of(connector.pendingBytes()))
+                .put("waitingWrites", Value.of(waiting.writes()))
+                .put("waitingBytes", Value.of(waiting.bytes()))
+                .put("waitingSince", waiting.since() == null ? Value.NULL : time(waiting.since()))
+                .put("waitingCause", refusal == null ? Value.NULL : Value.of(refusal.error()))
+                .put("waitingRemedy", refusal == null ? Value.NULL : Value.of(refusal.remedy()))
                 .put("pushLagSeconds", Value.of(connector.pushLagSeconds()))
                 .put("pullLagSeconds", Value.of(progress.pullLagSeconds()))
                 .put("retainedWalBytes", walBytes < 0 ? Value.NULL : Value.of(walBytes))

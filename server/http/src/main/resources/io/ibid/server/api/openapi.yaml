@@ -808,6 +808,48 @@ paths:
         '404': {$ref: '#/components/responses/NotFound'}
         <<: *bodyErrors
 
+  /api/v5/connectors/{name}/retry:
+    post:
+      operationId: retryRejections
+      tags: [connectors]
+      summary: Write rejected values into their documents again
+      description: Each retry removes its rejection, so it applies once. If PostgreSQL refuses it again, it gets a new rejection.
+      x-role: admin
+      parameters: *connectorName
+      requestBody: &rejectionChoice
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              properties:
+                rejection: {type: object, description: The `_id` of a document of `connector_rejections`.}
+                all: {type: boolean, description: In place of `rejection`.}
+            example: {all: true}
+      responses:
+        '200':
+          description: How many were retried, and how many cannot be, which stay listed.
+          content: {application/json: {schema: {type: object, required: [retried, skipped], properties: {retried: {type: integer}, skipped: {type: integer}}}}}
+        '404': {$ref: '#/components/responses/NotFound'}
+        <<: *bodyErrors
+
+  /api/v5/connectors/{name}/give-up:
+    post:
+      operationId: giveUpWaitingWrites
+      tags: [connectors]
+      summary: End the wait of writes
+      description: Each gets a last attempt. If that fails, it is undone and listed as rejected.
+      x-role: admin
+      parameters: *connectorName
+      requestBody: *rejectionChoice
+      responses:
+        '200':
+          description: How many waits end.
+          content: {application/json: {schema: {type: object, required: [ended], properties: {ended: {type: integer}}}}}
+        '404': {$ref: '#/components/responses/NotFound'}
+        <<: *bodyErrors
+
   /api/v5/connectors/{name}:
     get:
       operationId: getConnector
@@ -1734,6 +1776,11 @@ components:
         pendingEvents: {<<: *int64, description: Changes that PostgreSQL has not confirmed.}
         pendingBytes: *int64
         pushLagSeconds: {type: number, description: The age of the oldest of them.}
+        waitingWrites: {<<: *int64, description: 'Writes that are set aside until they can pass. They do not count as pending.'}
+        waitingBytes: *int64
+        waitingSince: {<<: *time, nullable: true}
+        waitingCause: {type: string, nullable: true, description: Why PostgreSQL refuses the oldest one that it refuses.}
+        waitingRemedy: {type: string, nullable: true}
         pullLagSeconds: {type: number, description: How long after its commit the newest transaction of PostgreSQL was stored.}
         retainedWalBytes: {<<: *int64, nullable: true, description: The WAL that PostgreSQL keeps for the slot.}
         copiedRows: {<<: *int64, description: 'Counted since this server opened the connector, as are the next two.'}

@@ -20,7 +20,8 @@ final class ConnectorDiagnosisTest {
                 ? new Connector.Problem("db.internal refuses", "Ask db.internal.", Instant.EPOCH)
                 : null;
         Connector.Progress progress = new Connector.Progress(state, problem, walBytes, pullLag, 0, 0, 0, 0);
-        return new ConnectorStatus("shop", Instant.EPOCH, Value.Struct.EMPTY, progress, 3, 300, pushLag);
+        return new ConnectorStatus(
+                "shop", Instant.EPOCH, Value.Struct.EMPTY, progress, UnappliedWrites.Waiting.NONE, 3, 300, pushLag);
     }
 
     private static List<String> causes(ConnectorStatus... connectors) {
@@ -45,6 +46,26 @@ final class ConnectorDiagnosisTest {
                         status(FAILING, LAG_SECONDS_MAX, 0, RETAINED_WAL_BYTES_MAX),
                         status(HALTED, LAG_SECONDS_MAX, 0, RETAINED_WAL_BYTES_MAX)))
                 .containsExactly("connector_halted", "connector_failing", "wal_retained", "wal_retained");
+    }
+
+    @Test
+    void writes_that_postgres_refuses_for_now_are_a_finding_of_a_streaming_connector() {
+        Connector.Problem refusal = new Connector.Problem("audit is denied", "Grant it.", Instant.EPOCH);
+        ConnectorStatus waiting = new ConnectorStatus(
+                "shop",
+                Instant.EPOCH,
+                Value.Struct.EMPTY,
+                status(STREAMING, 0, 0, 0).progress(),
+                new UnappliedWrites.Waiting(2, 200, Instant.EPOCH, refusal),
+                0,
+                0,
+                0);
+
+        assertThat(causes(waiting)).containsExactly("writes_waiting");
+        assertThat(Json.write(ConnectorDiagnosis.of(List.of(waiting), true).getFirst()))
+                .contains("audit is denied", "Grant it.");
+        assertThat(Json.write(ConnectorDiagnosis.of(List.of(waiting), false).getFirst()))
+                .doesNotContain("audit");
     }
 
     @Test

@@ -136,7 +136,12 @@ final class OpenApiTest {
                 case "undo" -> 409; // it needs an archive, with which UndoCommandTest runs it
                 // These need PostgreSQL, with which ConnectorsCommandTest runs them.
                 case "createConnector" -> 400;
-                case "getConnector", "updateConnectorConnection", "resyncConnector", "deleteConnector" -> 404;
+                case "getConnector",
+                        "updateConnectorConnection",
+                        "resyncConnector",
+                        "retryRejections",
+                        "giveUpWaitingWrites",
+                        "deleteConnector" -> 404;
                 default -> operation.successStatus();
             };
             if (status == 101) {

@@ -122,6 +122,7 @@ public record TableChoice(
     private void requireUnreserved() {
         if (!DocumentKey.isOfUsers(collection)
                 || collection.equals(Connector.REJECTIONS)
+                || collection.equals(Connector.RETRIES)
                 || name.equals(TableName.POSITIONS)
                 || name.equals(TableName.REJECTIONS)) {
             String subject = collection.equals(name.table()) ? "table " + name : "collection " + collection;

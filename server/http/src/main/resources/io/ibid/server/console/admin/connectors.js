@@ -4,13 +4,15 @@ import { formatBytes, formatCount, formatDuration, plural } from '../format.js';
 import { useLoad, useQuery } from '../hooks.js';
 import { html } from '../html.js';
 import { stringify } from '../json.js';
-import { Badge, Button, Card, CodeBlock, Empty, FormDialog, Loaded, Notice, Page, Properties, Segmented, Stat, Table, toast } from '../ui/index.js';
+import { Badge, Button, Card, CodeBlock, confirm, Empty, FormDialog, Loaded, Notice, Page, Properties, Segmented, Stat, Table, toast } from '../ui/index.js';
 import { Age, RemoveButton } from './parts.js';
 
 const PATH = 'api/v5/connectors';
 const REFRESH_MS = 2000;
 const REJECTIONS_SHOWN = 50;
 const REJECTIONS = `SELECT * FROM connector_rejections WHERE connector = :name ORDER BY rejectedAt DESC LIMIT ${REJECTIONS_SHOWN}`;
+
+const RETRY_EFFECT = 'The rejected values replace those that the document has now. A document that was deleted meanwhile is inserted again.';
 
 const COMMANDS = `ibid connectors setup shop --table orders
 ibid connectors create shop --table orders \\
@@ -57,12 +59,34 @@ function Problem({ connector: { state, error, remedy, failingSince } }) {
   `;
 }
 
+function Waiting({ connector, onChanged }) {
+  const { waitingWrites, waitingSince, waitingCause, waitingRemedy } = connector;
+  async function giveUp() {
+    const { ended } = await request(`${pathOf(connector)}/give-up`, { body: { all: true } });
+    toast(`Ended the wait of ${plural(ended, 'write')}`);
+    onChanged();
+  }
+  const question = {
+    title: 'End the wait of all writes?',
+    message: 'Each gets a last attempt. If that fails, it is undone on every device, and listed as a rejection that can be retried.',
+    action: 'Give up',
+    onConfirm: giveUp,
+  };
+  return html`
+    <${Notice} tone="warning" title="${plural(waitingWrites, 'write')} set aside">
+      <p>The wait began <${Age} time=${waitingSince} />: ${waitingCause ?? 'a table is paused'}</p>
+      ${waitingRemedy && html`<p>What to do: ${waitingRemedy} The connector retries by itself.</p>`}
+      <p><${Button} small onClick=${() => confirm(question)}>Give up all<//></p>
+    <//>
+  `;
+}
+
 function Figures({ connector }) {
   const { retainedWalBytes, pendingEvents } = connector;
   const isReceiving = connector.state === 'streaming';
   return html`
     <div class="stats">
-      <${Stat} label="Lag to PostgreSQL" value=${lag(connector.pushLagSeconds)} detail="${plural(pendingEvents, 'change')} waiting" />
+      <${Stat} label="Lag to PostgreSQL" value=${lag(connector.pushLagSeconds)} detail="${plural(pendingEvents, 'change')} pending" />
       <${Stat}
         label="Lag from PostgreSQL"
         value=${isReceiving ? lag(connector.pullLagSeconds) : 'unknown'}
@@ -81,19 +105,43 @@ const REJECTION_COLUMNS = [
   { title: 'Rejected', class: 'muted nowrap', cell: ({ rejectedAt }) => html`<${Age} time=${text(rejectedAt)} />` },
   { title: 'Document', class: 'mono', cell: ({ _id }) => `${text(_id?.collection)} ${stringify(_id?.id ?? null)}` },
   { title: 'Change', class: 'mono', cell: ({ operation, values }) => `${text(operation)} ${text(values)}` },
-  { title: 'Reason', cell: ({ message, sqlState }) => (sqlState ? `${text(message)} (${text(sqlState)})` : text(message)) },
+  { title: 'Reason', cell: (rejection) => html`<${Reason} rejection=${rejection} />` },
 ];
 
-/** The query scans the collection, so it runs again only when the number of rejections changes. */
-function Rejections({ connector: { name, rejections } }) {
+function Reason({ rejection: { state, message, sqlState, remedy } }) {
+  return html`
+    ${state === 'waiting' && html`<${Badge} tone="warning">Waiting<//> `}${sqlState ? `${text(message)} (${text(sqlState)})` : text(message)}
+    ${remedy && html`<div class="muted">${text(remedy)}</div>`}
+  `;
+}
+
+/** The query scans the collection, so it runs again only when the number of rejections or waiting writes changes. */
+function Rejections({ connector }) {
+  const { name, rejections, waitingWrites, waitingCause } = connector;
   const latest = useQuery(REJECTIONS, { name });
-  useEffect(latest.reload, [rejections]);
+  useEffect(latest.reload, [rejections, waitingWrites, waitingCause]);
+  async function retry(body) {
+    const { retried, skipped } = await request(`${pathOf(connector)}/retry`, { body });
+    toast(`Retried ${plural(retried, 'write')}${Number(skipped) > 0 ? `; ${formatCount(skipped)} cannot be retried` : ''}`);
+    latest.reload();
+  }
+  async function giveUp(body) {
+    await request(`${pathOf(connector)}/give-up`, { body });
+    toast('Ended the wait');
+  }
+  const ask = (action, title, message, onConfirm) => html`<${Button} small onClick=${() => confirm({ title, message, action, onConfirm })}>${action}<//>`;
+  const act = ({ _id, state }) =>
+    state === 'waiting'
+      ? ask('Give up', 'End the wait of this write?', 'If its last attempt fails, it is undone and rejected.', () => giveUp({ rejection: _id }))
+      : ask('Retry', 'Retry this write?', RETRY_EFFECT, () => retry({ rejection: _id }));
+  const columns = [...REJECTION_COLUMNS, { title: 'Action', class: 'nowrap', cell: act }];
+  const retryAll = Number(rejections) > 0 && ask('Retry all', 'Retry all rejected writes?', RETRY_EFFECT, () => retry({ all: true }));
   const empty = html`<${Empty} icon="check" title="No rejections">A change that PostgreSQL rejects is undone on every device, and listed here.<//>`;
   const table = (rows) => html`
-    <${Table} class="admin-rejections" label="Rejections of ${name}" columns=${REJECTION_COLUMNS} rows=${rows} rowKey=${({ _id }) => stringify(_id)} empty=${empty} />
+    <${Table} class="admin-rejections" label="Rejections of ${name}" columns=${columns} rows=${rows} rowKey=${({ _id }) => stringify(_id)} empty=${empty} />
   `;
   return html`
-    <${Card} flush title="Rejections of ${name}" description="The newest ${REJECTIONS_SHOWN} documents of the collection connector_rejections.">
+    <${Card} flush title="Rejections of ${name}" description="The newest ${REJECTIONS_SHOWN} documents of the collection connector_rejections." actions=${retryAll}>
       <${Loaded} resource=${latest}>${table}<//>
     <//>
   `;
@@ -126,6 +174,7 @@ function Connector({ connector, onChanged }) {
     <${Card} title=${name} description=${connector.postgres} actions=${actions}>
       <div class="stack">
         ${connector.error && html`<${Problem} connector=${connector} />`}
+        ${Number(connector.waitingWrites) > 0 && html`<${Waiting} connector=${connector} onChanged=${onChanged} />`}
         <${Figures} connector=${connector} />
         <${Properties} entries=${settings} />
       </div>
