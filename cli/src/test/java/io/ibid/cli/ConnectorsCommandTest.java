@@ -52,6 +52,10 @@ final class ConnectorsCommandTest {
         list shop                                   | takes no name
         show shop --force                           | --force cannot be used with connectors show
         update shop                                 | name what changes
+        update shop --config f --remove-table a     | --config names all tables
+        setup shop --write-config f                 | with --postgres
+        retry shop                                  | either --rejection ID or --all
+        give-up shop --all --rejection {}           | either --rejection ID or --all
         resync shop                                 | --keep postgres or --keep ibid
         resync shop --keep both                     | Invalid value for option '--keep'
         """)
@@ -60,6 +64,67 @@ final class ConnectorsCommandTest {
 
         assertThat(result.code()).isEqualTo(2);
         assertThat(result.err()).contains(error);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+        table: {a: }                                 | unknown field "table"
+        tables: {a: {omitt: x}}                      | tables.a.omitt is unknown; the nearest option is omit
+        tables: {a: {omit: }}                        | tables.a.omit must be the name of a column
+        tables: {a: {readOnly: yes}}                 | tables.a.readOnly must be true or false
+        tables: {a: {decimals: {n: float}}}          | tables.a.decimals.n must be number or string
+        tables: {a: {filter: "n = 1; DROP TABLE a"}} | tables.a.filter is not a condition
+        tables: {a: {omit: n, counters: n}}          | tables.a.counters has the column n, which is left out
+        tables: {a: {collection: b}, b: }            | would be the same collection
+        tables: {a: , public.a: }                    | names the table "public"."a" twice
+        tables: [{a: }]                              | without a list
+        tables: {a: , a: }                           | line 1: duplicate key
+        """)
+    void a_wrong_file_of_options_is_named_with_its_path(String yaml, String error) throws IOException {
+        Path file = Files.writeString(folder.resolve("shop.yaml"), yaml);
+
+        Result result = local("connectors", "setup", "shop", "--config", file.toString());
+
+        assertThat(result.code()).isEqualTo(2);
+        assertThat(result.err()).contains("shop.yaml", error);
+    }
+
+    @Test
+    @Tag("slow")
+    void a_file_is_written_from_the_database_and_creates_a_connector_without_secrets() throws Exception {
+        Programs.require("postgres", LocalPostgres.find());
+        try (LocalPostgres postgres = LocalPostgres.create("fsync=off");
+                OpenDatabase database = OpenDatabase.open(DatabaseOptions.server(folder.resolve("demo"), "demo"));
+                Server server = Server.start(database, new ServerOptions("127.0.0.1", 0).operatorKey(KEY))) {
+            url = "http://127.0.0.1:" + server.port();
+            postgres.sql(DATABASE, """
+                CREATE TABLE "Staff" (id serial PRIMARY KEY, uid uuid UNIQUE, shop_id int, "passwordHash" text);
+                CREATE TABLE "a: #b.c" (id int PRIMARY KEY); CREATE TABLE keyless (n int);
+                INSERT INTO "Staff" VALUES (1, NULL, 2, 'secret')""");
+            String file = folder.resolve("shop.yaml").toString();
+            String address = "--postgres=" + postgres.url(DATABASE);
+            String password = "--password-file=" + postgres.passwordFile();
+
+            Result setup =
+                    local("connectors", "setup", "shop", "--user=postgres", address, password, "--write-config", file);
+
+            assertThat(setup.err()).contains("\"passwordHash\"", "keyless is left out");
+            assertThat(Files.readString(Path.of(file)))
+                    .contains("omit: [passwordHash]", "# id: [uid]", "# id: [shop_id, uid]", "has no primary key");
+            assertThat(local("connectors", "setup", "shop", address, password, "--write-config", file)
+                            .err())
+                    .contains("exists already");
+            assertThat(local("connectors", "setup", "shop", address, password, "--table=\"Staff\"")
+                            .err())
+                    .contains("looks like a secret");
+            postgres.sql(DATABASE, setup.out());
+            succeed("connectors create shop --config", file, address, password);
+            awaitShown("\"state\":\"streaming\"");
+            assertThat(succeed("dql --format json", "SELECT * FROM Staff"))
+                    .contains("shop_id")
+                    .doesNotContain("secret");
+            succeed("connectors delete shop");
+        }
     }
 
     @Test

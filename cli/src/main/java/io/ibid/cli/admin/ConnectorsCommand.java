@@ -4,15 +4,24 @@ import io.ibid.cli.client.ApiClient;
 import io.ibid.cli.config.SmallFile;
 import io.ibid.cli.options.TrafficOptions;
 import io.ibid.cli.terminal.Console;
+import io.ibid.core.value.Json;
+import io.ibid.core.value.MalformedException;
 import io.ibid.core.value.Value;
+import io.ibid.postgres.SqlErrors;
+import io.ibid.postgres.table.OptionsDraft;
 import io.ibid.postgres.table.SetupSql;
+import io.ibid.postgres.table.TableChoice;
 import io.ibid.server.feed.Connector;
+import io.ibid.server.http.Fields;
 import io.ibid.transfer.message.CommandFailure;
 import io.ibid.transfer.message.FileErrors;
 import io.ibid.transfer.message.Printable;
 import java.io.IOException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.nio.file.StandardOpenOption;
+import java.sql.SQLException;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
@@ -21,6 +30,7 @@ import java.util.StringJoiner;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
@@ -32,25 +42,31 @@ import picocli.CommandLine.Spec;
         name = "connectors",
         description = {
             "Sync tables of PostgreSQL with collections, in both directions.",
-            "setup prints the SQL that prepares the tables, and contacts nothing. The others need a running server, and a key of the role admin.",
-            "update changes the address, the password or the CA. resync compares all rows, and restarts a halted connector."
+            "setup prints the SQL that prepares the tables. It contacts PostgreSQL only with --postgres, to review the tables or to write a file of options."
+                    + " The others need a running server, and a key of the role admin.",
+            "update changes the tables, the address, the password or the CA. resync compares all rows, and restarts a halted connector."
+                    + " retry writes rejected changes again, and give-up rejects changes that wait."
                     + " delete drops the replication slot, and keeps rows and documents."
         },
         footerHeading = "%nExamples:%n",
         footer = {
             "  ./ibid connectors setup shop --table orders --table stock --read-only products",
+            "  ./ibid connectors setup shop --postgres postgresql://owner@db.example/shop --write-config shop.yaml",
             "  ./ibid connectors create shop --postgres postgresql://ibid@db.example/shop --password-file pw \\",
             "      --table orders --table stock --counter stock.shelf --read-only products --url URL",
+            "  ./ibid connectors update shop --config shop.yaml --url URL",
             "  ./ibid connectors show shop --url URL",
+            "  ./ibid connectors retry shop --all --url URL",
             "  ./ibid connectors resync shop --keep postgres --url URL"
         })
 public final class ConnectorsCommand extends ResourceCommand {
     private static final List<String> COLUMNS =
-            List.of("name", "state", "pendingEvents", "retainedWalBytes", "rejections", "error");
+            List.of("name", "state", "pendingEvents", "waitingWrites", "retainedWalBytes", "rejections", "error");
 
     /** The fields that {@code show} prints first. */
     private static final List<String> LEADING_FIELDS = List.of("name", "state", "error", "remedy", "failingSince");
 
+    private static final int NAME_WIDTH = 17;
     private static final long RETENTION_BYTES_MAX = 1L << 50;
 
     /** The command's actions. */
@@ -61,10 +77,21 @@ public final class ConnectorsCommand extends ResourceCommand {
         SHOW,
         UPDATE,
         RESYNC,
-        DELETE
+        RETRY,
+        GIVE_UP,
+        DELETE;
+
+        /** The command line parses an action by this word. */
+        @Override
+        public String toString() {
+            return word(this);
+        }
     }
 
-    @Parameters(index = "0", paramLabel = "setup|create|list|show|update|resync|delete", description = "What to do.")
+    @Parameters(
+            index = "0",
+            paramLabel = "setup|create|list|show|update|resync|retry|give-up|delete",
+            description = "What to do.")
     private Action action;
 
     @Parameters(index = "1", arity = "0..1", paramLabel = "NAME", description = "The same as --name.")
@@ -82,20 +109,15 @@ public final class ConnectorsCommand extends ResourceCommand {
             description = "The name of the connector: lower-case letters, digits and underscores.")
     private @Nullable String name;
 
-    @Option(
-            names = "--table",
-            paramLabel = "TABLE",
-            description = "A table that syncs in both directions, as NAME or SCHEMA.NAME. Repeatable.")
-    private List<String> tables = new ArrayList<>();
-
-    @Option(names = "--read-only", paramLabel = "TABLE", description = "A table that devices only read. Repeatable.")
-    private List<String> readOnly = new ArrayList<>();
+    @Mixin
+    private ConnectorTables tables = new ConnectorTables();
 
     @Option(
-            names = "--counter",
-            paramLabel = "TABLE.COLUMN",
-            description = "An integer column whose concurrent changes add up. Repeatable.")
-    private List<String> counters = new ArrayList<>();
+            names = "--write-config",
+            paramLabel = "FILE",
+            description =
+                    "For setup: write a new file for --config, from the tables of --postgres. Default tables: all.")
+    private @Nullable Path draftFile;
 
     @Option(
             names = "--user",
@@ -124,13 +146,25 @@ public final class ConnectorsCommand extends ResourceCommand {
     @Option(
             names = "--keep",
             paramLabel = "postgres|ibid",
-            description = "For resync: the side that wins where a row and its document differ.")
+            description =
+                    "The side that wins where a row and its document differ: in a resync, or in a new table if both sides have data.")
     private Connector.@Nullable Keep keep;
 
     @Option(
             names = "--force",
             description = "Delete the connector even if PostgreSQL is unreachable. You must then drop its slot.")
     private boolean force;
+
+    @Option(
+            names = "--rejection",
+            paramLabel = "ID",
+            description = "For retry and give-up: the _id of a document of connector_rejections, as JSON.")
+    private @Nullable String rejection;
+
+    @Option(
+            names = "--all",
+            description = "For retry and give-up: all changes of the connector that were rejected, or that wait.")
+    private boolean isAll;
 
     @Spec
     private CommandSpec spec;
@@ -141,9 +175,45 @@ public final class ConnectorsCommand extends ResourceCommand {
             return super.call();
         }
         checkOptions();
-        String sql = SetupSql.of(name(), user, tables, readOnly).stripTrailing();
+        String sql = SetupSql.of(name(), user, TableChoice.parse(new Fields(reviewedTables())))
+                .stripTrailing();
         print(Value.Struct.builder().put("sql", Value.of(sql)).build(), sql);
         return 0;
+    }
+
+    /** Returns the tables of a setup. With {@code --postgres}, this warns of their faults, and may write their file. */
+    private Value.Struct reviewedTables() {
+        Value.Struct chosen = tables.chosen();
+        if (postgres == null) {
+            return chosen;
+        }
+        Fields request = new Fields(withAll(connection().put("name", Value.of(name())), chosen));
+        try {
+            if (draftFile == null) {
+                OptionsDraft.review(request).forEach(this::warn);
+                return chosen;
+            }
+            OptionsDraft.Result draft = OptionsDraft.write(request);
+            Files.writeString(draftFile, draft.yaml(), StandardOpenOption.CREATE_NEW);
+            draft.warnings().forEach(this::warn);
+            return ConnectorTables.read(draftFile);
+        } catch (SQLException e) {
+            throw CommandFailure.failure("cannot read the tables: " + Printable.line(SqlErrors.describe(e)));
+        } catch (FileAlreadyExistsException e) {
+            throw CommandFailure.usage(
+                    "--write-config " + draftFile + " exists already; name a new file, or read this one with --config");
+        } catch (IOException e) {
+            throw CommandFailure.usage("--write-config " + draftFile + " cannot be written: " + FileErrors.reason(e));
+        }
+    }
+
+    private void warn(String warning) {
+        Console.warning(err(), Printable.line(warning));
+    }
+
+    private static Value.Struct withAll(Value.Struct.Builder request, Value.Struct fields) {
+        IntStream.range(0, fields.size()).forEach(i -> request.put(fields.name(i), fields.value(i)));
+        return request.build();
     }
 
     @Override
@@ -153,14 +223,30 @@ public final class ConnectorsCommand extends ResourceCommand {
                 throw CommandFailure.usage(option.longestName() + " cannot be used with connectors " + word(action));
             }
         }
-        if ((action == Action.SETUP || action == Action.CREATE) && tables.isEmpty() && readOnly.isEmpty()) {
-            throw CommandFailure.usage("name at least one table, with --table or --read-only");
+        if (tables.hasFile() && (tables.hasFlags() || draftFile != null)) {
+            throw CommandFailure.usage(
+                    "--config names all tables, so it cannot be used with --write-config or with flags for tables and counters");
         }
-        if (action == Action.CREATE && postgres == null) {
+        if ((action == Action.SETUP || action == Action.CREATE) && !tables.hasTables() && draftFile == null) {
+            throw CommandFailure.usage("name at least one table, with --table, --read-only or --config"
+                    + (action == Action.SETUP ? ", or find them with --write-config" : ""));
+        }
+        boolean hasCredentials = passwordFile != null || caFile != null;
+        if (postgres == null
+                && (action == Action.CREATE || draftFile != null || (action == Action.SETUP && hasCredentials))) {
             throw CommandFailure.usage("name the database, with --postgres postgresql://USER@HOST/DATABASE");
         }
-        if (action == Action.UPDATE && postgres == null && passwordFile == null && caFile == null) {
-            throw CommandFailure.usage("name what changes, with --postgres, --password-file or --postgres-ca");
+        if (action == Action.UPDATE
+                && postgres == null
+                && !hasCredentials
+                && retention == null
+                && !tables.hasFile()
+                && !tables.hasFlags()) {
+            throw CommandFailure.usage(
+                    "name what changes, such as --config, --table, --remove-table, --postgres or --password-file");
+        }
+        if ((action == Action.RETRY || action == Action.GIVE_UP) && isAll == (rejection != null)) {
+            throw CommandFailure.usage("name the changes, with either --rejection ID or --all");
         }
         if (action == Action.RESYNC && keep == null) {
             throw CommandFailure.usage("name the side that wins, with --keep postgres or --keep ibid");
@@ -172,11 +258,13 @@ public final class ConnectorsCommand extends ResourceCommand {
 
     private boolean accepts(String option) {
         return switch (option) {
-            case "--table", "--read-only" -> action == Action.SETUP || action == Action.CREATE;
-            case "--user" -> action == Action.SETUP;
-            case "--counter", "--retention" -> action == Action.CREATE;
-            case "--postgres", "--password-file", "--postgres-ca" -> action == Action.CREATE || action == Action.UPDATE;
-            case "--keep" -> action == Action.RESYNC;
+            case "--config", "--table", "--read-only", "--postgres", "--password-file", "--postgres-ca" ->
+                action == Action.SETUP || action == Action.CREATE || action == Action.UPDATE;
+            case "--user", "--write-config" -> action == Action.SETUP;
+            case "--counter", "--retention" -> action == Action.CREATE || action == Action.UPDATE;
+            case "--remove-table", "--remove-counter" -> action == Action.UPDATE;
+            case "--keep" -> action == Action.CREATE || action == Action.UPDATE || action == Action.RESYNC;
+            case "--rejection", "--all" -> action == Action.RETRY || action == Action.GIVE_UP;
             case "--force" -> action == Action.DELETE;
             default -> true;
         };
@@ -195,12 +283,39 @@ public final class ConnectorsCommand extends ResourceCommand {
             case CREATE -> report("created", api.call("POST", "connectors", definition()));
             case LIST -> list(api.call("GET", "connectors", null).get("connectors"));
             case SHOW -> show(api.call("GET", path(), null));
-            case UPDATE ->
-                report(
-                        "updated",
-                        api.call("POST", path() + "/connection", connection().build()));
+            case UPDATE -> update(api);
+            case RETRY -> retry(api);
+            case GIVE_UP -> giveUp(api);
             case RESYNC -> resync(api);
             case DELETE -> delete(api);
+        }
+    }
+
+    private void update(ApiClient api) {
+        Value.Struct changed = tables.changed(() -> api.call("GET", path(), null));
+        report("updated", api.call("POST", path() + "/connection", withAll(settings(), changed)));
+    }
+
+    private void retry(ApiClient api) {
+        Value.Struct counts = api.call("POST", path() + "/retry", chosenChanges());
+        print(
+                counts,
+                "rejections that are retried: " + Printable.json(counts.get("retried")) + "; that cannot be, and stay: "
+                        + Printable.json(counts.get("skipped")));
+    }
+
+    private void giveUp(ApiClient api) {
+        Value.Struct counts = api.call("POST", path() + "/give-up", chosenChanges());
+        print(counts, "changes whose next attempt is their last: " + Printable.json(counts.get("ended")));
+    }
+
+    private Value.Struct chosenChanges() {
+        try {
+            return rejection == null
+                    ? Value.Struct.EMPTY.with("all", Value.TRUE)
+                    : Value.Struct.EMPTY.with("rejection", Json.parse(rejection));
+        } catch (MalformedException e) {
+            throw CommandFailure.usage("--rejection must be the _id of a rejection as JSON: " + e.getMessage());
         }
     }
 
@@ -231,14 +346,15 @@ public final class ConnectorsCommand extends ResourceCommand {
     }
 
     private Value.Struct definition() {
+        return withAll(settings().put("name", Value.of(name())), tables.chosen());
+    }
+
+    /** Returns the fields that were given for a creation or an update, other than the tables. */
+    private Value.Struct.Builder settings() {
         Long retentionBytes = TrafficOptions.bytes("--retention", retention, RETENTION_BYTES_MAX);
         return connection()
-                .put("name", Value.of(name()))
-                .put("tables", texts(tables))
-                .put("readOnly", texts(readOnly))
-                .put("counters", texts(counters))
-                .put("retentionBytes", retentionBytes == null ? Value.MISSING : Value.of((long) retentionBytes))
-                .build();
+                .put("keep", keep == null ? Value.MISSING : Value.of(word(keep)))
+                .put("retentionBytes", retentionBytes == null ? Value.MISSING : Value.of((long) retentionBytes));
     }
 
     /** Returns the fields of the connection that were given. */
@@ -270,12 +386,8 @@ public final class ConnectorsCommand extends ResourceCommand {
         }
     }
 
-    private static Value texts(List<String> texts) {
-        return new Value.Array(texts.stream().<Value>map(Value::of).toList());
-    }
-
     private static String word(Enum<?> constant) {
-        return constant.name().toLowerCase(Locale.ROOT);
+        return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
     private void report(String verb, Value.Struct connector) {
@@ -300,12 +412,14 @@ public final class ConnectorsCommand extends ResourceCommand {
     private void show(Value.Struct connector) {
         Set<String> fields = new LinkedHashSet<>(LEADING_FIELDS);
         IntStream.range(0, connector.size()).mapToObj(connector::name).forEach(fields::add);
+        int width = Math.max(
+                NAME_WIDTH, fields.stream().mapToInt(String::length).max().orElse(0));
         StringJoiner lines = new StringJoiner(System.lineSeparator());
         for (String field : fields) {
             Value value = connector.get(field);
             if (!(value instanceof Value.Null)) {
                 String text = value instanceof Value.Text(String plain) ? Printable.line(plain) : Printable.json(value);
-                lines.add("%-17s %s".formatted(field, text));
+                lines.add(field + " ".repeat(width - field.length() + 1) + text);
             }
         }
         print(connector, lines.toString());

@@ -16,6 +16,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -39,7 +40,7 @@ import org.snakeyaml.engine.v2.schema.CoreSchema;
  * scalar as it was written: the token {@code 007} stays {@code 007}. Errors never quote a line of the file, because the
  * line may hold a secret.
  */
-final class YamlFile {
+public final class YamlFile {
     private static final Pattern VARIABLE = Pattern.compile("\\$\\{([A-Za-z_][A-Za-z0-9_]*)}");
     private static final String QUOTING_HINT = "put a value that contains special characters in quotes";
 
@@ -59,15 +60,33 @@ final class YamlFile {
      * @throws CommandFailure naming the file and the line
      */
     List<Setting> read() {
-        try {
+        return read(List.of(), mapping -> {
             List<Setting> settings = new ArrayList<>();
+            entries(mapping).forEach((name, entry) -> settings.addAll(settings(key(name, entry), entry)));
+            return settings;
+        });
+    }
+
+    /**
+     * Reads a file as the JSON object that it stands for.
+     *
+     * @throws CommandFailure naming the file and the line
+     */
+    public static Value.Struct readMapping(Path file) {
+        YamlFile yaml = new YamlFile(file, Map.of(), System.getenv());
+        return yaml.read(Value.Struct.EMPTY, mapping -> (Value.Struct) yaml.value(mapping));
+    }
+
+    private <T> T read(T empty, Function<MappingNode, T> reader) {
+        try {
             Node root = compose(SmallFile.read(file)).orElse(null);
             if (root instanceof MappingNode mapping) {
-                entries(mapping).forEach((name, entry) -> settings.addAll(settings(key(name, entry), entry)));
-            } else if (root != null && !isNull(root)) {
+                return reader.apply(mapping);
+            }
+            if (root != null && !isNull(root)) {
                 throw rejection(root, "expected lines of the form 'key: value'");
             }
-            return settings;
+            return empty;
         } catch (IOException unreadable) {
             throw CommandFailure.usage("--config " + file + " cannot be read: " + FileErrors.reason(unreadable));
         } catch (StackOverflowError tooDeep) { // the YAML library has no limit on depth

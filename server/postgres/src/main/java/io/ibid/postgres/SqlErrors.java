@@ -8,7 +8,7 @@ import org.postgresql.util.PSQLException;
 import org.postgresql.util.ServerErrorMessage;
 
 /** Reads the driver's exceptions. Stateless. */
-final class SqlErrors {
+public final class SqlErrors {
     /** A serialization failure, a deadlock, and a lock timeout. */
     private static final Set<String> CONTENTION = Set.of("40001", "40P01", "55P03");
 
@@ -24,7 +24,7 @@ final class SqlErrors {
     }
 
     /** Describes a failure without the statement and its values. */
-    static String describe(SQLException failure) {
+    public static String describe(SQLException failure) {
         ServerErrorMessage error = ofServer(failure);
         return error == null
                 ? "the connection to PostgreSQL has failed: "

@@ -73,6 +73,10 @@ public final class Column {
         return sequence;
     }
 
+    ColumnType conversion() {
+        return type.conversion();
+    }
+
     boolean isDecimal() {
         return List.of("\"pg_catalog\".\"numeric\"", "\"pg_catalog\".\"_numeric\"")
                 .contains(sqlType());

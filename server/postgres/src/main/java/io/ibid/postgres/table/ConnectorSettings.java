@@ -4,11 +4,15 @@ import io.ibid.core.value.Value;
 import io.ibid.server.http.Fields;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 
 /** What the user has chosen for a connector: its name, its database and its tables. Immutable. */
 public final class ConnectorSettings {
+    /** The field of a description that has the options of each table, if the request had them. */
+    static final String TABLE_OPTIONS = "tableOptions";
+
     private static final Pattern NAME = Pattern.compile("[a-z][a-z0-9_]{0,39}");
 
     private final String name;
@@ -20,15 +24,32 @@ public final class ConnectorSettings {
         name = requireName(fields.text("name"));
         address = new Address(fields);
         tables = TableChoice.parse(fields);
-        Value.Struct.Builder shown = Value.Struct.builder().put("postgres", Value.of(address.url()));
-        for (String list : TableChoice.FIELDS) {
-            shown.put(
-                    list,
-                    fields.get(list) instanceof Value.Struct options
-                            ? options
-                            : TableOptions.texts(fields.texts(list)));
+        description = describeTables(fields, tables)
+                .put("postgres", Value.of(address.url()))
+                .build();
+    }
+
+    /** The three lists are lists of names, also if the request had the options of each table. */
+    private static Value.Struct.Builder describeTables(Fields fields, List<TableChoice> tables) {
+        Value.Struct.Builder shown = Value.Struct.builder();
+        if (!(fields.get("tables") instanceof Value.Struct)) {
+            TableChoice.FIELDS.forEach(list -> shown.put(list, TableOptions.texts(fields.texts(list))));
+            return shown;
         }
-        description = shown.build();
+        List<String> writable = new ArrayList<>();
+        List<String> readOnly = new ArrayList<>();
+        List<String> counters = new ArrayList<>();
+        for (TableChoice table : tables) {
+            String name = table.name().toFlag();
+            (table.isReadOnly() ? readOnly : writable).add(name);
+            table.counters().forEach(column -> counters.add(name + "." + TableName.flagPart(column)));
+        }
+        Value.Struct.Builder options = Value.Struct.builder();
+        TableChoice.options(fields).values().forEach(table -> options.put(table.key(), table.values()));
+        return shown.put("tables", TableOptions.texts(writable))
+                .put("readOnly", TableOptions.texts(readOnly))
+                .put("counters", TableOptions.texts(counters))
+                .put(TABLE_OPTIONS, options.build());
     }
 
     /**

@@ -14,7 +14,10 @@ public final class SetupSql {
      * @throws io.ibid.core.error.IbidException {@code validation/invalid} for a malformed name
      */
     public static String of(String name, String user, List<String> tables, List<String> readOnly) {
-        List<TableChoice> choices = TableChoice.parse(tables, readOnly, List.of());
+        return of(name, user, TableChoice.parse(tables, readOnly, List.of()));
+    }
+
+    public static String of(String name, String user, List<TableChoice> choices) {
         String login = Sql.literal(user);
         String writable = literals(Stream.concat(
                 choices.stream().filter(table -> !table.isReadOnly()).map(TableChoice::name),

@@ -85,12 +85,18 @@ final class TableDefinitions {
             long sequence) {}
 
     private final Connection connection;
-    private final ConnectorSettings settings;
+    private final String publication;
+    private final String user;
     private final Map<DeclaredType, DeclaredType.Resolved> types = new HashMap<>();
 
     TableDefinitions(Connection connection, ConnectorSettings settings) {
+        this(connection, settings.publication(), settings.user());
+    }
+
+    TableDefinitions(Connection connection, String publication, String user) {
         this.connection = connection;
-        this.settings = settings;
+        this.publication = publication;
+        this.user = user;
     }
 
     /** @throws Halt if the table is missing or unsuitable */
@@ -100,7 +106,7 @@ final class TableDefinitions {
         if (relation.isSecured) {
             throw new Halt(
                     "row-level security hides rows of the table " + choice.name() + " from the connector",
-                    "run ALTER ROLE " + Sql.identifier(settings.user()) + " BYPASSRLS");
+                    "run ALTER ROLE " + Sql.identifier(user) + " BYPASSRLS");
         }
         requireLoggedIds(table, relation);
         requirePublished(choice.name(), relation);
@@ -143,7 +149,7 @@ final class TableDefinitions {
                             row.getBoolean("is_published"),
                             row.getBoolean("has_row_filter"));
                 },
-                settings.publication(),
+                publication,
                 name.schema(),
                 name.table());
         if (found.isEmpty()) {
@@ -195,21 +201,21 @@ final class TableDefinitions {
     }
 
     private void requirePublished(TableName name, Relation relation) {
-        String publication = "the publication " + settings.publication();
+        String subject = "the publication " + publication;
         if (!relation.isPublished) {
             throw new Halt(
-                    publication + " lacks the table " + name,
-                    "run ALTER PUBLICATION " + settings.publication() + " ADD TABLE " + name);
+                    subject + " lacks the table " + name,
+                    "run ALTER PUBLICATION " + publication + " ADD TABLE " + name);
         }
         if (relation.hasRowFilter) {
             throw new Halt(
-                    publication + " has only some rows of the table " + name + "; choose rows with the option filter",
+                    subject + " has only some rows of the table " + name + "; choose rows with the option filter",
                     republish(name));
         }
     }
 
     private String republish(TableName name) {
-        String alter = "ALTER PUBLICATION " + settings.publication();
+        String alter = "ALTER PUBLICATION " + publication;
         return "run " + alter + " DROP TABLE " + name + "; " + alter + " ADD TABLE " + name;
     }
 

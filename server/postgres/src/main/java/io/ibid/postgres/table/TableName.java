@@ -68,6 +68,15 @@ public record TableName(String schema, String table) {
         return (schema.equals("public") ? "" : exact(schema) + ".") + exact(table);
     }
 
+    /** Returns the shortest text from which {@link #parse} reads this name. */
+    String toFlag() {
+        return (schema.equals("public") ? "" : flagPart(schema) + ".") + flagPart(table);
+    }
+
+    static String flagPart(String part) {
+        return CAPITAL.matcher(part).find() ? Sql.identifier(part) : exact(part);
+    }
+
     private static String exact(String part) {
         return part.contains(".") || part.contains("\"") ? Sql.identifier(part) : part;
     }
