@@ -1752,7 +1752,10 @@ components:
       properties:
         <<: *connectorConnection
         name: {type: string, pattern: '^[a-z][a-z0-9_]{0,39}$'}
-        tables: &tableNames {type: array, items: {type: string}, description: Each is `TABLE` or `SCHEMA.TABLE`.}
+        tables:
+          oneOf:
+            - &tableNames {type: array, items: {type: string}, description: Each is `TABLE` or `SCHEMA.TABLE`.}
+            - &tableOptions {type: object, description: 'The options of each table by its name, as in the file of `connectors create --config`.'}
         readOnly: {<<: *tableNames, description: Tables that devices only read. They need not be in `tables`.}
         counters: {<<: *tableNames, description: 'Integer columns whose concurrent changes add up, as `TABLE.COLUMN`.'}
         retentionBytes: {<<: *int64, description: How much may wait for PostgreSQL before the connector halts. The default is 1 GiB.}
@@ -1764,6 +1767,7 @@ components:
         type: {type: string}
         postgres: {type: string}
         tables: *tableNames
+        tableOptions: *tableOptions
         readOnly: *tableNames
         counters: {type: array, items: {type: string}}
         slot: {type: string, description: Its replication slot in PostgreSQL.}
