@@ -392,6 +392,9 @@ public final class ConnectorsCommand extends ResourceCommand {
 
     private void report(String verb, Value.Struct connector) {
         print(connector, verb + " the connector " + Printable.json(connector.get("name")));
+        if (connector.get("warnings") instanceof Value.Array(List<Value> warnings)) {
+            warnings.forEach(warning -> Console.warning(err(), Printable.line(((Value.Text) warning).value())));
+        }
     }
 
     private void list(Value connectors) {

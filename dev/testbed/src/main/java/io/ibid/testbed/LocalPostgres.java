@@ -132,6 +132,28 @@ public final class LocalPostgres extends ChildProcess implements AutoCloseable {
         return run("psql", psql, script).lines().toList();
     }
 
+    /**
+     * Returns a superuser's script that gives the database's schemas, tables and publications to the ordinary role
+     * {@code plain_owner}, and runs another script as that role. A managed host offers no more.
+     */
+    public static String asPlainOwner(String script) {
+        return """
+                DO $$ DECLARE object text; BEGIN
+                  IF to_regrole('plain_owner') IS NULL THEN CREATE ROLE plain_owner; END IF;
+                  FOR object IN
+                    WITH own AS (SELECT * FROM pg_namespace WHERE nspname !~ '^(pg_|information_schema)')
+                    SELECT 'SCHEMA ' || quote_ident(nspname) FROM own WHERE nspowner <> to_regrole('plain_owner')
+                    UNION ALL SELECT 'TABLE ' || c.oid::regclass FROM pg_class c JOIN own ON own.oid = relnamespace
+                      WHERE relkind IN ('r', 'p', 'S') AND relowner <> to_regrole('plain_owner') AND NOT (relkind = 'S'
+                        AND EXISTS (SELECT FROM pg_depend WHERE objid = c.oid AND deptype IN ('a', 'i')))
+                    UNION ALL SELECT 'PUBLICATION ' || quote_ident(pubname) FROM pg_publication WHERE NOT puballtables
+                  LOOP EXECUTE 'ALTER ' || object || ' OWNER TO plain_owner'; END LOOP;
+                  EXECUTE format('GRANT CREATE ON DATABASE %I TO plain_owner', current_database());
+                END $$;
+                SET SESSION AUTHORIZATION plain_owner;
+                """ + script + "\nRESET SESSION AUTHORIZATION;";
+    }
+
     /** Prepares a client such as {@code pgbench}, whose environment names the database and the superuser. */
     public ProcessBuilder client(String program, String database, String... arguments) {
         ProcessBuilder client = new ProcessBuilder(programs.resolve(program).toString());

@@ -12,6 +12,7 @@ final class Activity {
     private final AtomicLong endings = new AtomicLong();
     private volatile long retainedWalBytes = -1;
     private volatile long pullLagMs;
+    private volatile Connector.@Nullable Problem copyObstacle;
 
     void onCopied(long rows) {
         copiedRows.addAndGet(rows);
@@ -35,6 +36,14 @@ final class Activity {
         return endings.get();
     }
 
+    /** Records why the copy cannot begin, or that nothing hinders it. The first time of an obstacle is kept. */
+    void onCopyBlocked(Connector.@Nullable Problem obstacle) {
+        Connector.Problem last = copyObstacle;
+        if (obstacle == null || last == null || !last.error().equals(obstacle.error())) {
+            copyObstacle = obstacle;
+        }
+    }
+
     void onMeasured(long walBytes) {
         retainedWalBytes = walBytes;
     }
@@ -42,7 +51,7 @@ final class Activity {
     Connector.Progress progress(Connector.State state, Connector.@Nullable Problem problem, long rejections) {
         return new Connector.Progress(
                 state,
-                problem,
+                problem == null && state == Connector.State.COPYING ? copyObstacle : problem,
                 retainedWalBytes,
                 pullLagMs / 1_000.0,
                 copiedRows.get(),

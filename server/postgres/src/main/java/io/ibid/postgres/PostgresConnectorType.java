@@ -35,6 +35,7 @@ public final class PostgresConnectorType implements ConnectorType {
         String[] names = {"name", ADDRESS, PASSWORD, "ca", "tables", "readOnly", "counters", "retentionBytes"};
         requested.allowOnly(names);
         ConnectorSettings settings = ConnectorSettings.parse(requested);
+        settings.requireVerifiable();
         Value.Struct.Builder configured = Value.Struct.builder();
         for (String name : names) {
             configured.put(name, requested.get(name));
@@ -58,7 +59,10 @@ public final class PostgresConnectorType implements ConnectorType {
         for (String name : Values.names(changes)) {
             changed = changed.with(name, changes.get(name));
         }
-        ConnectorSettings.parse(new Fields(changed));
+        ConnectorSettings settings = ConnectorSettings.parse(new Fields(changed));
+        if (changes.indexOf(ADDRESS) >= 0 || changes.indexOf("ca") >= 0) {
+            settings.requireVerifiable();
+        }
         return changed;
     }
 
@@ -101,6 +105,16 @@ public final class PostgresConnectorType implements ConnectorType {
             throw Fields.invalid(SqlErrors.describe(e));
         } catch (Halt e) {
             throw Fields.invalid(e.getMessage() + (e.remedy().isEmpty() ? "" : "; " + e.remedy()));
+        }
+    }
+
+    @Override
+    public List<String> warnings(Fields configuration) {
+        ConnectorSettings settings = ConnectorSettings.parse(configuration);
+        try (Connection sql = settings.connect()) {
+            return Catalog.warnings(sql, settings);
+        } catch (SQLException e) {
+            return List.of("the tables' triggers could not be checked, because " + SqlErrors.describe(e));
         }
     }
 

@@ -4,8 +4,11 @@ import static io.ibid.postgres.ConnectorThreshold.CONNECTOR_HEARTBEAT_MS;
 import static io.ibid.postgres.ConnectorThreshold.CONNECTOR_RETAINED_WAL_BYTES;
 
 import io.ibid.postgres.wal.Slots;
+import io.ibid.server.feed.Connector;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Instant;
+import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,11 +26,20 @@ final class SlotMonitor {
 
     static void run(Session session, Worker worker) throws SQLException, InterruptedException {
         Connection sql = worker.own(session.connect());
+        List<String> blockers = List.of();
         for (long beat = 0; !worker.isStopping(); beat++) {
             session.requireAllowed();
             boolean hasChores = beat % BEATS_PER_CHORE == 0;
             Slots.State state = Slots.state(sql, session.slot());
             session.activity().onMeasured(state == null ? -1 : state.retainedBytes());
+            boolean isBeingCreated = state != null && state.isBeingCreated();
+            List<String> earlier = blockers;
+            blockers = isBeingCreated ? Slots.blockers(sql, session.slot()) : List.of();
+            if (blockers.isEmpty()) {
+                session.activity().onCopyBlocked(null);
+            } else if (blockers.equals(earlier)) { // a short transaction is no problem
+                session.activity().onCopyBlocked(blocked(blockers));
+            }
             if (state != null && hasChores && CONNECTOR_RETAINED_WAL_BYTES.isExceededBy(state.retainedBytes())) {
                 LOG.warn(
                         "PostgreSQL keeps {} bytes of its log for {}, and its disk fills until the connector runs or is deleted",
@@ -43,8 +55,16 @@ final class SlotMonitor {
                 }
             }
             worker.onSuccess();
-            boolean awaitsSlot = state == null && !session.isHalted();
+            boolean awaitsSlot = (state == null || isBeingCreated) && !session.isHalted();
             Thread.sleep(awaitsSlot ? NO_SLOT_POLL_MS : CONNECTOR_HEARTBEAT_MS.value());
         }
+    }
+
+    private static Connector.Problem blocked(List<String> blockers) {
+        return new Connector.Problem(
+                "the copy waits for the end of an open transaction in PostgreSQL: " + String.join("; ", blockers),
+                "Commit or roll back that transaction, which pg_stat_activity or pg_prepared_xacts lists."
+                        + " The copy then begins by itself.",
+                Instant.now());
     }
 }

@@ -1,5 +1,6 @@
 package io.ibid.postgres;
 
+import io.ibid.postgres.table.Halt;
 import java.sql.BatchUpdateException;
 import java.sql.SQLException;
 import java.util.Set;
@@ -12,6 +13,9 @@ public final class SqlErrors {
     /** A serialization failure, a deadlock, and a lock timeout. */
     private static final Set<String> CONTENTION = Set.of("40001", "40P01", "55P03");
 
+    /** An invalid sequence of bytes, and a character that Unicode lacks. */
+    private static final Set<String> UNREADABLE_TEXT = Set.of("22021", "22P05");
+
     private SqlErrors() {}
 
     /** Returns the error that PostgreSQL has sent, or null if the driver has failed by itself. */
@@ -21,6 +25,16 @@ public final class SqlErrors {
 
     static boolean isContention(SQLException failure) {
         return CONTENTION.contains(String.valueOf(unwrapped(failure).getSQLState()));
+    }
+
+    /** Returns the halt for text that PostgreSQL cannot send as UTF-8, or null. The stream would fail there for ever. */
+    static @Nullable Halt haltOfEncoding(SQLException failure) {
+        return UNREADABLE_TEXT.contains(String.valueOf(unwrapped(failure).getSQLState()))
+                ? new Halt(
+                        "a row has text that cannot be read as UTF-8, as the encoding SQL_ASCII allows. "
+                                + describe(failure),
+                        "correct or delete the rows that have those bytes")
+                : null;
     }
 
     /** Describes a failure without the statement and its values. */
@@ -38,7 +52,7 @@ public final class SqlErrors {
             return "Check the role and pg_hba.conf, or give the new password with `ibid connectors update`.";
         }
         if (state.equals("42501")) {
-            return "Run the SQL of `ibid connectors setup` again.";
+            return "Grant that privilege to the connector's role. The SQL of `ibid connectors setup` grants those it can find.";
         }
         return isContention(failure)
                 ? "End the transaction that holds the lock; pg_stat_activity lists it."

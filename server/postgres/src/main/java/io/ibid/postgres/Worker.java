@@ -107,7 +107,12 @@ final class Worker {
                 session.halt(halt);
             }
         } catch (SQLException e) {
-            report(SqlErrors.describe(e), SqlErrors.remedy(e), null);
+            Halt halt = name.equals("pull") ? SqlErrors.haltOfEncoding(e) : null;
+            if (halt == null) {
+                report(SqlErrors.describe(e), SqlErrors.remedy(e), null);
+            } else if (!isStopping) {
+                session.halt(halt);
+            }
         } catch (IbidException e) {
             report(String.valueOf(e.getMessage()), "Remove that cause.", null);
         } catch (RuntimeException | Error e) { // a dead thread would look like a healthy connector

@@ -94,7 +94,7 @@ abstract class ConnectorFixture {
         List<String> tables =
                 Arrays.stream(names).filter(name -> !name.equals("prices")).toList();
         List<String> readOnly = tables.size() < names.length ? List.of("prices") : List.of();
-        sql(SetupSql.of("shop", LocalPostgres.USER, tables, readOnly));
+        sql(LocalPostgres.asPlainOwner(SetupSql.of("shop", LocalPostgres.USER, tables, readOnly)));
         Value.Struct request = Value.Struct.builder()
                 .put("name", Value.of("shop"))
                 .put("postgres", Value.of(postgres.url(sql.getCatalog())))

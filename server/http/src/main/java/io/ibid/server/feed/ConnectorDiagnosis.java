@@ -36,7 +36,16 @@ final class ConnectorDiagnosis {
         String subject = "The connector " + connector.name();
         Connector.Problem problem = progress.problem();
         long lagSeconds = (long) Math.max(connector.pushLagSeconds(), progress.pullLagSeconds());
-        if (problem != null) {
+        if (problem != null && progress.state() == Connector.State.COPYING) {
+            findings.add(new Finding(
+                    Cause.CONNECTOR_BEHIND,
+                    subject + " cannot begin its copy while an older transaction is open in PostgreSQL.",
+                    null,
+                    connector.name(),
+                    null,
+                    problem.remedy(),
+                    showsErrors ? problem.error() : null));
+        } else if (problem != null) {
             boolean isHalted = progress.state() == Connector.State.HALTED;
             findings.add(new Finding(
                     isHalted ? Cause.CONNECTOR_HALTED : Cause.CONNECTOR_FAILING,

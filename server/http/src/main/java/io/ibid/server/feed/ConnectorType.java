@@ -30,6 +30,9 @@ public interface ConnectorType extends DestinationType {
      */
     void check(Fields configuration, OpenDatabase database);
 
+    /** Contacts the other database, and returns what may go wrong although the check has passed. */
+    List<String> warnings(Fields configuration);
+
     /**
      * Returns the connector of a feed, which has not started yet.
      *

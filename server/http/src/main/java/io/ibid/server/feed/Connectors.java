@@ -113,6 +113,12 @@ public final class Connectors implements AutoCloseable {
         return get(name).connector.unapplied();
     }
 
+    /** Contacts PostgreSQL, and returns what may go wrong with a connector that was just created. */
+    List<String> warnings(String name) {
+        Running running = get(name);
+        return running.type.warnings(new Fields(definition(name, running.feed).sink()));
+    }
+
     /** Checks the request against PostgreSQL, stores the connector, and starts its first copy. */
     public ConnectorStatus create(Value.Struct request, Role role) throws InterruptedException {
         ConnectorType type = ConnectorType.load();

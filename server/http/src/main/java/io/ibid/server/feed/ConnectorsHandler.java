@@ -32,7 +32,10 @@ public final class ConnectorsHandler {
                 "create the connector",
                 () -> of(exchange).create(object(body), exchange.principal().role()));
         audit.record(exchange, "connector.create", definition(created).build());
-        exchange.sendJson(201, describe(created));
+        List<Value> warnings = of(exchange).warnings(created.name()).stream()
+                .<Value>map(Value::of)
+                .toList();
+        exchange.sendJson(201, describe(created).with("warnings", new Value.Array(warnings)));
     }
 
     public void list(Exchange exchange) {

@@ -9,7 +9,6 @@ import java.net.URLEncoder;
 import java.security.GeneralSecurityException;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.List;
 import java.util.Objects;
 import java.util.Properties;
 import java.util.regex.Matcher;
@@ -21,16 +20,15 @@ import org.postgresql.ssl.DefaultJavaSSLFactory;
 import org.postgresql.ssl.NonValidatingFactory;
 
 /**
- * Where a PostgreSQL database is, and how to log in. No part of the user's URL reaches the driver as a property, since
- * those can load classes and files. Nor does the driver use the server's own password file or client certificate.
- * Immutable.
+ * Where a PostgreSQL database is, and how to log in. Only the {@link AddressParameters} reach the driver as
+ * properties, since others can load classes and files. Nor does the driver use the server's own password file or
+ * client certificate. Immutable.
  */
 final class Address {
     private static final String FORM = "postgresql://USER@HOST[:PORT]/DATABASE[?sslmode=MODE]";
     private static final Pattern URL = Pattern.compile("postgres(?:ql)?://(?<user>[^:@/?#]+)(?<password>:.*)?@"
             + "(?<host>[A-Za-z0-9_][A-Za-z0-9_.-]{0,252}|\\[[0-9A-Fa-f:.]{2,45}])(?::(?<port>[1-9][0-9]{0,4}))?"
             + "/(?<database>[^/?#]+)(?:\\?(?<query>.*))?");
-    private static final List<String> TLS_MODES = List.of("disable", "prefer", "require", "verify-ca", "verify-full");
     private static final int PORT_DEFAULT = 5432;
     private static final int PORT_MAX = 65_535;
     private static final int CONNECT_SECONDS = 10;
@@ -45,7 +43,7 @@ final class Address {
     private final String user;
     private final String hostAndPort;
     private final String database;
-    private final String tlsMode;
+    private final AddressParameters parameters;
     private final String password;
     private final @Nullable String ca;
 
@@ -69,13 +67,13 @@ final class Address {
         user = decode(parts.group("user"));
         hostAndPort = parts.group("host") + ":" + port;
         database = decode(parts.group("database"));
-        tlsMode = tlsMode(parts.group("query"), ca != null);
+        parameters = new AddressParameters(parts.group("query"), ca != null);
         if (ca != null) {
             requireCertificates(ca);
         }
     }
 
-    private static String decode(String part) {
+    static String decode(String part) {
         String decoded;
         try {
             decoded = URLDecoder.decode(part.replace("+", "%2B"), UTF_8);
@@ -89,26 +87,19 @@ final class Address {
         return decoded;
     }
 
-    private static String tlsMode(@Nullable String query, boolean hasCa) {
-        if (query == null) {
-            return hasCa ? "verify-full" : "prefer";
-        }
-        String mode = TLS_MODES.stream()
-                .filter(each -> query.equals("sslmode=" + each))
-                .findAny()
-                .orElseThrow(() -> Fields.invalid(
-                        "the only parameter of \"postgres\" is sslmode, one of " + String.join(", ", TLS_MODES)));
-        if (hasCa && (mode.equals("disable") || mode.equals("prefer"))) {
-            throw Fields.invalid("\"ca\" has no effect with sslmode=" + mode + "; use sslmode=verify-full");
-        }
-        return mode;
-    }
-
     private static void requireCertificates(String pem) {
         try {
             Pem.certificates(pem);
         } catch (GeneralSecurityException e) {
             throw Fields.invalid("\"ca\" must hold certificates in PEM format");
+        }
+    }
+
+    /** Rejects a new address that only seems to be safe. A connector that has stored one continues with it. */
+    void requireVerifiable() {
+        if (ca == null && parameters.tlsMode().equals("verify-ca")) {
+            throw Fields.invalid("sslmode=verify-ca without a CA would accept any public certificate, for any host;"
+                    + " use sslmode=verify-full, or name the CA with --postgres-ca");
         }
     }
 
@@ -126,7 +117,8 @@ final class Address {
 
     Connection connect(boolean forReplication) throws SQLException {
         String jdbcUrl = "jdbc:postgresql://" + hostAndPort + "/" + URLEncoder.encode(database, UTF_8);
-        Connection connection = Objects.requireNonNull(new Driver().connect(jdbcUrl, properties(forReplication)));
+        Connection connection = StartupZone.connect(
+                () -> Objects.requireNonNull(new Driver().connect(jdbcUrl, properties(forReplication))));
         try {
             Sql.execute(connection, SESSION + "; " + SearchPath.START);
             return connection;
@@ -150,12 +142,14 @@ final class Address {
         PGProperty.BINARY_TRANSFER_DISABLE.set(properties, "POINT,BOX");
         PGProperty.GSS_ENC_MODE.set(properties, "disable");
         PGProperty.JAAS_LOGIN.set(properties, false);
-        PGProperty.SSL_MODE.set(properties, tlsMode);
+        parameters.applyTo(properties);
         if (ca != null) {
             PGProperty.SSL_FACTORY.set(properties, CaSocketFactory.class.getName());
             PGProperty.SSL_FACTORY_ARG.set(properties, ca);
         } else {
-            Class<?> factory = tlsMode.startsWith("verify") ? DefaultJavaSSLFactory.class : NonValidatingFactory.class;
+            Class<?> factory = parameters.tlsMode().startsWith("verify")
+                    ? DefaultJavaSSLFactory.class
+                    : NonValidatingFactory.class;
             PGProperty.SSL_FACTORY.set(properties, factory.getName());
         }
         if (forReplication) {

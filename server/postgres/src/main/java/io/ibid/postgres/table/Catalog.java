@@ -51,6 +51,11 @@ public final class Catalog {
         return read(connection, settings);
     }
 
+    /** Returns what may go wrong with a connector that has passed {@link #check}, each with its remedy. */
+    public static List<String> warnings(Connection connection, ConnectorSettings settings) throws SQLException {
+        return Prerequisites.warnings(connection, settings);
+    }
+
     /**
      * Returns the tables.
      *

@@ -85,6 +85,11 @@ public final class ConnectorSettings {
         return address.hostAndPort();
     }
 
+    /** Checks an address that the user has just given. */
+    public void requireVerifiable() {
+        address.requireVerifiable();
+    }
+
     String user() {
         return address.user();
     }

@@ -58,20 +58,62 @@ final class Prerequisites {
         return prerequisites.problems;
     }
 
+    /** Returns what may go wrong with a connector that has passed the checks. */
+    static List<String> warnings(Connection connection, ConnectorSettings settings) throws SQLException {
+        List<String> warnings = new ArrayList<>();
+        if (Sql.exists(connection, "SELECT WHERE current_setting('server_encoding') = 'SQL_ASCII'")) {
+            warnings.add("the database has the encoding SQL_ASCII, which accepts any bytes;"
+                    + " the connector halts at the first text that is not UTF-8");
+        }
+        Sql.execute(connection, "SET jit = off"); // compiling the large queries would take longer than running them
+        warnings.addAll(TriggerNeeds.warnings(connection, settings));
+        return warnings;
+    }
+
     private void checkServer() throws SQLException {
         if (!Sql.exists(connection, "SELECT WHERE current_setting('wal_level') = 'logical'")) {
-            add("wal_level is not logical", "run ALTER SYSTEM SET wal_level = logical, and restart PostgreSQL");
+            add("wal_level is not logical", walLevelRemedy());
         }
         if (Sql.exists(connection, "SELECT WHERE pg_catalog.pg_is_in_recovery()")) {
             add("the server is a standby", "connect to the primary");
         }
         if (!Sql.exists(connection, MAY_REPLICATE)) {
-            add("the role " + role + " may not replicate", "run ALTER ROLE " + role + " REPLICATION");
+            boolean isAmazon = Sql.exists(connection, "SELECT FROM pg_roles WHERE rolname = 'rds_replication'");
+            add(
+                    "the role " + role + " may not replicate, which the server's administrator can allow",
+                    isAmazon ? "run GRANT rds_replication TO " + role : "run ALTER ROLE " + role + " REPLICATION");
+        } else if (problems.isEmpty()) {
+            checkReplication();
         }
         if (!Sql.exists(connection, HAS_FREE_SLOT, settings.publication())) {
             add(
                     "all replication slots are in use",
-                    "run ALTER SYSTEM SET max_replication_slots to a higher number, and restart PostgreSQL");
+                    "drop an unused one, or raise max_replication_slots in the server's settings and restart it");
+        }
+    }
+
+    /** A managed host has no superuser, and so no ALTER SYSTEM. Some have a setting of their own. */
+    private String walLevelRemedy() throws SQLException {
+        String hasSetting = "SELECT WHERE current_setting(?, true) IS NOT NULL";
+        if (Sql.exists(connection, hasSetting, "rds.logical_replication")) {
+            return "set rds.logical_replication to 1 in the parameter group, and reboot the instance";
+        }
+        if (Sql.exists(connection, hasSetting, "cloudsql.logical_decoding")) {
+            return "set the flag cloudsql.logical_decoding to on, and restart the instance";
+        }
+        return "turn logical replication on in your host's settings, or as a superuser"
+                + " run ALTER SYSTEM SET wal_level = logical, and restart PostgreSQL";
+    }
+
+    /** A pooler may pass all other checks. */
+    private void checkReplication() {
+        try (Connection replication = settings.connectForReplication()) {
+            Sql.execute(replication, "IDENTIFY_SYSTEM");
+        } catch (SQLException e) {
+            add(
+                    "a connection for replication has failed: "
+                            + String.valueOf(e.getMessage()).replace('\n', ' '),
+                    "use the database's direct address and not a pooler's, and check max_wal_senders");
         }
     }
 

@@ -6,6 +6,169 @@ import java.util.stream.Stream;
 
 /** Writes the script that prepares a database for a connector. It is one transaction, and may be run again. */
 public final class SetupSql {
+    private static final String CHECKS = """
+            -- Check the rights of the role that runs this script.
+            FOR found_row IN SELECT oid::regclass AS name, relowner::regrole AS owner FROM pg_class
+                WHERE oid = ANY (writable || read_only) AND NOT pg_has_role(relowner, 'USAGE') LOOP
+              RAISE 'the table % belongs to the role %', found_row.name, found_row.owner
+                USING HINT = 'Run this script as a role that owns all its tables, or that is a member of their owners.';
+            END LOOP;
+            IF NOT has_database_privilege(current_database(), 'CREATE') AND (to_regnamespace('ibid') IS NULL
+                OR NOT EXISTS (SELECT FROM pg_publication WHERE pubname = publication)) THEN
+              RAISE 'the role % may not create a schema or a publication in this database', current_user
+                USING HINT = format('Have its owner run GRANT CREATE ON DATABASE %I TO %I.', current_database(), current_user);
+            END IF;
+            FOR found_row IN SELECT pubowner::regrole AS owner FROM pg_publication
+                WHERE pubname = publication AND NOT pg_has_role(pubowner, 'USAGE') LOOP
+              RAISE 'the publication % belongs to the role %', publication, found_row.owner USING HINT = format(
+                'Name the connector differently, or have that role run ALTER PUBLICATION %I OWNER TO %I.', publication, current_user);
+            END LOOP;
+            -- Only its owner can publish a table of the schema ibid. That owner could also add triggers that run as the
+            -- connector, so a superuser accepts only one whose rights an owner of the connected tables has.
+            FOR found_row IN SELECT r.oid::regrole AS owner FROM pg_roles r
+                WHERE r.oid IN (SELECT nspowner FROM pg_namespace WHERE nspname = 'ibid' UNION SELECT relowner FROM pg_class
+                  WHERE relnamespace = to_regnamespace('ibid') AND relname IN ('positions', 'rejections', 'ledger'))
+                AND NOT (pg_has_role(r.oid, 'USAGE') AND (rolsuper OR rolname IN (current_user, login) OR EXISTS (
+                  SELECT FROM pg_class c WHERE c.oid = ANY (writable || read_only) AND pg_has_role(relowner, r.oid, 'USAGE')))) LOOP
+              RAISE 'the schema ibid, which all connectors share, or one of its tables belongs to the role %', found_row.owner
+                USING HINT = format('Have an administrator check the schema, and give it to a role that the owners of all '
+                  'connected tables share: CREATE ROLE ibid_owner; GRANT ibid_owner TO %s, %I; ALTER SCHEMA ibid OWNER TO ibid_owner; '
+                  'ALTER TABLE ibid.positions OWNER TO ibid_owner; ALTER TABLE ibid.rejections OWNER TO ibid_owner; '
+                  'ALTER TABLE ibid.ledger OWNER TO ibid_owner;', found_row.owner, current_user);
+            END LOOP;
+            """;
+
+    private static final String ROLE = """
+            -- Create the connector's role, as far as this role may.
+            IF NOT EXISTS (SELECT FROM pg_roles WHERE rolname = login) THEN
+              BEGIN
+                EXECUTE format('CREATE ROLE %I LOGIN', login);
+              EXCEPTION WHEN insufficient_privilege THEN
+                RAISE 'the role % does not exist, and the role % may not create it', login, current_user USING HINT = format(
+                  'Have an administrator run CREATE ROLE %I LOGIN REPLICATION, or name an existing role with --user.', login);
+              END;
+              command := CASE WHEN to_regrole('rds_replication') IS NULL THEN format('ALTER ROLE %I REPLICATION', login)
+                ELSE format('GRANT rds_replication TO %I', login) END;
+              BEGIN
+                EXECUTE command;
+              EXCEPTION WHEN insufficient_privilege THEN
+                RAISE WARNING 'the role % may not replicate yet; have an administrator run %', login, command;
+              END;
+              RAISE NOTICE 'created the role %; give it a password with ALTER ROLE', login;
+            END IF;
+            """;
+
+    private static final String SCHEMA = """
+            -- Create the tables for the connector's position.
+            IF to_regnamespace('ibid') IS NULL THEN
+              CREATE SCHEMA ibid;
+            END IF;
+            IF to_regclass('ibid.positions') IS NULL THEN
+              CREATE TABLE ibid.positions (
+                connector text PRIMARY KEY, generation text NOT NULL, sequence bigint NOT NULL,
+                seen_at timestamptz NOT NULL DEFAULT now());
+            END IF;
+            IF to_regclass('ibid.rejections') IS NULL THEN
+              CREATE TABLE ibid.rejections (
+                connector text, generation text, sequence bigint, collection text NOT NULL, id text NOT NULL,
+                sql_state text NOT NULL, constraint_name text, message text NOT NULL,
+                rejected_at timestamptz NOT NULL DEFAULT now(), PRIMARY KEY (connector, generation, sequence));
+            END IF;
+            IF to_regclass('ibid.ledger') IS NULL THEN
+              CREATE TABLE ibid.ledger (
+                connector text, key uuid, hlc bigint NOT NULL, epoch bigint NOT NULL, total bigint NOT NULL,
+                expires date, PRIMARY KEY (connector, key));
+              CREATE INDEX ledger_expires ON ibid.ledger (expires);
+            END IF;
+            EXECUTE format('GRANT SELECT, INSERT, UPDATE, DELETE ON ibid.ledger TO %I', login);
+            writable := writable || ARRAY[to_regclass('ibid.positions'), to_regclass('ibid.rejections')];
+            """;
+
+    private static final String TABLES = """
+            -- Publish the tables, and let the connector use them.
+            IF NOT EXISTS (SELECT FROM pg_publication WHERE pubname = publication) THEN
+              EXECUTE format('CREATE PUBLICATION %I', publication);
+            END IF;
+            EXECUTE format('ALTER PUBLICATION %I SET (publish = %L, publish_via_partition_root = true)',
+              publication, 'insert, update, delete, truncate');
+            IF current_setting('server_version_num')::int >= 180000 THEN
+              EXECUTE format('ALTER PUBLICATION %I SET (publish_generated_columns = stored)', publication);
+            END IF;
+            FOREACH t IN ARRAY writable || read_only LOOP
+              IF EXISTS (SELECT FROM pg_attribute WHERE attrelid = t AND attgenerated = 'v') THEN
+                RAISE 'publishing % would make its updates fail, because it has a virtual generated column', t;
+              END IF;
+              -- The connector needs the whole old row of each change, also from partitions.
+              FOR part IN SELECT oid FROM pg_class WHERE relreplident <> 'f'
+                  AND (oid = t OR oid IN (SELECT relid FROM pg_partition_tree(t))) LOOP
+                exclusive := exclusive || format('ALTER TABLE %s REPLICA IDENTITY FULL', part);
+              END LOOP;
+              SELECT relname, relrowsecurity, relowner, relforcerowsecurity, nspname, n.oid AS schema INTO found_row
+                FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace WHERE c.oid = t;
+              IF NOT EXISTS (SELECT FROM pg_publication_tables
+                  WHERE (pubname, schemaname, tablename) = (publication, found_row.nspname, found_row.relname)) THEN
+                EXECUTE format('ALTER PUBLICATION %I ADD TABLE ONLY %s', publication, t);
+              END IF;
+              command := format('GRANT USAGE ON SCHEMA %I TO %I', found_row.nspname, login);
+              IF has_schema_privilege(found_row.schema, 'USAGE WITH GRANT OPTION') THEN
+                EXECUTE command;
+              ELSIF NOT has_schema_privilege(login, found_row.schema, 'USAGE') THEN
+                RAISE WARNING 'have the owner of the schema run %', command;
+              END IF;
+              EXECUTE format('GRANT SELECT%s ON %s TO %I', CASE WHEN t = ANY (writable) THEN ', INSERT, UPDATE, DELETE' END, t, login);
+              -- The connector moves a key's sequence past the keys that devices choose.
+              FOR part IN SELECT seqrelid FROM pg_sequence JOIN pg_depend ON objid = seqrelid
+                  WHERE classid = 'pg_class'::regclass AND refclassid = classid AND refobjid = t AND t = ANY (writable) LOOP
+                EXECUTE format('GRANT USAGE, UPDATE ON SEQUENCE %s TO %I', part, login);
+              END LOOP;
+              -- Row-level security must hide no row from the connector. The policy changes nothing for other roles.
+              IF found_row.relrowsecurity AND NOT EXISTS (SELECT FROM pg_roles r WHERE rolname = login AND (rolsuper OR rolbypassrls
+                  OR NOT found_row.relforcerowsecurity AND pg_has_role(r.oid, found_row.relowner, 'USAGE')
+                  OR EXISTS (SELECT FROM pg_policy WHERE polrelid = t AND polname = publication AND r.oid = ANY (polroles)))) THEN
+                exclusive := exclusive || format('DROP POLICY IF EXISTS %1$I ON %2$s; '
+                  'CREATE POLICY %1$I ON %2$s TO %3$I USING (true)', publication, t, login);
+              END IF;
+            END LOOP;
+            """;
+
+    private static final String TRIGGERS =
+            """
+            -- Grant what the tables' triggers and defaults use, as far as their text shows it, and their owner may use it.
+            FOR found_row IN
+            %s
+            LOOP
+              command := format('GRANT %%s TO %%I', found_row.privilege, login);
+              IF found_row.is_grantable THEN
+                EXECUTE command;
+                RAISE NOTICE 'for a trigger or default of %%: %%', found_row.source, command;
+              ELSE
+                RAISE WARNING 'a trigger or default of %% seems to need this, which its owner cannot give: %%', found_row.source, command;
+              END IF;
+            END LOOP;
+            """.formatted(TriggerNeeds.MISSING.indent(2).stripTrailing());
+
+    private static final String EXCLUSIVE = """
+            -- Lock all tables at once or none. A busy table is locked first in the next attempt, so no other waits for it.
+            SET LOCAL lock_timeout = '200ms';
+            FOR attempt IN 1..15 LOOP
+              BEGIN
+                FOREACH command IN ARRAY exclusive LOOP
+                  EXECUTE command;
+                END LOOP;
+                RETURN;
+              EXCEPTION WHEN lock_not_available OR deadlock_detected THEN
+                exclusive := command || array_remove(exclusive, command);
+              END;
+              PERFORM pg_sleep(0.4);
+            END LOOP;
+            RAISE lock_not_available USING MESSAGE = 'an open transaction uses the table, so this cannot run: ' || command,
+              HINT = 'Nothing was changed. End that transaction, which pg_stat_activity lists, and run this script again.';
+            """;
+
+    private static final String STEPS = String.join("\n", CHECKS, ROLE, SCHEMA, TABLES, TRIGGERS, EXCLUSIVE)
+            .replaceAll("(?m)^(?=.)", "  ")
+            .stripTrailing();
+
     private SetupSql() {}
 
     /**
@@ -19,9 +182,8 @@ public final class SetupSql {
 
     public static String of(String name, String user, List<TableChoice> choices) {
         String login = Sql.literal(user);
-        String writable = literals(Stream.concat(
-                choices.stream().filter(table -> !table.isReadOnly()).map(TableChoice::name),
-                Stream.of(TableName.POSITIONS, TableName.REJECTIONS)));
+        String writable =
+                literals(choices.stream().filter(table -> !table.isReadOnly()).map(TableChoice::name));
         String others =
                 literals(choices.stream().filter(TableChoice::isReadOnly).map(TableChoice::name));
         // No name may end the quotation of the block.
@@ -38,25 +200,13 @@ public final class SetupSql {
 
     private static String script(String quote, String login, String publication, String writable, String readOnly) {
         return """
-            -- Prepares this database for an Ibid connector. Run it as a superuser, or as the tables' owner if the
-            -- connector's role exists and has REPLICATION. Give a new role a password with psql's command \\password.
-            -- The server needs these settings too, and a restart after the first:
-            --   ALTER SYSTEM SET wal_level = logical;
-            --   ALTER SYSTEM SET max_slot_wal_keep_size = '10GB';  -- the most disk that a stopped connector can fill
+            -- Prepares this database for an Ibid connector. Run it as the tables' owner, who needs CREATE on the database.
+            -- The server needs wal_level = logical, and the connector's role a password and the right to replicate.
+            -- Also set max_slot_wal_keep_size, such as to 10GB: it is the most disk that a stopped connector can fill.
             BEGIN;
-
-            CREATE SCHEMA IF NOT EXISTS ibid;
-            CREATE TABLE IF NOT EXISTS ibid.positions (
-              connector text PRIMARY KEY, generation text NOT NULL, sequence bigint NOT NULL,
-              seen_at timestamptz NOT NULL DEFAULT now());
-            CREATE TABLE IF NOT EXISTS ibid.rejections (
-              connector text, generation text, sequence bigint, collection text NOT NULL, id text NOT NULL,
-              sql_state text NOT NULL, constraint_name text, message text NOT NULL,
-              rejected_at timestamptz NOT NULL DEFAULT now(), PRIMARY KEY (connector, generation, sequence));
-            CREATE TABLE IF NOT EXISTS ibid.ledger (
-              connector text, key uuid, hlc bigint NOT NULL, epoch bigint NOT NULL, total bigint NOT NULL,
-              expires date, PRIMARY KEY (connector, key));
-            CREATE INDEX IF NOT EXISTS ledger_expires ON ibid.ledger (expires);
+            SET LOCAL search_path = pg_catalog, pg_temp;  -- so that no function or operator of another role is called
+            SET LOCAL lock_timeout = '5s';
+            SET LOCAL jit = off;
 
             DO %1$s
             DECLARE
@@ -66,55 +216,15 @@ public final class SetupSql {
               read_only regclass[] := ARRAY[%5$s]::regclass[];
               t regclass;
               part regclass;
+              found_row record;
+              exclusive text[] := '{}';  -- the statements that block the readers of their table
+              command text;
             BEGIN
-              IF NOT EXISTS (SELECT FROM pg_roles WHERE rolname = login) THEN
-                EXECUTE format('CREATE ROLE %%I LOGIN REPLICATION', login);
-              END IF;
-              IF NOT EXISTS (SELECT FROM pg_publication WHERE pubname = publication) THEN
-                EXECUTE format('CREATE PUBLICATION %%I', publication);
-              END IF;
-              EXECUTE format('ALTER PUBLICATION %%I SET (publish = %%L, publish_via_partition_root = true)',
-                publication, 'insert, update, delete, truncate');
-              IF current_setting('server_version_num')::int >= 180000 THEN
-                EXECUTE format('ALTER PUBLICATION %%I SET (publish_generated_columns = stored)', publication);
-              END IF;
-
-              FOREACH t IN ARRAY writable || read_only LOOP
-                IF EXISTS (SELECT FROM pg_attribute WHERE attrelid = t AND attgenerated = 'v') THEN
-                  RAISE 'publishing %% would make its updates fail, because it has a virtual generated column', t;
-                END IF;
-                -- The connector needs the whole old row of each change, also from partitions.
-                FOR part IN SELECT oid FROM pg_class WHERE relreplident <> 'f'
-                    AND (oid = t OR oid IN (SELECT relid FROM pg_partition_tree(t))) LOOP
-                  EXECUTE format('ALTER TABLE %%s REPLICA IDENTITY FULL', part);
-                END LOOP;
-                IF NOT EXISTS (SELECT FROM pg_publication_tables
-                    WHERE pubname = publication AND format('%%I.%%I', schemaname, tablename)::regclass = t) THEN
-                  EXECUTE format('ALTER PUBLICATION %%I ADD TABLE ONLY %%s', publication, t);
-                END IF;
-                EXECUTE format('GRANT USAGE ON SCHEMA %%s TO %%I',
-                  (SELECT relnamespace::regnamespace FROM pg_class WHERE oid = t), login);
-                EXECUTE format('GRANT SELECT ON %%s TO %%I', t, login);
-              END LOOP;
-
-              EXECUTE format('GRANT SELECT, INSERT, UPDATE, DELETE ON ibid.ledger TO %%I', login);
-              FOREACH t IN ARRAY writable LOOP
-                EXECUTE format('GRANT INSERT, UPDATE, DELETE ON %%s TO %%I', t, login);
-                FOR part IN SELECT s.oid FROM pg_attrdef a
-                    JOIN pg_depend d ON d.classid = 'pg_attrdef'::regclass AND d.objid = a.oid
-                    JOIN pg_class s ON s.oid = d.refobjid AND s.relkind = 'S' WHERE a.adrelid = t LOOP
-                  EXECUTE format('GRANT USAGE ON SEQUENCE %%s TO %%I', part, login);
-                END LOOP;
-                -- The connector moves a key's sequence past the keys that devices choose.
-                FOR part IN SELECT seqrelid FROM pg_sequence JOIN pg_depend ON objid = seqrelid
-                    WHERE classid = 'pg_class'::regclass AND refclassid = classid AND refobjid = t LOOP
-                  EXECUTE format('GRANT USAGE, UPDATE ON SEQUENCE %%s TO %%I', part, login);
-                END LOOP;
-              END LOOP;
+            %6$s
             END
             %1$s;
 
             COMMIT;
-            """.formatted(quote, login, publication, writable, readOnly);
+            """.formatted(quote, login, publication, writable, readOnly, STEPS);
     }
 }

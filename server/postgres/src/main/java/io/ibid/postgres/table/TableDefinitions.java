@@ -16,7 +16,12 @@ import org.jspecify.annotations.Nullable;
 /** Reads tables from PostgreSQL's catalog, and rejects those whose changes the connector could not follow. */
 final class TableDefinitions {
     private static final String RELATION = """
-            SELECT c.oid, relkind, relpersistence, relreplident, row_security_active(c.oid) AS is_secured,
+            SELECT c.oid, relkind, relpersistence, relreplident,
+                   row_security_active(c.oid) AND (
+                     SELECT bool_and(polpermissive) AND bool_or(polcmd = '*' AND pg_get_expr(polqual, polrelid) = 'true')
+                     FROM pg_policy, unnest(polroles) role
+                     WHERE polrelid = c.oid AND CASE role WHEN 0 THEN true ELSE pg_has_role(role, 'USAGE') END
+                   ) IS NOT TRUE AS is_secured,
                    relkind = 'r' AND EXISTS (SELECT FROM pg_inherits WHERE inhparent = c.oid) AS has_heirs,
                    k.conname AS key_name, r.oid AS membership, to_jsonb(r) ->> 'prqual' IS NOT NULL AS has_row_filter,
                    EXISTS (SELECT FROM pg_publication_tables t
@@ -105,7 +110,9 @@ final class TableDefinitions {
         Table table = table(choice, relation);
         if (relation.isSecured) {
             throw new Halt(
-                    "row-level security hides rows of the table " + choice.name() + " from the connector",
+                    "row-level security hides rows of the table " + choice.name()
+                            + " from the connector, which needs the policy of `ibid connectors setup`"
+                            + " and no restrictive one, or an exemption by the server's administrator",
                     "run ALTER ROLE " + Sql.identifier(user) + " BYPASSRLS");
         }
         requireLoggedIds(table, relation);

@@ -63,6 +63,7 @@ public final class ChangeStream implements AutoCloseable {
             throws SQLException {
         Sql.execute(replication, "SET wal_sender_timeout = " + SENDER_TIMEOUT.toMillis());
         replication.setNetworkTimeout(Runnable::run, (int) SILENCE_MAX.toMillis());
+        Slots.enableFailover(replication, slot);
         CopyDual copy = replication
                 .unwrap(PGConnection.class)
                 .getCopyAPI()

@@ -85,7 +85,10 @@ public final class TableReader {
         try {
             select(keys);
         } catch (SQLException e) {
-            if (e.getSQLState() == null || !e.getSQLState().startsWith("22")) {
+            // 22021 is about the bytes of a row that exists.
+            if (e.getSQLState() == null
+                    || !e.getSQLState().startsWith("22")
+                    || e.getSQLState().equals("22021")) {
                 throw e;
             }
             if (savepoint != null) {

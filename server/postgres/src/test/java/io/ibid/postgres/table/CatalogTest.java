@@ -143,6 +143,8 @@ class CatalogTest {
         String other = certificate(folder);
         String own = certificate(folder);
         assertThatThrownBy(() -> isEncrypted("?sslmode=require", Value.NULL)).isInstanceOf(SQLException.class);
+        assertThatThrownBy(() -> isEncrypted("?channel_binding=require", Value.NULL))
+                .hasMessageContaining("Channel Binding");
         String data = database.strings("SHOW data_directory").getFirst();
         for (String file : List.of("server.crt", "server.key")) {
             Path copy = Files.copy(folder.resolve(file), Path.of(data, file));
@@ -152,6 +154,8 @@ class CatalogTest {
         database.execute("SELECT pg_reload_conf()");
         try {
             Wait.until(() -> isEncrypted("", Value.NULL));
+            assertThat(isEncrypted("?sslmode=require&channel_binding=require", Value.NULL))
+                    .isTrue();
             assertThat(isEncrypted("?sslmode=disable", Value.NULL)).isFalse();
             assertThat(isEncrypted("?sslmode=verify-ca", Value.of(own))).isTrue();
             assertThatThrownBy(() -> isEncrypted("", Value.of(own))).hasMessageContaining("could not be verified");

@@ -41,6 +41,12 @@ class ConnectorSettingsTest {
             postgres | "postgresql://ibid:hunter2@db.example/shop"                 | must not contain the password
             postgres | "postgresql://ibid@db.example/shop?password=hunter2"        | the only parameter
             postgres | "postgresql://ibid@db.example/shop?sslmode=require&sslkey=k" | the only parameter
+            postgres | "postgresql://ibid@db.example/shop?sslrootcert=/hunter2"    | --postgres-ca
+            postgres | "postgresql://ibid@db.example/shop?pgbouncer=true"          | direct address
+            postgres | "postgresql://ibid@db.example/shop?ssl=true&ssl=true"       | twice
+            postgres | "postgresql://ibid@db.example/shop?channel_binding=hunter2" | must match
+            postgres | "postgresql://ibid@db.example/shop?sslmode=disable&channel_binding=require" | needs TLS
+            postgres | "postgresql://ibid@db.example/shop?sslmode=require&sslrootcert=system" | verify-full
             postgres | "postgresql://ibid@a.example,b.example/shop"                | must have the form
             postgres | "postgresql://db.example/shop"                              | must have the form
             postgres | "postgresql://ibid@db.example:65536/shop"                   | above 65535

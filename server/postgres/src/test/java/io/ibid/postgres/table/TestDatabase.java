@@ -97,9 +97,9 @@ public final class TestDatabase implements BeforeEachCallback, AfterEachCallback
                 .build();
     }
 
-    /** Runs the setup script in psql, and returns the tables after all checks. */
+    /** Runs the setup script in psql as a plain owner, and returns the tables after all checks. */
     public List<Table> setUp(String... tables) throws SQLException {
-        postgres.sql(name, SetupSql.of("shop", name, List.of(tables), List.of()));
+        postgres.sql(name, LocalPostgres.asPlainOwner(SetupSql.of("shop", name, List.of(tables), List.of())));
         settings = ConnectorSettings.parse(new Fields(request(tables)));
         return Catalog.check(connect(), settings);
     }
