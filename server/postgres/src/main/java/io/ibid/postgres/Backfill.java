@@ -1,132 +1,162 @@
 package io.ibid.postgres;
 
-import io.ibid.core.store.image.Image;
-import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.value.Value;
 import io.ibid.postgres.table.Catalog;
 import io.ibid.postgres.table.RowImage;
 import io.ibid.postgres.table.Table;
-import io.ibid.postgres.table.TableShape;
+import io.ibid.postgres.wal.BriefRead;
 import io.ibid.postgres.wal.Pages;
+import io.ibid.postgres.wal.TableReader;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings what the replication stream never shows: the default of an added column, and the rows of an attached
- * partition. It reads the table in pages while the stream runs. A page waits until the stream has passed the time of
- * its reading, and loses each row that the stream brings meanwhile, so its other rows are then up to date.
+ * Carries out a {@link Reread} while the stream runs. It first looks for the documents that have no row, and then reads
+ * the rows, both in pages. A page waits until the stream has passed the time of its reading, and loses each row that
+ * the stream brings meanwhile, so its other rows are then up to date.
  *
- * <p>The table's new shape is stored last, so an interrupted backfill starts again. Confined to the pull's thread.
+ * <p>The reread is removed last, so an interrupted backfill starts again. Confined to the pull's thread.
  */
 final class Backfill {
     private static final Logger LOG = LoggerFactory.getLogger(Backfill.class);
+    private static final int IDS_PER_PAGE = 2_000;
+
+    private sealed interface Phase {}
+
+    /** @param after the last id that was looked up; null before the first */
+    private record FindingAbsent(@Nullable Value after) implements Phase {}
+
+    private record ReadingRows(Pages pages) implements Phase {}
+
+    private record Complete() implements Phase {}
+
+    private record Page(List<RowImage> rows, Phase next) {}
 
     private final Session session;
     private final Connection sql;
     private final Table table;
-    private final List<String> addedColumns;
-    private final Pages pages;
+    private final Reread reread;
+    private final Comparison comparison;
+    private Phase phase = new FindingAbsent(null);
 
-    /** The waiting rows by id. The first page is empty: the stream must pass the rows that lack the new columns. */
+    /** The waiting rows by id. The first page is empty: the stream must pass the rows of the table's old shape. */
     private final Map<Value, RowImage> page = new LinkedHashMap<>();
 
     private long pageLsn;
-    private long differingDocuments;
 
-    private Backfill(Session session, Connection sql, Table table, TableShape.Additions additions) throws SQLException {
+    /** The transactions that the stream has shown for this table since the last page, which readers may not see yet. */
+    private final Set<Long> streamedXids = new HashSet<>();
+
+    private Backfill(Session session, Connection sql, Unconfirmed unconfirmed, Table table, Reread reread)
+            throws SQLException {
         this.session = session;
         this.sql = sql;
         this.table = table;
-        this.addedColumns = additions.columns();
-        String condition = addedColumns.isEmpty() ? Catalog.partitionCondition(sql, additions.partitions()) : "true";
-        this.pages = new Pages(sql, table, condition);
+        this.reread = reread;
+        this.comparison = new Comparison(session, sql, unconfirmed, reread);
         this.pageLsn = session.positions().markStream(sql);
     }
 
-    /** Starts the backfill of a table that has grown since its shape was stored, or returns null if none has. */
-    static @Nullable Backfill start(Session session, Connection sql, Map<String, Table> tables) throws SQLException {
-        Value.Struct shapes = session.store().configuration().shapes();
-        for (Table table : tables.values()) {
-            TableShape.Additions additions = new TableShape(table).additionsSince(shapes.get(table.collection()));
-            if (!additions.isEmpty()) {
-                return new Backfill(session, sql, table, additions);
-            }
+    /** Starts the backfill of a table that needs one, or returns null. Referenced tables come first. */
+    static @Nullable Backfill start(Session session, Connection sql, Unconfirmed unconfirmed) throws SQLException {
+        Map<String, Table> tables = session.tables();
+        Map<String, Reread> rereads = session.store().configuration().tables().rereads();
+        List<Table> due = new ArrayList<>(tables.values());
+        due.removeIf(table -> !rereads.containsKey(table.collection()));
+        if (due.isEmpty()) {
+            return null;
         }
-        return null;
+        Table table = Catalog.parentsFirst(sql, due).getFirst();
+        Reread reread = rereads.getOrDefault(table.collection(), Reread.whole(""));
+        LOG.info("Reading the table {} for {}, because {}", table.sqlName(), session, reread.reason());
+        return new Backfill(session, sql, unconfirmed, table, reread);
     }
 
-    void onStreamed(Table changed, RowImage row) {
+    void onStreamed(Table changed, RowImage row, long xid) {
         if (changed.collection().equals(table.collection())) {
             page.remove(row.id());
+            streamedXids.add(xid);
         }
     }
 
-    boolean isPageDue(long streamedLsn) {
-        return streamedLsn >= pageLsn;
+    /** Whether the table has changed again, so that the backfill must start over. */
+    boolean isOutdated() {
+        return !table.equals(session.tables().get(table.collection()))
+                || !reread.equals(
+                        session.store().configuration().tables().rereads().get(table.collection()));
     }
 
-    boolean hasRows() {
-        return !page.isEmpty();
+    boolean isComplete() {
+        return phase instanceof Complete;
     }
 
-    /** Adds the documents and fields that are missing. A value that a document has already is never replaced. */
-    ConnectorStore.Writing writing(Unconfirmed unconfirmed) {
-        List<RowImage> rows = List.copyOf(page.values());
-        return (head, documents) -> {
-            unconfirmed.catchUp(head);
-            for (RowImage row : rows) {
-                DocumentKey key = documents.keyOf(table, row);
-                Value.Struct wanted = key == null ? null : unconfirmed.replay(head, table, key, row.fields());
-                if (key != null && wanted != null) {
-                    complete(head, documents, key, wanted);
-                }
+    /** Stores the waiting page if the stream has passed it, and reads the next. Returns the checkpoint afterwards. */
+    Checkpoint advance(Checkpoint stored) throws SQLException, InterruptedException {
+        if (stored.lsn() < pageLsn) {
+            return stored;
+        }
+        StoredConfiguration configuration = session.store().configuration();
+        Checkpoint after = stored;
+        if (!page.isEmpty()) {
+            if (reread.isStale()) {
+                configuration.listLosses();
             }
-        };
-    }
-
-    private void complete(Image head, DocumentWriter documents, DocumentKey key, Value.Struct wanted) {
-        Value.Struct document = StoredDocuments.document(head, key);
-        if (document == null) {
-            documents.write(table, key, wanted);
-            return;
+            after = comparison.settle(stored, stored, table, List.copyOf(page.values()));
+            page.clear();
         }
-        Value.Struct.Builder missing = Value.Struct.builder();
-        boolean differs = false;
-        for (String column : addedColumns) {
-            if (document.indexOf(column) < 0) {
-                missing.put(column, wanted.get(column));
-            } else {
-                differs |= !Values.areSame(document.get(column), wanted.get(column));
-            }
+        // Without a page, the table is locked or has changed again, and the next heartbeat brings another attempt.
+        Page next = BriefRead.after(sql, streamedXids, this::nextPage);
+        if (next == null) {
+            return after;
         }
-        documents.write(table, key, missing.build());
-        differingDocuments += differs ? 1 : 0;
-    }
-
-    /** Reads the next page. Returns false if the backfill is complete. */
-    boolean advance() throws SQLException, InterruptedException {
-        page.clear();
-        pages.next().forEach(row -> page.put(row.id(), row));
-        if (hasRows()) {
+        streamedXids.clear();
+        phase = next.next;
+        next.rows.forEach(row -> page.put(row.id(), row));
+        if (isComplete()) {
+            finish(configuration);
+        } else {
             pageLsn = session.positions().markStream(sql);
-            return true;
         }
-        if (differingDocuments > 0) {
-            LOG.warn(
-                    "In {}, {} documents of {} had values of their own for the added columns {}. They differ from"
-                            + " their rows until these change; `ibid connectors resync` lets you choose the side",
-                    session,
-                    differingDocuments,
-                    table.collection(),
-                    addedColumns);
+        return after;
+    }
+
+    private Page nextPage() throws SQLException {
+        if (phase instanceof ReadingRows(Pages pages)) {
+            List<RowImage> rows = pages.next();
+            return new Page(rows, rows.isEmpty() ? new Complete() : phase);
         }
-        session.store().configuration().extendShape(table);
-        return false;
+        Value after = ((FindingAbsent) phase).after;
+        List<Value> ids = reread.isStale()
+                ? StoredDocuments.ids(session.store().database(), table.collection(), after, IDS_PER_PAGE)
+                : List.of();
+        if (!ids.isEmpty()) {
+            return new Page(TableReader.findAbsent(sql, table, ids), new FindingAbsent(ids.getLast()));
+        }
+        List<String> files = reread.partitions();
+        String condition = files == null
+                ? "true"
+                : Catalog.partitionCondition(
+                        sql, files.stream().map(Long::valueOf).toList());
+        return new Page(List.of(), new ReadingRows(new Pages(sql, table, condition)));
+    }
+
+    private void finish(StoredConfiguration configuration) throws InterruptedException {
+        String collection = table.collection();
+        TableRecords.Repair repair = session.store().repairEndingNow();
+        configuration.updateTables(records -> {
+            if (!reread.equals(records.rereads().get(collection))) {
+                return records;
+            }
+            return (reread.isStale() ? records.withRepair(collection, repair) : records).withoutReread(collection);
+        });
     }
 }

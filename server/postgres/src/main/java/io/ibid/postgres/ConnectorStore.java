@@ -64,8 +64,12 @@ final class ConnectorStore {
     }
 
     /** Returns a time that the store's clock has not passed. That clock follows peers that are a little ahead. */
-    long latestClockMs() {
+    static long latestClockMs() {
         return System.currentTimeMillis() + StoreThreshold.CLOCK_ADOPTED_AHEAD_MS.value();
+    }
+
+    TableRecords.Repair repairEndingNow() {
+        return new TableRecords.Repair(database.publishedCommit(), System.currentTimeMillis());
     }
 
     @Nullable
@@ -153,7 +157,13 @@ final class ConnectorStore {
                 Outbox.Position start = plan.kind() == CopyPlan.Kind.FIRST
                         ? outbox.first()
                         : keepsEvents ? events.afterLoss(image) : outbox.next();
-                planned = new Checkpoint(newGeneration, 0, start, old == null ? 0 : old.rejections(), 0, plan);
+                planned = new Checkpoint(
+                        newGeneration,
+                        0,
+                        start,
+                        old == null ? 0 : old.rejections(),
+                        0,
+                        plan.kind() == CopyPlan.Kind.KEEP_POSTGRES ? plan.afterLostEvents() : plan);
             }
             return head.localState(List.of(planned.toSidePut(feed)));
         });

@@ -16,6 +16,9 @@ enum ConnectorThreshold implements Threshold {
     /** Time between two heartbeats, each of which lets PostgreSQL recycle its log. */
     CONNECTOR_HEARTBEAT_MS(Range.limit(10_000)),
 
+    /** Time between two looks at the catalog, and so the longest for which a migration goes unnoticed by readers. */
+    CONNECTOR_CATALOG_POLL_MS(Range.limit(250)),
+
     /** Time for which a push waits for locks, or for its confirmation, before the connector counts as failing. */
     CONNECTOR_PATIENCE_MS(Range.limit(30_000)),
 

@@ -2,6 +2,7 @@ package io.ibid.postgres;
 
 import io.ibid.core.value.Value;
 import io.ibid.postgres.table.Table;
+import io.ibid.server.feed.Connector;
 import io.ibid.server.http.Fields;
 import java.util.List;
 
@@ -13,13 +14,26 @@ import java.util.List;
  * @param startedMs tells the rejections of this resync from those of others
  * @param lastKeys in a first copy, the last copied key of each table that has one, with the version of its order, by
  *     collection
+ * @param hasAllEvents whether the feed has lost no event, as it does in a restore
  */
-record CopyPlan(Kind kind, List<String> uploads, long startedMs, Value.Struct lastKeys) {
+record CopyPlan(Kind kind, List<String> uploads, long startedMs, Value.Struct lastKeys, boolean hasAllEvents) {
 
     enum Kind {
         FIRST,
         KEEP_POSTGRES,
-        KEEP_IBID
+        KEEP_IBID;
+
+        static Kind keeping(Connector.Keep side) {
+            return side == Connector.Keep.IBID ? KEEP_IBID : KEEP_POSTGRES;
+        }
+    }
+
+    static CopyPlan of(Kind kind, List<String> uploads) {
+        return new CopyPlan(kind, uploads, System.currentTimeMillis(), Value.Struct.EMPTY, true);
+    }
+
+    CopyPlan afterLostEvents() {
+        return new CopyPlan(kind, uploads, startedMs, lastKeys, false);
     }
 
     boolean documentWins(Table table, boolean hasRow) {
@@ -47,14 +61,14 @@ record CopyPlan(Kind kind, List<String> uploads, long startedMs, Value.Struct la
     CopyPlan copiedUpTo(Table table, List<String> key) {
         return kind != Kind.FIRST || key.isEmpty()
                 ? this
-                : new CopyPlan(kind, uploads, startedMs, lastKeys.with(table.collection(), texts(key)));
+                : new CopyPlan(kind, uploads, startedMs, lastKeys.with(table.collection(), texts(key)), hasAllEvents);
     }
 
     CopyPlan withoutProgress() {
-        return new CopyPlan(kind, uploads, startedMs, Value.Struct.EMPTY);
+        return new CopyPlan(kind, uploads, startedMs, Value.Struct.EMPTY, hasAllEvents);
     }
 
-    private static Value texts(List<String> texts) {
+    static Value texts(List<String> texts) {
         return new Value.Array(texts.stream().<Value>map(Value::of).toList());
     }
 
@@ -64,6 +78,7 @@ record CopyPlan(Kind kind, List<String> uploads, long startedMs, Value.Struct la
                 .put("uploads", texts(uploads))
                 .put("startedMs", Value.of(startedMs))
                 .put("lastKeys", lastKeys)
+                .put("hasAllEvents", Value.of(hasAllEvents))
                 .build();
     }
 
@@ -72,6 +87,7 @@ record CopyPlan(Kind kind, List<String> uploads, long startedMs, Value.Struct la
                 Kind.valueOf(fields.text("kind")),
                 fields.texts("uploads"),
                 fields.number("startedMs", 0, Long.MAX_VALUE, 0),
-                fields.has("lastKeys") ? fields.object("lastKeys") : Value.Struct.EMPTY);
+                fields.has("lastKeys") ? fields.object("lastKeys") : Value.Struct.EMPTY,
+                fields.get("hasAllEvents").equals(Value.TRUE));
     }
 }

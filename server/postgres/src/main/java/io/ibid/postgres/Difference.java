@@ -28,16 +28,25 @@ final class Difference {
         Value.Struct document = present.document();
         table.omitted().forEach(name -> remove(Path.of(name), document.get(name)));
         for (Column column : table.columns()) {
-            Value have = document.get(column.name());
             Value want = wanted.get(column.name());
-            if (want instanceof Value.Missing || Values.areSame(have, want)) {
-                continue;
+            set(column, column.name(), document.get(column.name()), want);
+            // An older app keeps working on the documents that have its field, and its conflicts are resolved as ever.
+            for (String former : table.formerNames(column)) {
+                if (document.indexOf(former) >= 0) {
+                    set(column, former, document.get(former), want);
+                }
             }
-            if (column.isCounter() && want instanceof Value.Int(long total)) {
-                count(Path.of(column.name()), have, total);
-            } else {
-                assign(Path.of(column.name()), have, want);
-            }
+        }
+    }
+
+    private void set(Column column, String field, Value have, Value want) {
+        if (want instanceof Value.Missing || Values.areSame(have, want)) {
+            return;
+        }
+        if (column.isCounter() && want instanceof Value.Int(long total)) {
+            count(Path.of(field), have, total);
+        } else {
+            assign(Path.of(field), have, want);
         }
     }
 

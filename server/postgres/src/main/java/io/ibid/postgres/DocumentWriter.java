@@ -118,6 +118,19 @@ final class DocumentWriter {
         });
     }
 
+    /** Removes those of these fields that a document has. */
+    void unset(DocumentKey key, List<String> fields) {
+        Value.Struct document = fields.isEmpty() ? null : StoredDocuments.document(head, key);
+        if (document != null) {
+            modify(
+                    key,
+                    fields.stream()
+                            .filter(field -> document.indexOf(field) >= 0)
+                            .<Modification>map(field -> new Modification.Unset(Path.of(field)))
+                            .toList());
+        }
+    }
+
     /** Returns a document. A husk is deleted instead, because an update would leave it a husk. */
     private @Nullable Row find(DocumentKey key) {
         Row present = transaction.source().find(key.collection(), key.id(), Typing.FLEXIBLE);

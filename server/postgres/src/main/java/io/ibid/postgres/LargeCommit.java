@@ -143,8 +143,12 @@ final class LargeCommit {
         forEachPart(sequence -> true, part -> {
             pushed.putAll(session.ledger().findPushed(sql, part));
             session.ledger().record(sql, part);
+            session.staleWrites()
+                    .find(sql, Repeats.remove(part, pushed))
+                    .forEach((change, refusal) -> refusals.put(change.sequence(), refusal));
         });
-        LongPredicate isLeft = sequence -> true;
+        Set<Long> stale = Set.copyOf(refusals.keySet());
+        LongPredicate isLeft = sequence -> !stale.contains(sequence);
         for (Stage stage : Stage.values()) {
             Set<Long> left = retry(sql, attempt(sql, isLeft, stage), stage);
             if (refusals.keySet().containsAll(left)) {

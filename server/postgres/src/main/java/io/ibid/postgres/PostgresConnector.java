@@ -1,7 +1,6 @@
 package io.ibid.postgres;
 
 import io.ibid.core.error.IbidException;
-import io.ibid.core.value.Value;
 import io.ibid.server.feed.Connector;
 import io.ibid.server.feed.UnappliedWrites;
 import io.ibid.server.http.Fields;
@@ -38,13 +37,11 @@ final class PostgresConnector implements Connector {
 
     @Override
     public void requestResync(Keep keep) throws InterruptedException {
-        planCopy(keep == Keep.IBID ? CopyPlan.Kind.KEEP_IBID : CopyPlan.Kind.KEEP_POSTGRES, List.of());
+        planCopy(CopyPlan.Kind.keeping(keep), List.of());
     }
 
     private void planCopy(CopyPlan.Kind kind, List<String> uploads) throws InterruptedException {
-        store.planCopy(
-                new CopyPlan(kind, uploads, System.currentTimeMillis(), Value.Struct.EMPTY),
-                UUID.randomUUID().toString());
+        store.planCopy(CopyPlan.of(kind, uploads), UUID.randomUUID().toString());
     }
 
     @Override

@@ -16,6 +16,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.HexFormat;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The entry point of this module, which a server finds through {@link java.util.ServiceLoader}. Stateless. */
 public final class PostgresConnectorType implements ConnectorType {
@@ -23,6 +24,7 @@ public final class PostgresConnectorType implements ConnectorType {
     static final String SLOT = "slot";
 
     private static final String ADDRESS = "postgres";
+    private static final String KEEP = "keep";
     private static final String PASSWORD = "password";
 
     @Override
@@ -50,20 +52,37 @@ public final class PostgresConnectorType implements ConnectorType {
     }
 
     @Override
-    public Value.Struct reconfigure(Value.Struct stored, Value.Struct changes) {
-        new Fields(changes).allowOnly(ADDRESS, PASSWORD, "ca");
-        if (changes.indexOf(PASSWORD) < 0 && !changes.isEmpty() && new Fields(stored).has(PASSWORD)) {
-            throw Fields.invalid("a new address or CA needs the \"password\" again, which would be sent there");
-        }
+    public Value.Struct reconfigure(Value.Struct stored, Value.Struct changes, OpenDatabase database) {
+        Fields request = new Fields(changes);
+        request.allowOnly("name", ADDRESS, PASSWORD, "ca", "tables", "readOnly", "counters", "retentionBytes", KEEP);
         Value.Struct changed = stored;
-        for (String name : Values.names(changes)) {
+        if (changes.get("tables") instanceof Value.Struct) {
+            // The options of the tables say all that the two lists could.
+            changed = changed.with("readOnly", Value.MISSING).with("counters", Value.MISSING);
+        }
+        for (String name : Values.names(changes.with(KEEP, Value.MISSING))) {
             changed = changed.with(name, changes.get(name));
         }
-        ConnectorSettings settings = ConnectorSettings.parse(new Fields(changed));
-        if (changes.indexOf(ADDRESS) >= 0 || changes.indexOf("ca") >= 0) {
-            settings.requireVerifiable();
+        if (!changed.get("name").equals(stored.get("name"))) {
+            throw Fields.invalid("a connector keeps its name");
         }
-        return changed;
+        boolean isElsewhere = !changed.get(ADDRESS).equals(stored.get(ADDRESS))
+                || !Values.areSame(changed.get("ca"), stored.get("ca"));
+        if (isElsewhere && changes.indexOf(PASSWORD) < 0 && new Fields(stored).has(PASSWORD)) {
+            throw Fields.invalid("a new address or CA needs the \"password\" again, which would be sent there");
+        }
+        TableUpdate update =
+                new TableUpdate(TableChoice.parse(new Fields(stored)), ConnectorSettings.parse(new Fields(changed)));
+        if (isElsewhere) {
+            update.after().requireVerifiable();
+        }
+        Connector.Keep keep = Connector.Keep.of(request);
+        if (keep != null && update.changed().stream().allMatch(table -> update.earlier(table) != null)) {
+            throw Fields.invalid(
+                    "\"keep\" applies to the tables that an update adds, and this one adds none; to compare"
+                            + " the present tables, resync");
+        }
+        return update.applyTo(new TableRecords(changed), keep, database).configuration();
     }
 
     @Override
@@ -90,14 +109,17 @@ public final class PostgresConnectorType implements ConnectorType {
     }
 
     @Override
-    public void check(Fields configuration, OpenDatabase database) {
+    public void check(
+            @Nullable Fields before, Fields configuration, Connector.@Nullable Keep keep, OpenDatabase database) {
         ConnectorSettings settings = ConnectorSettings.parse(configuration);
-        if (settings.collections().contains(Connector.REJECTIONS)) {
-            throw Fields.invalid("the collection " + Connector.REJECTIONS + " is reserved");
+        TableUpdate update = new TableUpdate(before == null ? List.of() : TableChoice.parse(before), settings);
+        if (update.changed().isEmpty()) {
+            return;
         }
         try (Connection sql = settings.connect()) {
-            for (Table table : Catalog.check(sql, settings)) {
-                if (StoredDocuments.hasDocuments(database, table.collection())) {
+            for (Table table : Catalog.check(sql, settings.only(update.changed()))) {
+                boolean isNew = update.earlier(table.choice()) == null;
+                if (isNew && keep == null && StoredDocuments.hasDocuments(database, table.collection())) {
                     requireUploadable(sql, table);
                 }
             }
@@ -120,12 +142,13 @@ public final class PostgresConnectorType implements ConnectorType {
 
     private static void requireUploadable(Connection sql, Table table) throws SQLException {
         if (table.isReadOnly()) {
-            throw Fields.invalid(
-                    "the collection " + table.collection() + " must start empty, because its table is read-only");
+            throw Fields.invalid("the collection " + table.collection()
+                    + " must start empty, because its table is read-only; --keep postgres replaces its documents");
         }
         if (!Catalog.isEmpty(sql, table)) {
             throw Fields.invalid("the collection " + table.collection() + " has documents, and the table "
-                    + table.sqlName() + " has rows; one of them must start empty");
+                    + table.sqlName() + " has rows; one of them must start empty, unless you choose the side that"
+                    + " wins with --keep postgres or --keep ibid");
         }
     }
 

@@ -8,7 +8,7 @@ import io.ibid.postgres.wal.ChangeStream;
 import io.ibid.postgres.wal.WalMessage;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.List;
+import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -21,9 +21,6 @@ final class Puller implements AutoCloseable {
     private Checkpoint stored;
     private @Nullable Backfill backfill;
 
-    /** The last tables in which nothing was left to backfill. */
-    private Map<String, Table> completeTables = Map.of();
-
     // What the next commit will store.
     private PulledRows rows;
     private Settlement settlement = new Settlement();
@@ -31,6 +28,9 @@ final class Puller implements AutoCloseable {
     private long lsn;
     private long commitTimeMs;
     private boolean hasOwnPosition;
+
+    /** By collection, why its table must be read again. */
+    private final Map<String, String> gaps = new HashMap<>();
 
     private Puller(Session session, Connection sql, Checkpoint stored) {
         this.session = session;
@@ -54,11 +54,12 @@ final class Puller implements AutoCloseable {
             stored = Reconciler.copy(session, worker, stored);
         }
         Connection sql = worker.own(session.connect());
-        List<Table> tables = List.copyOf(session.reloadTables(sql).values());
+        session.reloadTables(sql);
         session.positions().takeOver(sql, stored);
         Connection replication = worker.own(session.settings().connectForReplication());
         // The worker aborts the connection, which ends the stream without waiting for PostgreSQL.
-        ChangeStream stream = ChangeStream.open(replication, session.settings(), session.slot(), stored.lsn(), tables);
+        ChangeStream stream = ChangeStream.open(
+                replication, session.settings(), session.slot(), stored.lsn(), session.followed(), sql);
         session.onStreaming(stored);
         session.positions().heartbeat(sql);
         try (Puller puller = new Puller(session, sql, stored)) {
@@ -72,7 +73,7 @@ final class Puller implements AutoCloseable {
 
     /** Waits for a transaction, and stores it together with those that have arrived behind it. */
     private void pullBatch(ChangeStream stream) throws SQLException, InterruptedException {
-        while (rows.count() == 0 && !hasOwnPosition) {
+        while (rows.count() == 0 && !hasOwnPosition && gaps.isEmpty()) {
             readTransaction(stream, stream.read());
         }
         while (!rows.isFull() && !confirmed.isAfter(stored.confirmed())) {
@@ -89,28 +90,30 @@ final class Puller implements AutoCloseable {
 
     private void advanceBackfill() throws SQLException, InterruptedException {
         Backfill running = backfill;
-        if (running != null && running.isPageDue(stored.lsn())) {
-            if (running.hasRows()) {
-                stored = store.commit(stored, stored, running.writing(unconfirmed));
+        if (running != null && !running.isOutdated()) {
+            stored = running.advance(stored);
+            session.onStreaming(stored);
+            if (!running.isComplete()) {
+                return;
             }
-            backfill = running.advance() ? running : null;
         }
-        Map<String, Table> tables = session.tables();
-        if (backfill == null && !tables.equals(completeTables)) {
-            backfill = Backfill.start(session, sql, tables);
-            completeTables = backfill == null ? tables : completeTables;
-        }
+        backfill = Backfill.start(session, sql, unconfirmed);
     }
 
     private void readTransaction(ChangeStream stream, WalMessage first) throws SQLException {
         Confirmation confirmation = null;
+        long xid = 0;
         for (WalMessage message = first; ; message = stream.read()) {
             switch (message) {
-                case WalMessage.Begin begin -> commitTimeMs = begin.commitTimeMs();
+                case WalMessage.Begin begin -> {
+                    commitTimeMs = begin.commitTimeMs();
+                    xid = begin.xid();
+                }
+                case WalMessage.Gap(String collection, String reason) -> gaps.put(collection, reason);
                 case WalMessage.Row(Table table, RowImage image) -> {
                     rows.add(table, image);
                     if (backfill != null) {
-                        backfill.onStreamed(table, image);
+                        backfill.onStreamed(table, image, xid);
                     }
                     if (confirmation != null) {
                         confirmation.onRow(table, image);
@@ -152,6 +155,12 @@ final class Puller implements AutoCloseable {
 
     private void commit() throws InterruptedException {
         session.requireAllowed();
+        // Before the checkpoint, after which the stream never shows these gaps again.
+        for (Map.Entry<String, String> gap : gaps.entrySet()) {
+            Reread reread = Reread.whole(gap.getValue());
+            store.configuration().updateTables(records -> records.withReread(gap.getKey(), reread));
+        }
+        gaps.clear();
         unconfirmed.confirm(confirmed, settlement);
         unconfirmed.catchUp(session.tables());
         PulledRows pulled = rows;

@@ -7,17 +7,13 @@ import io.ibid.core.store.image.ConnectorEvent;
 import io.ibid.core.store.image.FeedEvent;
 import io.ibid.core.store.image.Outbox;
 import io.ibid.core.threshold.StoreThreshold;
-import io.ibid.postgres.table.Catalog;
 import io.ibid.postgres.table.Sql;
 import io.ibid.postgres.table.Table;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -178,14 +174,14 @@ final class Pusher {
     private long push(Checkpoint from, List<ConnectorEvent> events, WaitGate gate)
             throws SQLException, InterruptedException {
         List<PendingChange> changes = changes(from, events, gate, session.tables());
-        if (changesAddedColumn(changes)) {
-            changes = changes(from, events, gate, session.reloadTables(sql));
-        }
         changes = Repeats.remove(changes, session.ledger().findPushed(sql, changes));
         changes = collisions.mark(sql, changes, feed.lastSequence());
         // The events are converted before the transaction, which must not be idle for long.
-        PushBatch batch = new PushBatch(
-                sql, gate.combine(changes), session.store().configuration().resyncedMs());
+        List<PendingChange> attempted = new ArrayList<>(gate.combine(changes));
+        Map<PendingChange, Refusal> stale = session.staleWrites().find(sql, attempted);
+        attempted.removeIf(stale::containsKey);
+        PushBatch batch =
+                new PushBatch(sql, attempted, session.store().configuration().resyncedMs());
         sql.setAutoCommit(false);
         if (events.size() == 1 && contendedAttempts > 0) {
             // A single event locks no other event's row, so it may keep its place in the lock queue of its own row.
@@ -194,6 +190,7 @@ final class Pusher {
         long end = from.confirmed().sequence() + events.size();
         if (session.positions().advance(sql, from, end)) {
             Map<PendingChange, Refusal> refusals = batch.apply();
+            refusals.putAll(stale);
             boolean mayNeedLaterRows = refusals.values().stream().anyMatch(Refusal::mayDependOnOtherRows)
                     || (refusals.containsValue(Refusal.NO_ROW)
                             && from.confirmed().sequence() < from.copyEnd());
@@ -202,7 +199,11 @@ final class Pusher {
                 sql.rollback();
                 return pushWhole(from, large, gate);
             }
-            if (gate.mustRepeat(refusals, changes)) {
+            if (isOutdated(changes.stream()
+                            .map(each -> each.change().table())
+                            .distinct()
+                            .toList())
+                    || gate.mustRepeat(refusals, changes)) {
                 end = from.confirmed().sequence();
                 sql.rollback();
             } else {
@@ -229,7 +230,9 @@ final class Pusher {
             TableLocks.acquireUnlessHeld(sql, large.writtenTables(), othersMs);
         }
         long end = from.confirmed().sequence();
-        if (session.positions().advance(sql, from, large.end()) && large.apply(sql)) {
+        if (session.positions().advance(sql, from, large.end())
+                && large.apply(sql)
+                && !isOutdated(large.writtenTables())) {
             commit(gate, large.end() - end);
             end = large.end();
         } else {
@@ -239,28 +242,20 @@ final class Pusher {
         return end;
     }
 
+    /** If a migration has overtaken the open transaction, this rolls it back, and reads the catalog. */
+    private boolean isOutdated(List<Table> written) throws SQLException {
+        if (session.followed().areCurrent(sql, written)) {
+            return false;
+        }
+        sql.rollback();
+        session.reloadTables(sql);
+        return true;
+    }
+
     private void commit(WaitGate gate, long events) throws SQLException {
         gate.finish(sql);
         sql.commit();
         session.activity().onPushed(events - gate.heldEvents());
-    }
-
-    /** Costs one query for each table with a changed field that has no known column, unlike a reload of the catalog. */
-    private boolean changesAddedColumn(List<PendingChange> changes) throws SQLException {
-        Map<Table, Set<String>> otherFields = new HashMap<>();
-        for (PendingChange pending : changes) {
-            RowChange change = pending.change();
-            change.changedOtherFields()
-                    .forEach(field -> otherFields
-                            .computeIfAbsent(change.table(), any -> new HashSet<>())
-                            .add(field));
-        }
-        for (Map.Entry<Table, Set<String>> entry : otherFields.entrySet()) {
-            if (Catalog.columnNames(sql, entry.getKey()).stream().anyMatch(entry.getValue()::contains)) {
-                return true;
-            }
-        }
-        return false;
     }
 
     private static List<PendingChange> changes(

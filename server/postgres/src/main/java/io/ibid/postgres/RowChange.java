@@ -7,7 +7,6 @@ import io.ibid.postgres.table.Table;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,7 +21,7 @@ record RowChange(Table table, ConnectorEvent event) {
                 || event.after() == null
                 || isCollision()
                 || forbiddenColumn() != null
-                || table.columns().stream().anyMatch(column -> isChanged(column.name()));
+                || table.columns().stream().anyMatch(column -> isChanged(field(column)));
     }
 
     boolean isInsert() {
@@ -45,7 +44,7 @@ record RowChange(Table table, ConnectorEvent event) {
             return null;
         }
         for (Column column : table.readOnlyColumns()) {
-            if (isChanged(column.name())) {
+            if (isChanged(field(column))) {
                 return column.name();
             }
         }
@@ -62,23 +61,13 @@ record RowChange(Table table, ConnectorEvent event) {
         return event.origin() == ConnectorEvent.Origin.LOSS;
     }
 
-    /** Returns the changed fields without a column, which may have been added since the catalog was read. */
-    Stream<String> changedOtherFields() {
-        return Stream.of(orEmpty(event.before()), orEmpty(event.after()))
-                .flatMap(document -> Values.names(document).stream())
-                .filter(name -> !name.equals(Values.ID)
-                        && table.column(name) == null
-                        && !table.omitted().contains(name)
-                        && isChanged(name));
-    }
-
     /** Returns the columns that an insert gives or an update changes. Generated and read-only ones are never written. */
     List<Column> writtenColumns() {
         return table.columns().stream()
                 .filter(column -> !column.isGenerated() && !column.isReadOnly())
                 .filter(column -> event.before() == null
                         ? !(newValue(column) instanceof Value.Missing)
-                        : isChanged(column.name()))
+                        : isChanged(field(column)))
                 .toList();
     }
 
@@ -87,12 +76,27 @@ record RowChange(Table table, ConnectorEvent event) {
                 orEmpty(event.before()).get(field), orEmpty(event.after()).get(field));
     }
 
+    /**
+     * Returns the field that stands for a column: its own, or an earlier name if the event writes only that. Removing
+     * such a field beside the new one only tidies the document.
+     */
+    private String field(Column column) {
+        Value.Struct after = orEmpty(event.after());
+        for (String former : table.formerNames(column)) {
+            boolean isTidying = after.indexOf(former) < 0 && after.indexOf(column.name()) >= 0;
+            if (isChanged(former) && !isTidying && !isChanged(column.name())) {
+                return former;
+            }
+        }
+        return column.name();
+    }
+
     Value oldValue(Column column) {
-        return orEmpty(event.before()).get(column.name());
+        return orEmpty(event.before()).get(field(column));
     }
 
     Value newValue(Column column) {
-        return orEmpty(event.after()).get(column.name());
+        return orEmpty(event.after()).get(field(column));
     }
 
     /** Returns the columns of which an update writes only some members, so that the result depends on the row. */
@@ -112,7 +116,7 @@ record RowChange(Table table, ConnectorEvent event) {
     private Patch assignment(Column column) {
         Value.Struct before = event.before();
         Value value = Values.orNull(newValue(column));
-        return before == null ? new Patch.Assign(value) : Patch.between(before.get(column.name()), value);
+        return before == null ? new Patch.Assign(value) : Patch.between(oldValue(column), value);
     }
 
     /** Returns what an update adds to a counter, or null if it sets the column. */
@@ -122,7 +126,7 @@ record RowChange(Table table, ConnectorEvent event) {
         if (before == null || !column.isCounter()) {
             return null;
         }
-        Value old = before.get(column.name());
+        Value old = oldValue(column);
         return Values.difference(Values.isNull(old) ? Value.of(0) : old, newValue(column));
     }
 
@@ -161,7 +165,7 @@ record RowChange(Table table, ConnectorEvent event) {
         }
         Value.Struct.Builder changed = Value.Struct.builder();
         table.columns().stream()
-                .filter(column -> isChanged(column.name()))
+                .filter(column -> isChanged(field(column)))
                 .forEach(column -> changed.put(column.name(), Values.orNull(newValue(column))));
         return changed.build();
     }

@@ -2,28 +2,28 @@ package io.ibid.postgres;
 
 import static io.ibid.postgres.ConnectorThreshold.CONNECTOR_PATIENCE_MS;
 
-import io.ibid.core.value.Value;
-import io.ibid.postgres.table.Catalog;
 import io.ibid.postgres.table.ConnectorSettings;
 import io.ibid.postgres.table.Halt;
 import io.ibid.postgres.table.Table;
-import io.ibid.postgres.table.TableShape;
 import io.ibid.server.feed.Connector;
 import io.ibid.server.http.Fields;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A connector from its start to its stop: its three workers, and the state that they share. Thread-safe. */
+/** A connector from its start to its stop: its workers, and the state that they share. Thread-safe. */
 final class Session {
     private static final Logger LOG = LoggerFactory.getLogger(Session.class);
     private static final Duration STOP_WAIT = Duration.ofSeconds(3);
@@ -37,8 +37,9 @@ final class Session {
     private final Worker pull;
     private final Worker push;
     private final List<Worker> workers;
-    private volatile Map<String, Table> tables = Map.of();
-    private volatile Map<String, Connector.Problem> pauses = Map.of();
+    private final Worker watch;
+    private final FollowedTables followed;
+    private final StaleWrites staleWrites;
     private volatile Connector.@Nullable Problem halt;
 
     /** The last checkpoint of the pull; null until the stream has opened. Guarded by this object's monitor. */
@@ -55,7 +56,10 @@ final class Session {
         String prefix = "ibid-" + store.database().databaseId() + "-connector-" + settings.name() + "-";
         this.pull = new Worker(this, prefix, "pull", Puller::run);
         this.push = new Worker(this, prefix, "push", Pusher::run);
-        this.workers = List.of(pull, push, new Worker(this, prefix, "monitor", SlotMonitor::run));
+        this.watch = new Worker(this, prefix, "watch", FollowedTables::watch);
+        this.followed = new FollowedTables(settings, store.configuration());
+        this.staleWrites = new StaleWrites(store.configuration());
+        this.workers = List.of(pull, push, watch, new Worker(this, prefix, "monitor", SlotMonitor::run));
     }
 
     ConnectorStore store() {
@@ -96,31 +100,33 @@ final class Session {
         return settings.connect();
     }
 
-    /** Returns the tables by collection, as the catalog last showed them. */
-    Map<String, Table> tables() {
-        return tables;
+    /** Only the push may use the result. */
+    StaleWrites staleWrites() {
+        return staleWrites;
     }
 
-    /** Returns the collections whose writes must wait. {@link #tables} may lack them. */
+    FollowedTables followed() {
+        return followed;
+    }
+
+    /** Returns the tables that are not paused, by collection, as the catalog last showed them. */
+    Map<String, Table> tables() {
+        return followed.current();
+    }
+
+    /** Returns the collections whose writes must wait. {@link #tables} lacks them. */
     Set<String> pausedCollections() {
-        return pauses.keySet();
+        return pauses().keySet();
     }
 
     /** Returns why each of the {@link #pausedCollections} is paused. */
     Map<String, Connector.Problem> pauses() {
-        return pauses;
+        return followed.pauses();
     }
 
-    /** Reads the catalog, and halts the connector if a table has changed in a way that needs a resync. */
+    /** Reads what has changed in the catalog, and returns the {@link #tables}. */
     Map<String, Table> reloadTables(Connection sql) throws SQLException {
-        Value.Struct shapes =
-                store.configuration().shapes(); // first, because a backfill may store newer ones at any time
-        List<Table> read = Catalog.read(sql, settings);
-        read.forEach(table -> new TableShape(table).requireShape(shapes.get(table.collection())));
-        Map<String, Table> byCollection =
-                read.stream().collect(Collectors.toUnmodifiableMap(Table::collection, table -> table));
-        tables = byCollection;
-        return byCollection;
+        return followed.reload(sql);
     }
 
     // ---- from the pull to the push
@@ -174,6 +180,7 @@ final class Session {
         LOG.error("Halting {}: {}. {}", this, error, remedy);
         pull.requestStop();
         push.requestStop();
+        watch.requestStop();
     }
 
     boolean isHalted() {
@@ -205,8 +212,22 @@ final class Session {
                 return activity.progress(Connector.State.FAILING, problem, rejections);
             }
         }
-        boolean isCopying = stored == null || stored.copy() != null;
+        // The rereads come first: a table that pauses gets one before its pause is shown, and keeps it afterwards.
+        Set<String> unread = store.configuration().tables().rereads().keySet();
+        Map<String, Connector.Problem> pauses = new TreeMap<>(pauses());
+        boolean isCopying =
+                stored == null || stored.copy() != null || !pauses.keySet().containsAll(unread);
+        if (!isCopying && !pauses.isEmpty()) {
+            return activity.progress(Connector.State.PAUSED, combined(pauses.values()), rejections);
+        }
         return activity.progress(isCopying ? Connector.State.COPYING : Connector.State.STREAMING, null, rejections);
+    }
+
+    private static Connector.Problem combined(Collection<Connector.Problem> problems) {
+        return new Connector.Problem(
+                problems.stream().map(Connector.Problem::error).collect(Collectors.joining("; ")),
+                problems.stream().map(Connector.Problem::remedy).distinct().collect(Collectors.joining(" ")),
+                Collections.min(problems.stream().map(Connector.Problem::since).toList()));
     }
 
     @Override

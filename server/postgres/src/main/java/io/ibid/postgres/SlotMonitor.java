@@ -47,8 +47,7 @@ final class SlotMonitor {
                         session);
             }
             if (session.isStreaming()) {
-                session.reloadTables(sql);
-                session.positions().heartbeat(sql); // also wakes the pull, which starts a backfill if one is due
+                session.positions().heartbeat(sql);
                 if (hasChores) {
                     session.positions().removeOldRejections(sql);
                     session.ledger().removeExpired(sql);

@@ -5,18 +5,15 @@ import io.ibid.core.store.decision.FeedWork;
 import io.ibid.core.store.image.FeedDefinition;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.feed.FeedStore;
-import io.ibid.postgres.table.Table;
-import io.ibid.postgres.table.TableShape;
 import io.ibid.server.http.Fields;
-import java.util.List;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
 
 /** A connector's settings in the definition of its feed, with what it has learned about PostgreSQL. Thread-safe. */
 final class StoredConfiguration {
-    private static final String SHAPES = "shapes";
     private static final String HAS_LEDGER = "hasLedger";
     private static final String RESYNCED_MS = "resyncedMs";
+    private static final long RESYNCED_PRECISION_MS = 1_000;
 
     /** The part of the feed's retention that is added for the events of copies. */
     private static final String EXTRA_RETENTION = "extraRetentionBytes";
@@ -30,35 +27,25 @@ final class StoredConfiguration {
     }
 
     Fields fields() {
+        return new Fields(sink());
+    }
+
+    private Value.Struct sink() {
         FeedDefinition stored = feeds.feeds().definitions().get(feed);
-        return new Fields(
-                Objects.requireNonNull(stored, "the connector is deleted").sink());
+        return Objects.requireNonNull(stored, "the connector is deleted").sink();
     }
 
-    /** Returns the shape that each table had at the last copy or backfill, by collection. */
-    Value.Struct shapes() {
-        return fields().object(SHAPES);
+    TableRecords tables() {
+        return new TableRecords(sink());
     }
 
-    boolean hasShapes(List<Table> tables) {
-        return fields().get(SHAPES).equals(shapesOf(tables));
-    }
-
-    void storeShapes(List<Table> tables) throws InterruptedException {
-        store(SHAPES, shapesOf(tables));
-    }
-
-    private static Value shapesOf(List<Table> tables) {
-        Value.Struct.Builder shapes = Value.Struct.builder();
-        tables.forEach(table -> shapes.put(table.collection(), new TableShape(table).shape()));
-        return shapes.build();
-    }
-
-    void extendShape(Table table) throws InterruptedException {
-        Value.Struct shapes = shapes();
-        store(
-                SHAPES,
-                shapes.with(table.collection(), new TableShape(table).shapeExtending(shapes.get(table.collection()))));
+    /** Stores nothing unless the records change. */
+    void updateTables(UnaryOperator<TableRecords> change) throws InterruptedException {
+        TableRecords present = tables();
+        if (!change.apply(present).equals(present)) {
+            update(stored -> stored.withSink(
+                    change.apply(new TableRecords(stored.sink())).configuration()));
+        }
     }
 
     /** Whether pushes are recorded in the {@link Ledger}. In a restored store, this holds since the backup. */
@@ -72,13 +59,20 @@ final class StoredConfiguration {
         }
     }
 
-    /** Returns a time after all writes of the last resync that kept PostgreSQL, or -1 if there was none. */
+    /** Returns a time after all writes of the last resync or backfill that kept PostgreSQL, or -1 if there was none. */
     long resyncedMs() {
         return fields().get(RESYNCED_MS) instanceof Value.Int(long ms) ? ms : -1;
     }
 
-    void storeResyncedMs(long ms) throws InterruptedException {
-        store(RESYNCED_MS, Value.of(ms));
+    /**
+     * Records that documents are being rewritten with old values, which may beat offline writes that were in fact made
+     * later.
+     */
+    void listLosses() throws InterruptedException {
+        long ms = ConnectorStore.latestClockMs();
+        if (ms - resyncedMs() > RESYNCED_PRECISION_MS) {
+            store(RESYNCED_MS, Value.of(ms));
+        }
     }
 
     /** Adds capacity for the events of a copy, which would otherwise make the next write overflow the feed. */

@@ -324,7 +324,7 @@ class ConnectorTest extends ConnectorFixture {
             Wait.until(() -> !sql("SELECT 1 FROM pg_replication_slots WHERE confirmed_flush_lsn > '" + written + "'")
                     .isEmpty());
 
-            sql("TRUNCATE stock");
+            sql("TRUNCATE ibid.positions, stock");
             awaitState(Connector.State.HALTED);
             sql(writeLog);
             Wait.until(() -> progress().retainedWalBytes() > 100_000);
@@ -407,8 +407,10 @@ class ConnectorTest extends ConnectorFixture {
             awaitDocuments("SELECT sum(v) AS v, sum(tax) AS tax FROM lines", "{'v':300,'tax':3486}");
             assertThat(progress().rejections()).isZero();
 
+            waiting().untilValue(() -> sql("SELECT sum(tax) FROM lines"), List.of("3486")::equals);
+
             sql("TRUNCATE south");
-            awaitState(Connector.State.HALTED);
+            awaitDocuments("SELECT count(*) AS n FROM lines", "{'n':100}");
         }
     }
 
@@ -712,7 +714,7 @@ class ConnectorTest extends ConnectorFixture {
         connectors.close();
         dql("EVICT FROM stock WHERE _id = 1");
         dql("DELETE FROM stock WHERE _id = 2");
-        sql("TRUNCATE stock; INSERT INTO stock VALUES (1, 5), (2, 6), (3, 7)");
+        sql("TRUNCATE ibid.positions, stock; INSERT INTO stock VALUES (1, 5), (2, 6), (3, 7)");
         connectors = new Connectors(database, () -> allowed);
         awaitState(Connector.State.HALTED);
         connectors.resync("shop", Connector.Keep.IBID);

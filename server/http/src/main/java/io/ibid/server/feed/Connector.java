@@ -1,5 +1,6 @@
 package io.ibid.server.feed;
 
+import io.ibid.server.http.Fields;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
@@ -15,19 +16,33 @@ public interface Connector {
     String RETRIES = "connector_retries";
 
     enum State {
-        /** The first copy or a resync is running. */
+        /** The first copy or a resync is running, or a table is being read again while the others stream. */
         COPYING,
         STREAMING,
         /** The connector retries by itself. */
         FAILING,
         /** The connector waits for a resync. */
-        HALTED
+        HALTED,
+        /** Some tables cannot be followed, and resume by themselves once that is possible. The others stream. */
+        PAUSED
     }
 
     /** The side whose values win in a resync. */
     enum Keep {
         POSTGRES,
-        IBID
+        IBID;
+
+        /** Returns the side that a request names in its field {@code keep}, or null if it has none. */
+        public static @Nullable Keep of(Fields request) {
+            if (!request.has("keep")) {
+                return null;
+            }
+            return switch (request.text("keep")) {
+                case "postgres" -> POSTGRES;
+                case "ibid" -> IBID;
+                default -> throw Fields.invalid("\"keep\" must be postgres or ibid");
+            };
+        }
     }
 
     record Problem(String error, String remedy, Instant since) {}

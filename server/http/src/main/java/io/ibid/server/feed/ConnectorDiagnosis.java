@@ -47,10 +47,14 @@ final class ConnectorDiagnosis {
                     showsErrors ? problem.error() : null));
         } else if (problem != null) {
             boolean isHalted = progress.state() == Connector.State.HALTED;
+            String predicate = switch (progress.state()) {
+                case HALTED -> " has halted.";
+                case PAUSED -> " has paused a table, which resumes by itself once the cause is removed.";
+                default -> " fails, and retries by itself.";
+            };
             findings.add(new Finding(
                     isHalted ? Cause.CONNECTOR_HALTED : Cause.CONNECTOR_FAILING,
-                    subject + (isHalted ? " has halted." : " fails, and retries by itself.")
-                            + " Changes that wait for PostgreSQL: " + connector.pendingEvents() + ".",
+                    subject + predicate + " Changes that wait for PostgreSQL: " + connector.pendingEvents() + ".",
                     null,
                     connector.name(),
                     null,

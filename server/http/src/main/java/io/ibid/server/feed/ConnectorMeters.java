@@ -18,7 +18,8 @@ public final class ConnectorMeters implements AutoCloseable {
     private static final List<Measure> GAUGES = List.of(
             new Measure("halted", "1 if the connector waits for a resync.", is(Connector.State.HALTED)),
             new Measure("failing", "1 if the connector fails, and retries.", is(Connector.State.FAILING)),
-            new Measure("copying", "1 during the first copy and a resync.", is(Connector.State.COPYING)),
+            new Measure("paused", "1 if the connector cannot follow a table.", is(Connector.State.PAUSED)),
+            new Measure("copying", "1 while the connector reads whole tables.", is(Connector.State.COPYING)),
             new Measure("pending.events", "Changes that PostgreSQL has not confirmed.", status ->
                     (double) status.pendingEvents()),
             new Measure("pending.bytes", "Size of those changes.", status -> (double) status.pendingBytes()),

@@ -18,17 +18,19 @@ public interface ConnectorType extends DestinationType {
                 .orElse(null);
     }
 
-    /** As {@link #configure}, for a change of the address or the credentials. */
-    Value.Struct reconfigure(Value.Struct stored, Value.Struct changes);
+    /** As {@link #configure}, for a change. The result records which tables must be read. */
+    Value.Struct reconfigure(Value.Struct stored, Value.Struct changes, OpenDatabase database);
 
     List<String> collections(Fields configuration);
 
     /**
-     * Contacts the other database, and checks that a new connector can work.
+     * Contacts the other database, and checks that the tables which are new or have new options can work.
      *
+     * @param before null for a new connector
+     * @param keep null unless the user has chosen the side that wins if both have data
      * @throws io.ibid.core.error.IbidException {@code validation/invalid}, with the cause and its remedy
      */
-    void check(Fields configuration, OpenDatabase database);
+    void check(@Nullable Fields before, Fields configuration, Connector.@Nullable Keep keep, OpenDatabase database);
 
     /** Contacts the other database, and returns what may go wrong although the check has passed. */
     List<String> warnings(Fields configuration);

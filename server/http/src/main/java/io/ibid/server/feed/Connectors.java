@@ -126,26 +126,31 @@ public final class Connectors implements AutoCloseable {
             throw Fields.invalid("this program lacks the module ibid-postgres");
         }
         Fields fields = new Fields(request);
-        Value.Struct configured = type.configure(fields, role);
+        Connector.Keep keep = Connector.Keep.of(fields);
+        Value.Struct configured = type.configure(new Fields(request.with("keep", Value.MISSING)), role);
         String name = fields.text("name");
         List<String> collections = type.collections(new Fields(configured));
         FeedDefinition definition = new FeedDefinition(
                 PREFIX + name,
                 new FeedDefinition.Source(collections),
-                fields.number(
-                        "retentionBytes",
-                        FeedsHandler.RETENTION_BYTES_MIN,
-                        RETENTION_BYTES_MAX,
-                        FeedsHandler.RETENTION_BYTES_DEFAULT),
+                retentionBytes(request),
                 System.currentTimeMillis(),
                 SinkSecrets.withOwners(type, configured, Value.Struct.EMPTY, request, role));
         requireAllowed(type, configured);
         return change(() -> {
+            if (byName.containsKey(name)) {
+                throw Failure.conflict("cannot create the connector " + name + ": it exists already")
+                        .rejection();
+            }
             requireUnused(name, collections);
-            type.check(new Fields(configured), database);
+            type.check(null, new Fields(configured), keep, database);
             Running running = open(name, database.feeds().create(definition, false), type);
             try {
-                running.connector.requestFirstCopy();
+                if (keep == null) {
+                    running.connector.requestFirstCopy();
+                } else {
+                    running.connector.requestResync(keep);
+                }
             } finally {
                 start(running);
                 listeners.forEach(Runnable::run);
@@ -154,26 +159,37 @@ public final class Connectors implements AutoCloseable {
         });
     }
 
+    private static long retentionBytes(Value.Struct configuration) {
+        return new Fields(configuration)
+                .number(
+                        "retentionBytes",
+                        FeedsHandler.RETENTION_BYTES_MIN,
+                        RETENTION_BYTES_MAX,
+                        FeedsHandler.RETENTION_BYTES_DEFAULT);
+    }
+
     private void requireUnused(String name, List<String> collections) {
-        if (byName.containsKey(name)) {
-            throw Failure.conflict("cannot create the connector " + name + ": it exists already")
-                    .rejection();
-        }
         for (Running other : byName.values()) {
             FeedDefinition.Source source = definition(other.name, other.feed).source();
             for (String collection : collections) {
-                if (source.covers(collection)) {
+                if (!other.name.equals(name) && source.covers(collection)) {
                     throw Fields.invalid("the collection " + collection + " belongs to the connector " + other.name);
                 }
             }
         }
     }
 
-    /** Changes the address or the credentials. */
+    /** Changes the address, the credentials, the retention or the tables. Only the tables concerned are read. */
     public ConnectorStatus update(String name, Value.Struct request, Role role) throws InterruptedException {
         return change(() -> {
             Running running = get(name);
-            updated(running, request, role); // an invalid request must not interrupt the connector
+            // An invalid request must not interrupt the connector.
+            Fields changed =
+                    new Fields(SinkSecrets.plain(updated(running, request, role).sink()));
+            requireUnused(name, running.type.collections(changed));
+            Fields before =
+                    new Fields(SinkSecrets.plain(definition(name, running.feed).sink()));
+            running.type.check(before, changed, Connector.Keep.of(new Fields(request)), database);
             return whileStopped(running, () -> database.feeds().update(running.feed, updated(running, request, role)));
         });
     }
@@ -181,9 +197,14 @@ public final class Connectors implements AutoCloseable {
     private FeedDefinition updated(Running running, Value.Struct request, Role role) {
         FeedDefinition before = definition(running.name, running.feed);
         SinkSecrets.requireComplete(before.sink(), request);
-        Value.Struct configured = running.type.reconfigure(SinkSecrets.plain(before.sink()), request);
+        Value.Struct configured = running.type.reconfigure(SinkSecrets.plain(before.sink()), request, database);
         requireAllowed(running.type, configured);
-        return before.withSink(SinkSecrets.withOwners(running.type, configured, before.sink(), request, role));
+        return new FeedDefinition(
+                before.name(),
+                new FeedDefinition.Source(running.type.collections(new Fields(configured))),
+                before.retentionBytes() - retentionBytes(before.sink()) + retentionBytes(configured),
+                before.createdMs(),
+                SinkSecrets.withOwners(running.type, configured, before.sink(), request, role));
     }
 
     /** Starts to compare all rows with their documents. */

@@ -83,11 +83,11 @@ public final class ConnectorsHandler {
     private static Connector.Keep keep(Value.Struct body) {
         Fields request = new Fields(body);
         request.allowOnly("keep");
-        return switch (request.text("keep")) {
-            case "postgres" -> Connector.Keep.POSTGRES;
-            case "ibid" -> Connector.Keep.IBID;
-            default -> throw Fields.invalid("\"keep\" must be postgres or ibid");
-        };
+        Connector.Keep keep = Connector.Keep.of(request);
+        if (keep == null) {
+            throw Fields.invalid("\"keep\" must be postgres or ibid");
+        }
+        return keep;
     }
 
     public void delete(Exchange exchange) throws InterruptedException {

@@ -777,7 +777,10 @@ paths:
     post:
       operationId: updateConnectorConnection
       tags: [connectors]
-      summary: Change the address, the password or the CA of a connector
+      summary: Change the address, the credentials, the retention or the tables of a connector
+      description: >-
+        Each given field replaces the stored one, and `tables` with options also replaces `readOnly` and `counters`. Only the tables that are new or
+        have new options are read. A removed table keeps its documents, and its waiting writes become rejections. A new address or CA needs the password.
       x-role: admin
       parameters: &connectorName [&connectorInPath {name: name, in: path, required: true, schema: {type: string}, example: shop}]
       requestBody:
@@ -1745,20 +1748,19 @@ components:
         postgres: {type: string, description: '`postgresql://USER@HOST[:PORT]/DATABASE[?sslmode=MODE]`, without the password.'}
         password: {type: string, description: No response shows it.}
         ca: {type: string, description: 'The CA to trust, as PEM.'}
+        name: {type: string, pattern: '^[a-z][a-z0-9_]{0,39}$'}
+        readOnly: &tableNames {type: array, items: {type: string}, description: Tables that devices only read. They need not be in `tables`.}
+        tables:
+          description: A list in which each is `TABLE` or `SCHEMA.TABLE`, or an object with the options of each such table.
+          oneOf: [{type: array, items: {type: string}}, &tableOptions {type: object, description: 'The options of each table by its name, as in the file of `connectors create --config`.'}]
+        keep: {type: string, enum: [postgres, ibid], description: The side that wins where a new table has rows and its collection has documents.}
+        counters: {<<: *tableNames, description: 'Integer columns whose concurrent changes add up, as `TABLE.COLUMN`.'}
+        retentionBytes: {<<: *int64, description: How much may wait for PostgreSQL before the connector halts. The default is 1 GiB.}
     ConnectorRequest:
       type: object
       required: [name, postgres]
       additionalProperties: false
-      properties:
-        <<: *connectorConnection
-        name: {type: string, pattern: '^[a-z][a-z0-9_]{0,39}$'}
-        tables:
-          oneOf:
-            - &tableNames {type: array, items: {type: string}, description: Each is `TABLE` or `SCHEMA.TABLE`.}
-            - &tableOptions {type: object, description: 'The options of each table by its name, as in the file of `connectors create --config`.'}
-        readOnly: {<<: *tableNames, description: Tables that devices only read. They need not be in `tables`.}
-        counters: {<<: *tableNames, description: 'Integer columns whose concurrent changes add up, as `TABLE.COLUMN`.'}
-        retentionBytes: {<<: *int64, description: How much may wait for PostgreSQL before the connector halts. The default is 1 GiB.}
+      properties: *connectorConnection
     Connector:
       type: object
       required: [name, postgres, tables, readOnly, counters, createdAt, state, error, remedy, failingSince, pendingEvents, pushLagSeconds, pullLagSeconds, rejections]
@@ -1774,7 +1776,7 @@ components:
         slot: {type: string, description: Its replication slot in PostgreSQL.}
         retentionBytes: *int64
         createdAt: *time
-        state: {type: string, enum: [copying, streaming, failing, halted], description: 'A failing connector retries, and a halted one waits for a resync.'}
+        state: {type: string, enum: [copying, streaming, failing, halted, paused], description: 'A failing connector retries, and a halted one waits for a resync. A paused one cannot follow some tables, and streams the others.'}
         error: {type: string, nullable: true}
         remedy: {type: string, nullable: true}
         failingSince: {<<: *time, nullable: true}

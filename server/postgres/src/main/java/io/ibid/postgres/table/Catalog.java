@@ -4,6 +4,8 @@ import io.ibid.server.http.Fields;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,10 +33,6 @@ public final class Catalog {
     private static final String PARTITION_CONSTRAINTS = """
             SELECT coalesce(pg_catalog.pg_get_partition_constraintdef(oid), 'true') FROM pg_catalog.pg_class
             WHERE relispartition AND relfilenode = ANY (?::text[]::oid[])""";
-
-    private static final String COLUMN_NAMES = """
-            SELECT attname FROM pg_catalog.pg_attribute
-            WHERE attrelid = pg_catalog.to_regclass(?) AND attnum > 0 AND NOT attisdropped""";
 
     private Catalog() {}
 
@@ -64,11 +62,17 @@ public final class Catalog {
     public static List<Table> read(Connection connection, ConnectorSettings settings) throws SQLException {
         requirePublication(connection, settings);
         TableDefinitions definitions = new TableDefinitions(connection, settings);
-        SequencedMap<Long, Table> unplaced = new LinkedHashMap<>();
+        List<Table> tables = new ArrayList<>();
         for (TableChoice choice : settings.tables()) {
-            Table table = definitions.read(choice);
-            unplaced.put(table.oid(), table);
+            tables.add(definitions.read(choice));
         }
+        return parentsFirst(connection, tables);
+    }
+
+    /** Sorts tables so that each comes after those to which it refers, and otherwise by name. */
+    public static List<Table> parentsFirst(Connection connection, Collection<Table> tables) throws SQLException {
+        SequencedMap<Long, Table> unplaced = new LinkedHashMap<>();
+        tables.stream().sorted(Comparator.comparing(Table::sqlName)).forEach(table -> unplaced.put(table.oid(), table));
         List<Table> ordered = new ArrayList<>();
         while (!unplaced.isEmpty()) {
             place(connection, unplaced.firstEntry().getKey(), unplaced, ordered);
@@ -85,20 +89,6 @@ public final class Catalog {
             }
             ordered.add(table);
         }
-    }
-
-    /** Returns the names of the columns that a table has now. */
-    public static List<String> columnNames(Connection connection, Table table) throws SQLException {
-        return Sql.strings(connection, COLUMN_NAMES, table.sqlName());
-    }
-
-    /** Returns one table as it is now; see {@link #read}. */
-    public static Table reread(Connection connection, ConnectorSettings settings, Table table) throws SQLException {
-        TableChoice choice = settings.tables().stream()
-                .filter(each -> each.name().equals(table.name()))
-                .findAny()
-                .orElseThrow();
-        return new TableDefinitions(connection, settings).read(choice);
     }
 
     /**
@@ -124,12 +114,12 @@ public final class Catalog {
                         // The stream may know a column that is left out by an earlier name.
                         table.omitted().isEmpty() ? Column.Role.REGISTER : Column.Role.OMITTED);
             } else if (!column.declared().equals(type)) {
-                throw new TableShape(table).redefined(column);
+                throw new Halt("its column " + column.sqlName() + " had another type", "");
             }
             columns.add(column);
         }
         if (!columns.containsAll(table.key())) {
-            throw new TableShape(table).changed("its primary key was redefined");
+            throw new Halt("it had another key", "");
         }
         return table.withColumns(columns);
     }
@@ -157,7 +147,7 @@ public final class Catalog {
         return !Sql.exists(connection, "SELECT FROM " + table.source() + " LIMIT 1");
     }
 
-    static void requirePublication(Connection connection, ConnectorSettings settings) throws SQLException {
+    public static void requirePublication(Connection connection, ConnectorSettings settings) throws SQLException {
         List<Boolean> isComplete = Sql.query(connection, PUBLICATION, row -> row.getBoolean(1), settings.publication());
         if (!isComplete.contains(true)) {
             throw new Halt(

@@ -52,6 +52,18 @@ public final class ConnectorSettings {
                 .put(TABLE_OPTIONS, options.build());
     }
 
+    private ConnectorSettings(ConnectorSettings all, List<TableChoice> tables) {
+        this.name = all.name;
+        this.address = all.address;
+        this.tables = tables;
+        this.description = all.description;
+    }
+
+    /** Returns these settings for a check of some of the tables. */
+    public ConnectorSettings only(List<TableChoice> some) {
+        return new ConnectorSettings(this, some);
+    }
+
     /**
      * Validates a request without contacting any host, and ignores the fields that it does not know.
      *

@@ -49,7 +49,20 @@ public final class Table {
     private final List<Column> readOnlyColumns;
     private final Map<String, Column> byField = new HashMap<>();
 
+    /** The earlier names of each renamed column. */
+    private final Map<String, List<String>> formerNames;
+
     Table(TableChoice choice, Storage storage, Selection selection, List<Column> all) {
+        this(choice, storage, selection, all, Map.of());
+    }
+
+    private Table(
+            TableChoice choice,
+            Storage storage,
+            Selection selection,
+            List<Column> all,
+            Map<String, List<String>> formerNames) {
+        this.formerNames = formerNames;
         this.selection = selection;
         this.name = choice.name();
         this.storage = storage;
@@ -157,7 +170,22 @@ public final class Table {
     }
 
     Table withColumns(List<Column> others) {
-        return new Table(choice, storage, selection, others);
+        return new Table(choice, storage, selection, others, formerNames);
+    }
+
+    /** @param renamed the present name of each column that had another */
+    Table withFormerNames(Map<String, String> renamed) {
+        return new Table(
+                choice,
+                storage,
+                selection,
+                all,
+                renamed.keySet().stream().sorted().collect(Collectors.groupingBy(renamed::get)));
+    }
+
+    /** Returns the names that a column had earlier, under which an older app still reads and writes it. */
+    public List<String> formerNames(Column column) {
+        return formerNames.getOrDefault(column.name(), List.of());
     }
 
     /** Returns this table with only its key, these other columns, and what its filter reads. */

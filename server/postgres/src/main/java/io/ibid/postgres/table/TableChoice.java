@@ -10,6 +10,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 
 /**
  * A table as the user has chosen it. Two choices are equal if they mean the same.
@@ -48,8 +50,29 @@ public record TableChoice(
     }
 
     /** Whether the user has left out a column that is not in {@code _id}. */
-    boolean omits(String column) {
+    public boolean omits(String column) {
         return omitted.contains(column) || (!listed.isEmpty() && !listed.contains(column));
+    }
+
+    /** Returns this choice for a table whose columns were renamed, given the new name of each old one. */
+    TableChoice after(Map<String, String> renamed) {
+        UnaryOperator<Set<String>> rename = names ->
+                names.stream().map(old -> renamed.getOrDefault(old, old)).collect(Collectors.toUnmodifiableSet());
+        Map<String, Decimals> byNewName = new HashMap<>();
+        decimals.forEach((old, choice) -> byNewName.put(renamed.getOrDefault(old, old), choice));
+        return new TableChoice(
+                name,
+                collection,
+                isReadOnly,
+                isLog,
+                rename.apply(id),
+                rename.apply(counters),
+                rename.apply(listed),
+                rename.apply(omitted),
+                rename.apply(readOnlyColumns),
+                filter,
+                Map.copyOf(byNewName),
+                otherDecimals);
     }
 
     static List<TableChoice> parse(List<String> tables, List<String> readOnly, List<String> counters) {

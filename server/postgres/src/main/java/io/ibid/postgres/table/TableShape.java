@@ -1,120 +1,292 @@
 package io.ibid.postgres.table;
 
 import io.ibid.core.value.Value;
+import io.ibid.server.http.Fields;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.SequencedMap;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
-/** What the documents of a table depend on, besides the rows that the replication stream shows. Immutable. */
+/**
+ * What the documents of a table depend on, besides the rows that the replication stream shows. The connector stores it,
+ * so its form must stay readable: release 0.4.0 has stored no file, no labels and no names. Immutable.
+ */
 public final class TableShape {
     /**
-     * What a table has gained, with values that the replication stream has not shown.
+     * What has happened to a table without a trace in the replication stream.
      *
-     * @param partitions the file of each new partition
+     * @param redefinition why any value may have changed; null if nothing suggests that
+     * @param addedPartitions the file of each new partition
+     * @param hasLostPartition whether a partition was detached, dropped, truncated or rewritten
      */
-    public record Additions(List<String> columns, List<Long> partitions) {
-        public boolean isEmpty() {
-            return columns.isEmpty() && partitions.isEmpty();
+    public record Change(
+            @Nullable String redefinition,
+            List<String> addedColumns,
+            List<Long> addedPartitions,
+            boolean hasLostPartition) {}
+
+    private record Label(long oid, String text) {}
+
+    private static final String NAMES = """
+            SELECT attname, attnum, attrelid FROM pg_attribute JOIN pg_class c ON c.oid = attrelid
+            JOIN pg_namespace n ON n.oid = relnamespace
+            WHERE nspname = ? AND relname = ? AND attnum > 0 AND NOT attisdropped""";
+
+    /** VACUUM FULL and ALTER TYPE both replace the file, but only the second also writes a row of pg_attribute. */
+    private static final String FILE = """
+            SELECT relfilenode, has_table_privilege(oid, 'SELECT') AND has_schema_privilege(relnamespace, 'USAGE'),
+                   (SELECT md5(string_agg(xmin::text, ' ' ORDER BY attnum)) FROM pg_attribute
+                    WHERE attrelid = c.oid AND attnum > 0)
+            FROM pg_class c WHERE oid = ?::oid""";
+
+    /** The labels of the enums and the members of the composite types within the types of a table's columns. */
+    private static final String LABELS = """
+            WITH RECURSIVE used (attname, type) AS (
+              SELECT attname, atttypid FROM pg_attribute WHERE attrelid = ?::oid AND attnum > 0 AND NOT attisdropped
+              UNION
+              SELECT u.attname, part FROM used u JOIN pg_type t ON t.oid = u.type, unnest(ARRAY[typbasetype, typelem]
+                || ARRAY(SELECT atttypid FROM pg_attribute WHERE attrelid = typrelid AND attnum > 0)) part
+              WHERE part <> 0)
+            SELECT attname, e.oid, enumlabel::text FROM used JOIN pg_enum e ON enumtypid = type
+            UNION ALL
+            SELECT u.attname, 0, concat(attrelid, '.', attnum) FROM used u JOIN pg_type t ON t.oid = u.type
+            JOIN pg_attribute ON attrelid = typrelid AND attnum > 0 AND NOT attisdropped
+            ORDER BY 2, 3""";
+
+    /** The oids of {@code text} and {@code varchar}, whose values look alike whatever their limit. */
+    private static final Set<Long> STRING_TYPES = Set.of(25L, 1043L);
+
+    private final Table table;
+
+    /** The stored shape, or an empty one. */
+    private final Fields before;
+
+    /** The number of the column that last had each name, including the columns that do not sync. */
+    private final Value.Struct names;
+
+    private final List<String> formerNames;
+    private final long file;
+    private final String columnsVersion;
+
+    /** By column, in the order of their oids. */
+    private final Map<String, List<Label>> labels = new HashMap<>();
+
+    private TableShape(Connection sql, ConnectorSettings settings, TableChoice choice, Value stored)
+            throws SQLException {
+        record Attribute(String name, long number, long table) {}
+        record File(long node, boolean isReadable, String columnsVersion) {}
+        before = new Fields(stored instanceof Value.Struct shape ? shape : Value.Struct.EMPTY);
+        Value.Struct known = storedNames();
+        Map<Value, String> byNumber = new HashMap<>();
+        for (Attribute each : Sql.query(
+                sql,
+                NAMES,
+                row -> new Attribute(row.getString(1), row.getLong(2), row.getLong(3)),
+                choice.name().schema(),
+                choice.name().table())) {
+            if (byNumber.isEmpty() && !before.get("oid").equals(Value.of(each.table))) {
+                known = Value.Struct.EMPTY;
+            }
+            byNumber.put(Value.of(each.number), each.name);
+            known = known.with(each.name, Value.of(each.number));
+        }
+        names = known;
+        Map<String, String> renamed = new HashMap<>();
+        for (int i = 0; i < names.size(); i++) {
+            String current = byNumber.get(names.value(i));
+            if (current != null && !current.equals(names.name(i))) {
+                renamed.put(names.name(i), current);
+            }
+        }
+        formerNames = renamed.keySet().stream().sorted().toList();
+        table = new TableDefinitions(sql, settings).read(choice.after(renamed)).withFormerNames(renamed);
+        File found = Sql.query(
+                        sql, FILE, row -> new File(row.getLong(1), row.getBoolean(2), row.getString(3)), table.oid())
+                .stream()
+                .findAny()
+                .orElseThrow(() -> new Halt("the table " + table.name() + " does not exist", "create it"));
+        if (!found.isReadable) {
+            throw new Halt(
+                    "the connector may not read the table " + table.name(),
+                    "run the SQL that `ibid connectors setup " + settings.name() + "` prints");
+        }
+        file = found.node;
+        columnsVersion = found.columnsVersion;
+        for (Map.Entry<String, Label> label : Sql.query(
+                sql,
+                LABELS,
+                row -> Map.entry(row.getString(1), new Label(row.getLong(2), row.getString(3))),
+                table.oid())) {
+            labels.computeIfAbsent(label.getKey(), any -> new ArrayList<>()).add(label.getValue());
         }
     }
 
-    private final Table table;
-    private final Table.Storage storage;
-
-    public TableShape(Table table) {
-        this.table = table;
-        this.storage = table.storage();
+    /**
+     * Reads a table from the catalog. Its options follow the columns that were renamed.
+     *
+     * @param stored an earlier result of {@link #encode}, or a missing value
+     * @throws Halt if the connector cannot follow the table
+     */
+    public static TableShape read(Connection sql, ConnectorSettings settings, TableChoice choice, Value stored)
+            throws SQLException {
+        return new TableShape(sql, settings, choice, stored);
     }
 
-    /** Returns what {@link #requireShape} compares. The connector stores it, so its form must stay readable. */
-    public Value shape() {
-        Value.Struct.Builder definitions = Value.Struct.builder();
-        table.all().forEach(column -> definitions.put(column.name(), definition(column)));
+    public Table table() {
+        return table;
+    }
+
+    private Value.Struct stored(String part) {
+        return before.get(part) instanceof Value.Struct members ? members : Value.Struct.EMPTY;
+    }
+
+    private Value.Struct storedNames() {
+        Value.Struct known = stored("names");
+        Value.Struct definitions = stored("columns");
+        for (int i = 0; !before.has("names") && i < definitions.size(); i++) {
+            known = known.with(
+                    definitions.name(i), Value.of(numbers(definitions.value(i)).getFirst()));
+        }
+        return known;
+    }
+
+    /** Returns the shape to store. It keeps the dropped columns, whose values the documents still have. */
+    public Value encode() {
+        Value.Struct definitions = stored("columns");
+        Value.Struct.Builder digests = Value.Struct.builder();
+        for (Column column : table.all()) {
+            definitions = definitions.with(column.name(), integers(definition(column)));
+            List<Label> own = labels.get(column.name());
+            if (own != null) {
+                long lastOid = own.getLast().oid;
+                digests.put(column.name(), integers(List.of(lastOid, digest(column, lastOid))));
+            }
+        }
         return Value.Struct.builder()
-                .put("oid", Value.of(storage.oid()))
-                .put("membership", Value.of(storage.membership()))
-                .put("partitions", integers(storage.partitions()))
+                .put("oid", Value.of(table.oid()))
+                .put("membership", Value.of(table.storage().membership()))
+                .put("partitions", integers(table.storage().partitions()))
                 .put("key", Value.of(table.keyNames()))
-                .put("columns", definitions.build())
+                .put("columns", definitions)
+                .put("names", names)
+                .put("formerNames", TableOptions.texts(formerNames))
+                .put("file", Value.of(file))
+                .put("columnsVersion", Value.of(columnsVersion))
+                .put("labels", digests.build())
                 .build();
     }
 
-    /** Returns the {@link #shape} with the stored one's dropped columns, whose values the documents still have. */
-    public Value shapeExtending(Value stored) {
-        Value.Struct definitions = (Value.Struct) ((Value.Struct) stored).get("columns");
-        for (Column column : table.all()) {
-            definitions = definitions.with(column.name(), definition(column));
+    /** Hashes the labels up to an oid, since an added label changes no value. */
+    private long digest(Column column, long lastOid) {
+        long hash = 0;
+        for (Label label : labels.getOrDefault(column.name(), List.of())) {
+            if (label.oid <= lastOid) {
+                hash = (label.text + '\0').chars().asLongStream().reduce(hash, (sum, unit) -> sum * 1_000_003 + unit);
+            }
         }
-        return ((Value.Struct) shape()).with("columns", definitions);
+        return hash;
     }
 
-    public Additions additionsSince(Value storedShape) {
-        Value.Struct before = (Value.Struct) storedShape;
-        Value.Struct definitions = (Value.Struct) before.get("columns");
-        Set<Value> files = Set.copyOf(((Value.Array) before.get("partitions")).elements());
-        return new Additions(
+    /** Compares the table with its stored shape. */
+    public Change change() {
+        if (!before.has("oid")) {
+            return new Change("it has not been read yet", List.of(), List.of(), false);
+        }
+        List<Long> earlier = numbers(before.get("partitions"));
+        List<Long> partitions = table.storage().partitions();
+        return new Change(
+                redefinition(),
                 table.columns().stream()
                         .map(Column::name)
-                        .filter(column -> definitions.indexOf(column) < 0)
+                        .filter(name -> stored("columns").indexOf(name) < 0)
                         .toList(),
-                storage.partitions().stream()
-                        .filter(file -> !files.contains(Value.of(file)))
-                        .toList());
+                partitions.stream().filter(each -> !earlier.contains(each)).toList(),
+                !partitions.containsAll(earlier));
     }
 
-    private static Value definition(Column column) {
+    private @Nullable String redefinition() {
+        if (!before.get("oid").equals(Value.of(table.oid()))) {
+            return "it was dropped and created again";
+        }
+        if (!before.get("membership").equals(Value.of(table.storage().membership()))) {
+            return "it was missing from the publication for a time";
+        }
+        if (!before.get("key").equals(Value.of(table.keyNames()))) {
+            return "its primary key is now " + table.keyNames();
+        }
+        for (Column column : table.all()) {
+            String how = redefinition(column);
+            if (how != null) {
+                return "its column " + column.sqlName() + " " + how;
+            }
+        }
+        boolean isConverted = before.has("file")
+                && !before.get("file").equals(Value.of(file))
+                && !before.get("columnsVersion").equals(Value.of(columnsVersion));
+        return isConverted ? "it was rewritten" : null;
+    }
+
+    private @Nullable String redefinition(Column column) {
+        Value stored = stored("columns").get(column.name());
+        if (stored instanceof Value.Missing) {
+            return table.formerNames(column).isEmpty() ? null : "has a new name";
+        }
+        List<Long> earlier = numbers(stored);
+        if (earlier.getFirst() != column.number()) {
+            return "was replaced";
+        }
+        boolean isHarmless = before.has("file")
+                && areStrings(earlier.get(1), column.declared().oid());
+        if (!earlier.equals(definition(column)) && !isHarmless) {
+            return "has a new type";
+        }
+        if (before.texts("formerNames").contains(column.name())) {
+            return "has an earlier name again";
+        }
+        if (stored("labels").get(column.name()) instanceof Value.Array digest
+                && digest(column, numbers(digest).getFirst()) != numbers(digest).getLast()) {
+            return "has a type whose labels or members have changed";
+        }
+        return null;
+    }
+
+    private static boolean areStrings(long type, long other) {
+        return STRING_TYPES.contains(type) && STRING_TYPES.contains(other);
+    }
+
+    /**
+     * Returns a table with the columns that it had at some point of the replication stream.
+     *
+     * @throws Halt if the rows of that time do not fit today's documents
+     */
+    public static Table asPublished(Connection sql, Table table, SequencedMap<String, DeclaredType> published)
+            throws SQLException {
+        SequencedMap<String, DeclaredType> widened = new LinkedHashMap<>(published);
+        for (Column column : table.all()) {
+            widened.computeIfPresent(
+                    column.name(),
+                    (name, type) -> areStrings(type.oid(), column.declared().oid()) ? column.declared() : type);
+        }
+        return Catalog.withColumns(sql, table, widened);
+    }
+
+    private static List<Long> definition(Column column) {
         DeclaredType type = column.declared();
-        return integers(List.of((long) column.number(), type.oid(), (long) type.modifier()));
+        return List.of((long) column.number(), type.oid(), (long) type.modifier());
     }
 
     private static Value integers(List<Long> numbers) {
         return new Value.Array(numbers.stream().<Value>map(Value::of).toList());
     }
 
-    /**
-     * Checks that documents copied from a table of the stored {@link #shape} still describe this table's rows. Added
-     * and dropped columns pass.
-     *
-     * @throws Halt if they do not
-     */
-    public void requireShape(Value stored) {
-        Value.Struct before = (Value.Struct) stored;
-        if (!before.get("oid").equals(Value.of(storage.oid()))) {
-            throw changed("it was dropped and created again");
-        }
-        if (!before.get("membership").equals(Value.of(storage.membership()))) {
-            throw changed("it was missing from the publication for a time");
-        }
-        if (!before.get("key").equals(Value.of(table.keyNames()))) {
-            throw changed("its primary key is now " + table.keyNames());
-        }
-        for (Value partition : ((Value.Array) before.get("partitions")).elements()) {
-            if (!storage.partitions().contains(((Value.Int) partition).value())) {
-                throw changed("a partition was truncated, rewritten, detached or dropped");
-            }
-        }
-        Value.Struct definitions = (Value.Struct) before.get("columns");
-        for (int i = 0; i < definitions.size(); i++) {
-            requireDefinition(definitions.name(i), (Value.Array) definitions.value(i));
-        }
-    }
-
-    private void requireDefinition(String columnName, Value.Array definition) {
-        for (Column column : table.all()) {
-            if (column.name().equals(columnName)) {
-                if (!definition(column).equals(definition)) {
-                    throw redefined(column);
-                }
-            } else if (definition.elements().getFirst().equals(Value.of(column.number()))) {
-                throw changed("its column " + Sql.identifier(columnName) + " was renamed to " + column.sqlName());
-            }
-        }
-    }
-
-    Halt redefined(Column column) {
-        return changed("the type of its column " + column.sqlName() + " was redefined");
-    }
-
-    Halt changed(String how) {
-        return new Halt("the table " + table.name() + " has changed: " + how, "");
+    private static List<Long> numbers(Value integers) {
+        return ((Value.Array) integers)
+                .elements().stream().map(each -> ((Value.Int) each).value()).toList();
     }
 }

@@ -8,7 +8,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +24,14 @@ import org.postgresql.replication.LogSequenceNumber;
  * keeps PostgreSQL from shutting down, and it never notices a silent link.
  */
 public final class ChangeStream implements AutoCloseable {
+    /** The tables whose rows are wanted, by collection. Each change of them gives another map. */
+    public interface Tables {
+        Map<String, Table> current();
+
+        /** Returns the tables as the catalog has them now. */
+        Map<String, Table> reload(Connection sql) throws SQLException;
+    }
+
     /** PostgreSQL ends a session that is silent for this long, and requests a status after half of it. */
     private static final Duration SENDER_TIMEOUT = Duration.ofSeconds(60);
 
@@ -43,7 +51,7 @@ public final class ChangeStream implements AutoCloseable {
     private final CopyReader frames;
     private final PgOutput decoder;
 
-    /** The messages of the last frame that have not been returned: at most two. */
+    /** The messages of the last frame that have not been returned. */
     private final Queue<WalMessage> decoded = new ArrayDeque<>();
 
     private long receivedLsn;
@@ -57,9 +65,13 @@ public final class ChangeStream implements AutoCloseable {
         this.decoder = decoder;
     }
 
-    /** Starts with the first transaction that commits after the LSN. */
+    /**
+     * Starts with the first transaction that commits after the LSN.
+     *
+     * @param sql reads the catalog during a call of the stream
+     */
     public static ChangeStream open(
-            Connection replication, ConnectorSettings settings, String slot, long lsn, List<Table> tables)
+            Connection replication, ConnectorSettings settings, String slot, long lsn, Tables tables, Connection sql)
             throws SQLException {
         Sql.execute(replication, "SET wal_sender_timeout = " + SENDER_TIMEOUT.toMillis());
         replication.setNetworkTimeout(Runnable::run, (int) SILENCE_MAX.toMillis());
@@ -70,13 +82,13 @@ public final class ChangeStream implements AutoCloseable {
                 .copyDual("START_REPLICATION SLOT " + Sql.identifier(slot) + " LOGICAL "
                         + LogSequenceNumber.valueOf(lsn).asString() + " (proto_version '1', publication_names "
                         + Sql.literal(settings.publication()) + ")");
-        return new ChangeStream(replication, copy, new PgOutput(settings, tables));
+        return new ChangeStream(replication, copy, new PgOutput(settings, tables, sql));
     }
 
     /**
      * Waits for the next message.
      *
-     * @throws io.ibid.postgres.table.Halt if a table was truncated or redefined
+     * @throws io.ibid.postgres.table.Halt if the connector's own tables were truncated
      */
     public WalMessage read() throws SQLException {
         return Objects.requireNonNull(next(true));

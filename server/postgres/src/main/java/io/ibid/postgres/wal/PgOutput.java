@@ -3,7 +3,6 @@ package io.ibid.postgres.wal;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ibid.core.value.Value;
-import io.ibid.postgres.table.Catalog;
 import io.ibid.postgres.table.Column;
 import io.ibid.postgres.table.ConnectorSettings;
 import io.ibid.postgres.table.DeclaredType;
@@ -39,10 +38,14 @@ final class PgOutput implements AutoCloseable {
     /**
      * A table as the stream has last described it.
      *
-     * @param table null unless the connector has a collection for it
+     * @param logged the columns that a deletion has
      */
     private record Relation(
-            TableName name, List<String> columns, @Nullable Table table) {
+            long oid,
+            TableName name,
+            List<String> columns,
+            SequencedMap<String, DeclaredType> types,
+            Set<String> logged) {
         @Nullable
         String optional(String column, List<@Nullable String> row) {
             return row.get(columns.indexOf(column));
@@ -53,11 +56,18 @@ final class PgOutput implements AutoCloseable {
         }
     }
 
-    private final ConnectorSettings settings;
+    /**
+     * What becomes of a relation's rows, as long as the connector has these tables.
+     *
+     * @param table has the relation's columns; null if the rows are skipped
+     * @param gap null unless the connector needs the rows, and they do not fit today's table
+     */
+    private record Mapping(
+            Map<String, Table> tables, @Nullable Table table, WalMessage.@Nullable Gap gap) {}
 
-    /** The connector's tables as the catalog has last described them, by oid. */
-    private final Map<Long, Table> tables = new HashMap<>();
-
+    private final ChangeStream.Tables tables;
+    private final Connection sql;
+    private final Map<Long, Mapping> mappings = new HashMap<>();
     private final Map<Long, Relation> relations = new HashMap<>();
 
     private final UnsentValues unsentValues;
@@ -65,10 +75,10 @@ final class PgOutput implements AutoCloseable {
     /** The id of the current transaction. */
     private long xid;
 
-    PgOutput(ConnectorSettings settings, List<Table> tables) {
+    PgOutput(ConnectorSettings settings, ChangeStream.Tables tables, Connection sql) {
         this.unsentValues = new UnsentValues(settings);
-        this.settings = settings;
-        tables.forEach(table -> this.tables.put(table.oid(), table));
+        this.tables = tables;
+        this.sql = sql;
     }
 
     void decode(ByteBuffer in, Queue<WalMessage> out) throws SQLException {
@@ -76,8 +86,9 @@ final class PgOutput implements AutoCloseable {
         switch (kind) {
             case 'B' -> {
                 in.getLong(); // the LSN of the commit
-                out.add(new WalMessage.Begin(EPOCH_MS + in.getLong() / 1_000));
+                long commitTimeMs = EPOCH_MS + in.getLong() / 1_000;
                 xid = oid(in);
+                out.add(new WalMessage.Begin(commitTimeMs, xid));
             }
             case 'C' -> {
                 in.get(); // flags
@@ -86,7 +97,7 @@ final class PgOutput implements AutoCloseable {
             }
             case 'R' -> describe(in);
             case 'I', 'U', 'D' -> change(kind, in, out);
-            case 'T' -> truncate(in);
+            case 'T' -> truncate(in, out);
             case 'O', 'Y' -> {} // a transaction's origin, and the name of a type
             default -> throw unexpected(kind);
         }
@@ -107,41 +118,53 @@ final class PgOutput implements AutoCloseable {
         Set<String> logged = new HashSet<>();
         SequencedMap<String, DeclaredType> columns = new LinkedHashMap<>();
         for (int left = in.getShort(); left > 0; left--) {
-            boolean isLogged = (in.get() & 1) != 0;
+            boolean isLogged = (in.get() & 1) != 0 || hasFullIdentity;
             String column = string(in);
             if (isLogged) {
                 logged.add(column);
             }
             columns.put(column, new DeclaredType(oid(in), in.getInt()));
         }
-        Table known = tables.containsKey(oid)
-                ? tables.get(oid)
-                : tables.values().stream()
-                        .filter(table -> table.name().equals(name))
-                        .findAny()
-                        .orElse(null);
-        Table table = known == null ? null : follow(known, columns);
-        if (table != null
-                && !hasFullIdentity
-                && !table.key().stream().map(Column::name).allMatch(logged::contains)) {
-            throw Catalog.lacksFullIdentity(table.sqlName());
-        }
-        relations.put(oid, new Relation(name, List.copyOf(columns.keySet()), table));
+        relations.put(oid, new Relation(oid, name, List.copyOf(columns.keySet()), columns, logged));
+        mappings.remove(oid);
+        tables.reload(sql); // the stream shows neither a table's key, nor what its types are
     }
 
-    /** Asks the catalog, because the stream shows neither a table's key, nor what its types are. */
-    private Table follow(Table known, SequencedMap<String, DeclaredType> columns) throws SQLException {
-        try (Connection connection = settings.connect()) {
-            Table current = Catalog.reread(connection, settings, known);
-            new TableShape(current).requireShape(new TableShape(known).shape());
-            tables.put(current.oid(), current);
-            return Catalog.withColumns(connection, current, columns);
+    private Mapping mapping(Relation relation) throws SQLException {
+        Map<String, Table> current = tables.current();
+        Mapping mapping = mappings.get(relation.oid);
+        if (mapping == null || !mapping.tables.equals(current)) {
+            mapping = map(relation, current);
+            mappings.put(relation.oid, mapping);
         }
+        return mapping;
+    }
+
+    /** The rows of a table that is paused or replaced are skipped without a gap, since it is read again anyway. */
+    private Mapping map(Relation relation, Map<String, Table> current) throws SQLException {
+        for (Table table : current.values()) {
+            if (table.oid() == relation.oid) {
+                try {
+                    if (!table.key().stream().map(Column::name).allMatch(relation.logged::contains)) {
+                        throw new Halt("it has not logged the ids of its rows for a time", "");
+                    }
+                    return new Mapping(current, TableShape.asPublished(sql, table, relation.types), null);
+                } catch (Halt unfit) {
+                    return new Mapping(
+                            current, null, new WalMessage.Gap(table.collection(), String.valueOf(unfit.getMessage())));
+                }
+            }
+        }
+        return new Mapping(current, null, null);
     }
 
     private void change(byte kind, ByteBuffer in, Queue<WalMessage> out) throws SQLException {
         Relation relation = relation(in);
-        Table table = relation.table;
+        Mapping mapping = mapping(relation);
+        if (mapping.gap != null) {
+            out.add(mapping.gap);
+        }
+        Table table = mapping.table;
         boolean isPosition = relation.name.equals(TableName.POSITIONS) && kind != 'D';
         boolean isRejection = relation.name.equals(TableName.REJECTIONS) && kind == 'I';
         if (table == null && !isPosition && !isRejection) {
@@ -149,7 +172,7 @@ final class PgOutput implements AutoCloseable {
         }
         List<@Nullable String> old = null;
         if (in.get() != 'N') {
-            old = tuple(in, relation, null);
+            old = tuple(in, table, null);
             if (kind == 'D') {
                 Table deletedFrom = Objects.requireNonNull(table);
                 if (deletedFrom.hasId(old)) {
@@ -159,7 +182,7 @@ final class PgOutput implements AutoCloseable {
             }
             in.get(); // the mark of the new tuple
         }
-        List<@Nullable String> row = tuple(in, relation, old);
+        List<@Nullable String> row = tuple(in, table, old);
         if (table == null) {
             out.add(isPosition ? position(relation, row) : rejected(relation, row));
             return;
@@ -191,7 +214,7 @@ final class PgOutput implements AutoCloseable {
     }
 
     /** An update omits a large (TOAST) value that it has not changed, so that comes from the old tuple or the table. */
-    private List<@Nullable String> tuple(ByteBuffer in, Relation relation, @Nullable List<@Nullable String> old)
+    private List<@Nullable String> tuple(ByteBuffer in, @Nullable Table table, @Nullable List<@Nullable String> old)
             throws SQLException {
         int count = in.getShort();
         List<@Nullable String> values = new ArrayList<>(count);
@@ -209,17 +232,22 @@ final class PgOutput implements AutoCloseable {
             }
         }
         for (int i = unsent.nextSetBit(0); i >= 0; i = unsent.nextSetBit(i + 1)) {
-            values.set(i, unsentValues.read(Objects.requireNonNull(relation.table), values, i, xid));
+            values.set(i, unsentValues.read(Objects.requireNonNull(table), values, i, xid));
         }
         return values;
     }
 
-    private void truncate(ByteBuffer in) throws SQLException {
+    private void truncate(ByteBuffer in, Queue<WalMessage> out) throws SQLException {
         int count = in.getInt();
         in.get(); // options
         for (int i = 0; i < count; i++) {
             Relation relation = relation(in);
-            if (relation.table != null || relation.name.equals(TableName.POSITIONS)) {
+            Mapping mapping = mapping(relation);
+            if (mapping.table != null) {
+                out.add(new WalMessage.Gap(mapping.table.collection(), "it was emptied by TRUNCATE"));
+            } else if (mapping.gap != null) {
+                out.add(mapping.gap);
+            } else if (relation.name.equals(TableName.POSITIONS)) {
                 throw new Halt("the table " + relation.name + " was emptied by TRUNCATE", "");
             }
         }

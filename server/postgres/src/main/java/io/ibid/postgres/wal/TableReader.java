@@ -56,7 +56,7 @@ public final class TableReader {
     }
 
     /** Returns the images of all those ids that have no row, and reads only keys for that. */
-    static List<RowImage> findAbsent(Connection connection, Table table, List<Value> ids) throws SQLException {
+    public static List<RowImage> findAbsent(Connection connection, Table table, List<Value> ids) throws SQLException {
         TableReader keys = new TableReader(connection, table.narrowedTo(List.of()), ids, "", Long.MAX_VALUE);
         return keys.images().stream().filter(row -> row.fields() == null).toList();
     }

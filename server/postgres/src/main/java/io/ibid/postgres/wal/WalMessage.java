@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /** One step of a committed transaction. Transactions arrive whole, in the order of their commits. */
 public sealed interface WalMessage {
-    record Begin(long commitTimeMs) implements WalMessage {}
+    record Begin(long commitTimeMs, long xid) implements WalMessage {}
 
     /** @param endLsn where the stream resumes after this transaction */
     record Commit(long endLsn) implements WalMessage {}
@@ -17,6 +17,9 @@ public sealed interface WalMessage {
      * @param table has the columns of that time
      */
     record Row(Table table, RowImage image) implements WalMessage {}
+
+    /** Rows of a table have changed in a way that the stream cannot show, so the table must be read again. */
+    record Gap(String collection, String reason) implements WalMessage {}
 
     /** A row of {@code ibid.positions} was inserted or updated. */
     record Position(String connector, String generation, long sequence) implements WalMessage {}

@@ -36,7 +36,8 @@ class CatalogTest {
                 CREATE TABLE %1$s ("shop?" text, "N""o" int, "select" serial, PRIMARY KEY ("N""o", "shop?"));
                 CREATE TABLE lines (_id int GENERATED ALWAYS AS IDENTITY PRIMARY KEY, shop text, n int,
                   ticket int GENERATED ALWAYS AS IDENTITY, FOREIGN KEY (n, shop) REFERENCES %1$s)""".formatted(odd));
-        Value shape = new TableShape(database.setUp("lines", odd).getFirst()).shape();
+        database.setUp("lines", odd);
+        Value shape = shape(database.connect(), Value.MISSING).encode();
 
         List<Table> tables = database.setUp("lines", odd);
 
@@ -46,7 +47,7 @@ class CatalogTest {
                 .extracting(Column::name)
                 .containsExactly("ticket");
         Table orders = tables.getFirst();
-        assertThat(new TableShape(orders).shape()).isEqualTo(shape);
+        assertThat(shape(database.connect(), Value.MISSING).encode()).isEqualTo(shape);
         Connection connection = database.connect();
         assertThat(Catalog.isEmpty(connection, orders)).isTrue();
         Sql.execute(connection, "INSERT INTO " + orders.sqlName() + " VALUES ('a', 7)");
@@ -107,34 +108,49 @@ class CatalogTest {
                 .hasMessageNotContaining("shelf");
     }
 
-    @Test
-    void a_change_that_the_stream_would_hide_halts() throws Exception {
-        database.execute("""
-                CREATE TABLE t (id int PRIMARY KEY, a int NOT NULL, b int) PARTITION BY RANGE (id);
-                CREATE TABLE t1 PARTITION OF t DEFAULT""");
-        Table table = database.setUp("t").getFirst();
-        Connection connection = database.connect();
-        database.execute("ALTER TABLE t ADD c int, DROP b; CREATE TABLE t2 PARTITION OF t FOR VALUES FROM (0) TO (9)");
-        new TableShape(Catalog.reread(connection, database.settings(), table))
-                .requireShape(new TableShape(table).shape());
+    private TableShape shape(Connection connection, Value stored) throws SQLException {
+        return TableShape.read(
+                connection, database.settings(), database.settings().tables().getLast(), stored);
+    }
 
+    @Test
+    void only_a_change_that_the_stream_would_hide_is_a_redefinition() throws Exception {
+        database.execute("""
+                CREATE TYPE mood AS ENUM ('sad'); CREATE DOMAIN moods AS mood[]; CREATE TYPE pair AS (x int);
+                CREATE TABLE t (id int PRIMARY KEY, a int NOT NULL, b int, v varchar(5), m moods, p pair)""");
+        database.setUp("t");
+        Connection connection = database.connect();
+        Value stored = shape(connection, Value.MISSING).encode();
         for (String line : """
-                ALTER TABLE t RENAME c TO d | renamed to "d"
-                ALTER TABLE t DROP d, ADD d int | column "d" was redefined
+                ALTER TABLE t ADD c int, DROP b | null
+                ALTER TABLE t ALTER v TYPE varchar(9), ALTER a DROP NOT NULL; CREATE INDEX ON t (a) | null
+                VACUUM FULL t | null
+                ALTER TYPE mood ADD VALUE 'glad' | null
+                ALTER TYPE mood RENAME VALUE 'glad' TO 'happy' | "m" has a type whose labels
+                ALTER TYPE pair ADD ATTRIBUTE y int | "p" has a type whose labels
+                ALTER TABLE t ALTER a TYPE int USING a * 100 | rewritten
+                ALTER TABLE t ALTER v TYPE text USING upper(v) | rewritten
+                ALTER TABLE t RENAME c TO d | "d" has a new name
+                ALTER TABLE t RENAME d TO c | "c" has an earlier name
+                ALTER TABLE t ADD b int | "b" was replaced
                 ALTER TABLE t DROP CONSTRAINT t_pkey, ADD PRIMARY KEY (id, a) | its primary key is now "id", "a"
-                TRUNCATE t1 | a partition
-                ALTER TABLE t DETACH PARTITION t2 | a partition
-                ALTER PUBLICATION ibid_shop DROP TABLE t; ALTER PUBLICATION ibid_shop ADD TABLE t | for a time
-                DROP TABLE t | does not exist""".lines().toList()) {
+                ALTER PUBLICATION ibid_shop DROP TABLE t; ALTER PUBLICATION ibid_shop ADD TABLE t | for a time""".lines().toList()) {
             String[] parts = line.split(" \\| ", -1);
-            Value shape = new TableShape(Catalog.reread(connection, database.settings(), table)).shape();
+            Map<String, String> versions = CatalogVersions.read(
+                    connection, database.settings(), database.settings().tables());
             database.execute(parts[0]);
-            assertThatThrownBy(() -> new TableShape(Catalog.read(connection, database.settings())
-                                    .getFirst())
-                            .requireShape(shape))
-                    .isInstanceOf(Halt.class)
-                    .hasMessageContaining(parts[1]);
+            assertThat(CatalogVersions.read(
+                            connection, database.settings(), database.settings().tables()))
+                    .as(line)
+                    .isNotEqualTo(versions);
+            TableShape shape = shape(connection, stored);
+            assertThat(String.valueOf(shape.change().redefinition())).as(line).contains(parts[1]);
+            stored = shape.encode();
         }
+        database.execute("DROP TABLE t");
+        assertThatThrownBy(() -> shape(connection, Value.MISSING))
+                .isInstanceOf(Halt.class)
+                .hasMessageContaining("does not exist");
     }
 
     @Tag("long")

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
-import io.ibid.postgres.table.Halt;
 import io.ibid.postgres.table.RowImage;
 import io.ibid.postgres.table.Table;
 import io.ibid.postgres.table.TestDatabase;
@@ -94,16 +93,17 @@ class ChangeStreamTest {
     @Tag("long")
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            TRUNCATE t                                                    | TRUNCATE
-            ALTER TABLE t ALTER n TYPE text                               | column "n" was redefined
-            ALTER TABLE t DROP CONSTRAINT t_pkey, ADD PRIMARY KEY (id, n) | its primary key
-            ALTER TABLE t RENAME TO u; CREATE VIEW t AS TABLE u           | is not a table
+            TRUNCATE t                                                                  | TRUNCATE
+            INSERT INTO t VALUES (1, 1); ALTER TABLE t ALTER n TYPE text                | column "n" had another type
+            INSERT INTO t VALUES (1, 1); ALTER TABLE t RENAME id TO key                 | for a time
             """)
-    void a_changed_table_halts(String change, String cause) throws Exception {
+    void rows_that_the_stream_cannot_show_are_a_gap(String change, String cause) throws Exception {
         ChangeStream stream = follow("CREATE TABLE t (id int PRIMARY KEY, n int)");
         database.execute(change);
-        database.execute("INSERT INTO t VALUES (1, 1)");
-        assertThatThrownBy(() -> nextRows(stream)).isInstanceOf(Halt.class).hasMessageContaining(cause);
+        assertThat(stream.read()).isInstanceOf(WalMessage.Begin.class);
+        assertThat(stream.read())
+                .isInstanceOfSatisfying(
+                        WalMessage.Gap.class, gap -> assertThat(gap.reason()).contains(cause));
     }
 
     @Test

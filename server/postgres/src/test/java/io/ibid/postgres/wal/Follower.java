@@ -2,13 +2,16 @@ package io.ibid.postgres.wal;
 
 import io.ibid.core.value.Value;
 import io.ibid.core.value.ValueOrder;
+import io.ibid.postgres.table.Catalog;
 import io.ibid.postgres.table.RowImage;
 import io.ibid.postgres.table.Table;
 import io.ibid.postgres.table.TestDatabase;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Stands in for the connector: it records the batches of a copy, and then reads the changes. */
@@ -26,7 +29,21 @@ public class Follower implements Copy.Documents {
         Connection sql = database.connect();
         long lsn = Copy.begin(sql, database.connectForReplication(), TestDatabase.SLOT);
         Copy.read(sql, tables, this);
-        return ChangeStream.open(database.connectForReplication(), database.settings(), TestDatabase.SLOT, lsn, tables);
+        Map<String, Table> known = new HashMap<>();
+        ChangeStream.Tables source = new ChangeStream.Tables() {
+            @Override
+            public Map<String, Table> current() {
+                return Map.copyOf(known);
+            }
+
+            @Override
+            public Map<String, Table> reload(Connection catalog) throws SQLException {
+                Catalog.read(catalog, database.settings()).forEach(table -> known.put(table.collection(), table));
+                return current();
+            }
+        };
+        return ChangeStream.open(
+                database.connectForReplication(), database.settings(), TestDatabase.SLOT, lsn, source, sql);
     }
 
     /** Returns the rows of the next transaction that has some. */

@@ -22,6 +22,7 @@ const STATES = {
   streaming: { tone: 'success', label: 'Streaming' },
   copying: { tone: 'accent', label: 'Copying' },
   failing: { tone: 'warning', label: 'Failing' },
+  paused: { tone: 'warning', label: 'Partly paused' },
   halted: { tone: 'danger', label: 'Halted' },
 };
 
@@ -49,10 +50,12 @@ function Resync({ connector, onStarted, onClose }) {
   `;
 }
 
+const PROBLEMS = { halted: 'The connector has halted', failing: 'The connector fails, and retries', paused: 'A table is paused' };
+
 function Problem({ connector: { state, error, remedy, failingSince } }) {
   const isHalted = state === 'halted';
   return html`
-    <${Notice} tone=${isHalted ? 'danger' : 'warning'} title=${isHalted ? 'The connector has halted' : 'The connector fails, and retries'}>
+    <${Notice} tone=${isHalted ? 'danger' : 'warning'} title=${PROBLEMS[state]}>
       <p>It began <${Age} time=${failingSince} />: ${error}</p>
       ${remedy && html`<p>What to do: ${remedy}</p>`}
     <//>

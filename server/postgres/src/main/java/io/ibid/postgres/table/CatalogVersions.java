@@ -1,0 +1,52 @@
+package io.ibid.postgres.table;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Tells cheaply whether a table's entries in the catalog have changed. Only a superuser could have PostgreSQL report
+ * that, by an event trigger. The query locks no table of the application, so it never waits for a migration.
+ */
+public final class CatalogVersions {
+    /** A row's xmin changes with each ALTER, but not when VACUUM stores its statistics. 16384 is the first oid of a user. */
+    private static final String QUERY = """
+            SELECT collection, concat_ws('/', c.oid, c.xmin, p.xmin, row_security_active(c.oid),
+              has_table_privilege(c.oid, 'SELECT'), has_schema_privilege(n.oid, 'USAGE'),
+              (SELECT concat(count(*), ':', sum(xmin::text::bigint)) FROM pg_enum),
+              (SELECT string_agg(concat(a.xmin, CASE WHEN atttypid >= 16384 THEN
+                  (SELECT sum(m.xmin::text::bigint) FROM pg_type t JOIN pg_attribute m ON m.attrelid = typrelid
+                   WHERE t.oid = a.atttypid) END), ' ' ORDER BY attnum)
+               FROM pg_attribute a WHERE attrelid = c.oid AND attnum > 0),
+              (SELECT sum(xmin::text::bigint) FROM pg_index WHERE indrelid = c.oid AND indisunique),
+              (SELECT r.oid FROM pg_publication_rel r WHERE prrelid = c.oid AND prpubid = p.oid),
+              CASE WHEN relhassubclass THEN
+                (WITH RECURSIVE parts (oid) AS (SELECT c.oid UNION SELECT inhrelid FROM parts JOIN pg_inherits ON inhparent = oid)
+                 SELECT md5(string_agg((SELECT concat(oid, ':', xmin) FROM pg_class WHERE oid = parts.oid), ' ' ORDER BY oid))
+                 FROM parts) END)
+            FROM unnest(?::text[], ?::name[], ?::name[]) chosen (collection, schema_name, table_name)
+            LEFT JOIN pg_namespace n ON nspname = schema_name
+            LEFT JOIN LATERAL (SELECT oid, xmin, relhassubclass FROM pg_class
+                               WHERE relnamespace = n.oid AND relname = table_name LIMIT 1) c ON true
+            LEFT JOIN pg_publication p ON pubname = ?""";
+
+    private CatalogVersions() {}
+
+    /** Returns, by collection, a string that changes whenever {@link TableShape#read} may give another result. */
+    public static Map<String, String> read(Connection sql, ConnectorSettings settings, List<TableChoice> tables)
+            throws SQLException {
+        Map<String, String> versions = new HashMap<>();
+        Sql.query(
+                        sql,
+                        QUERY,
+                        row -> Map.entry(row.getString(1), row.getString(2)),
+                        tables.stream().map(TableChoice::collection).toArray(String[]::new),
+                        tables.stream().map(table -> table.name().schema()).toArray(String[]::new),
+                        tables.stream().map(table -> table.name().table()).toArray(String[]::new),
+                        settings.publication())
+                .forEach(version -> versions.put(version.getKey(), version.getValue()));
+        return versions;
+    }
+}

@@ -1,0 +1,219 @@
+package io.ibid.postgres;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ibid.core.value.Value;
+import io.ibid.postgres.table.SetupSql;
+import io.ibid.server.feed.Connector;
+import io.ibid.server.feed.Connectors;
+import io.ibid.server.routing.Role;
+import io.ibid.testbed.LocalPostgres;
+import java.sql.SQLException;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Changes of tables and of the connector's choice of them, under a running connector. */
+class MigrationTest extends ConnectorFixture {
+    private static final String TABLES = """
+            CREATE TYPE mood AS ENUM ('sad', 'glad');
+            CREATE TABLE t (id int PRIMARY KEY, n int, note varchar(8), m mood);
+            INSERT INTO t VALUES (1, 5, 'a', 'sad'), (2, 6, 'b', 'glad');
+            CREATE TABLE other (id int PRIMARY KEY);""";
+
+    private void restart() {
+        connectors = new Connectors(database, () -> allowed);
+    }
+
+    private void awaitRows(String query, String... expected) {
+        waiting().untilValue(() -> sql(query), List.of(expected)::equals);
+    }
+
+    private void setUp(String... tables) throws SQLException {
+        sql(SetupSql.of("shop", LocalPostgres.USER, List.of(tables), List.of()));
+    }
+
+    private void update(String request) throws InterruptedException {
+        connectors.update("shop", json(request), Role.ADMIN);
+        awaitState(Connector.State.STREAMING);
+    }
+
+    @Test
+    void a_harmless_change_reads_nothing() throws Exception {
+        sql(TABLES);
+        connect("t");
+        sql(
+                "UPDATE t SET n = 7; ALTER TABLE t ALTER note TYPE varchar(20), ALTER n SET NOT NULL; CREATE INDEX ON t (n)");
+        dql("UPDATE t SET n = 8");
+        awaitRows("SELECT DISTINCT n FROM t", "8");
+        sql("VACUUM FULL t");
+        sql("ALTER TYPE mood ADD VALUE 'calm'");
+        dql("UPDATE t SET note = 'longer than eight', m = 'calm' WHERE _id = 1");
+
+        awaitRows("SELECT note FROM t WHERE m = 'calm'", "longer than eight");
+        awaitConfirmation();
+        assertThat(progress().state()).isEqualTo(Connector.State.STREAMING);
+        assertThat(progress().copiedRows()).isEqualTo(2);
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            ALTER TABLE t ALTER n TYPE bigint; UPDATE t SET n = 1             | sum(n)   | 2
+            ALTER TABLE t ALTER n TYPE bigint USING n * 100                   | sum(n)   | 1100
+            UPDATE t SET n = 10; ALTER TABLE t ALTER n TYPE text              | max(n)   | '10'
+            ALTER TYPE mood RENAME VALUE 'sad' TO 'zen'                       | max(m)   | 'zen'
+            ALTER TABLE t DROP n, ADD n int DEFAULT 1                         | sum(n)   | 2
+            TRUNCATE t; INSERT INTO t VALUES (2, 1), (3, 2)                   | sum(n)   | 3
+            ALTER TABLE t DROP CONSTRAINT t_pkey, ADD PRIMARY KEY (n)         | sum(_id) | 11
+            ALTER TABLE t RENAME TO u; UPDATE u SET n = 1; ALTER TABLE u RENAME TO t | sum(n) | 2
+            """)
+    void any_other_change_reaches_the_documents(String change, String aggregate, String value) throws Exception {
+        sql(TABLES);
+        connect("t");
+        sql(change);
+        awaitDocuments("SELECT " + aggregate + " AS v FROM t", "{'v':" + value + "}");
+        awaitState(Connector.State.STREAMING);
+        assertThat(progress().rejections()).isZero();
+    }
+
+    @Test
+    void a_value_that_is_computed_from_a_stale_document_is_listed() throws Exception {
+        sql(TABLES);
+        connect("t");
+        sql("ALTER TABLE t ALTER n TYPE int USING n * 100");
+        dql("UPDATE t SET n = 6 WHERE _id = 1 AND n = 5");
+        dql("UPDATE t SET note = 'kept' WHERE _id = 2");
+        awaitDocuments("SELECT n FROM t ORDER BY _id", "{'n':500}", "{'n':600}");
+        awaitRows("SELECT n || note FROM t ORDER BY id", "500a", "600kept");
+
+        connectors.close();
+        sql("ALTER TABLE t ALTER n TYPE int USING n * 2");
+        dql("UPDATE t SET n = n + 1 WHERE _id = 2");
+        dql("UPDATE t SET n = n + 1 WHERE _id = 2");
+        restart();
+        awaitDocuments(
+                "SELECT `values`.n AS n FROM connector_rejections WHERE _id.id = 2 ORDER BY _id.sequence",
+                "{'n':601}",
+                "{'n':602}");
+        awaitDocuments("SELECT n FROM t ORDER BY _id", "{'n':1000}", "{'n':1200}");
+        awaitState(Connector.State.STREAMING);
+        dql("UPDATE t SET n = n + 1 WHERE _id = 2");
+        awaitRows("SELECT n FROM t ORDER BY id", "1000", "1201");
+    }
+
+    @Test
+    void writes_under_the_old_name_of_a_column_arrive() throws Exception {
+        sql(STOCK + "INSERT INTO stock VALUES (1, 10, 'a')");
+        connect("stock");
+        connectors.close();
+        dql("UPDATE stock APPLY shelf INCREMENT BY -1");
+        dql("UPDATE stock SET note = 'b'");
+        dql("INSERT INTO stock DOCUMENTS ({'_id': 2, 'note': 'new'})");
+        sql("ALTER TABLE stock RENAME note TO remark; ALTER TABLE stock RENAME shelf TO n; UPDATE stock SET n = n - 2");
+        restart();
+        awaitRows("SELECT n || remark FROM stock ORDER BY id", "7b", "0new");
+        awaitState(Connector.State.STREAMING);
+
+        sql("UPDATE stock SET remark = 'c' WHERE id = 1");
+        awaitDocuments(
+                "SELECT note, remark, shelf, n FROM stock WHERE _id = 1", "{'note':'c','remark':'c','shelf':7,'n':7}");
+        dql("UPDATE stock SET note = 'd' WHERE _id = 1");
+        dql("UPDATE stock APPLY n INCREMENT BY 1 WHERE _id = 1");
+        awaitDocuments(
+                "SELECT note, remark, shelf, n FROM stock WHERE _id = 1", "{'note':'d','remark':'d','shelf':8,'n':8}");
+        awaitRows("SELECT n || remark FROM stock WHERE id = 1", "8d");
+        assertThat(progress().rejections()).isZero();
+    }
+
+    @Test
+    void a_table_that_cannot_be_followed_pauses_alone_and_resumes() throws Exception {
+        sql(TABLES);
+        connect("t", "other");
+        sql("ALTER TABLE t RENAME TO away; UPDATE away SET n = 0");
+        awaitState(Connector.State.PAUSED);
+        assertThat(progress().problem().error()).contains("\"t\" does not exist");
+        dql("UPDATE t SET note = 'waited' WHERE _id = 1");
+        dql("INSERT INTO other DOCUMENTS ({'_id': 1})");
+        awaitRows("SELECT id FROM other", "1");
+
+        sql("ALTER TABLE away RENAME TO t");
+        awaitRows("SELECT note FROM t WHERE id = 1", "waited");
+        awaitDocuments("SELECT sum(n) AS n FROM t", "{'n':0}");
+        awaitState(Connector.State.STREAMING);
+    }
+
+    @Test
+    @Tag("long")
+    void partitions_come_and_go() throws Exception {
+        sql("""
+                CREATE TABLE p (id int PRIMARY KEY, n int, body text) PARTITION BY LIST (id);
+                CREATE TABLE p1 PARTITION OF p FOR VALUES IN (1); CREATE TABLE p2 PARTITION OF p FOR VALUES IN (2);
+                INSERT INTO p VALUES (1, 1)""");
+        connect("p");
+        sql(
+                "DROP TABLE p2; CREATE TABLE p3 PARTITION OF p FOR VALUES IN (3); ALTER TABLE p3 ALTER body SET STORAGE EXTERNAL");
+        sql("INSERT INTO p VALUES (3, 1, repeat('x', 10000))");
+        sql("UPDATE p SET n = 2; ALTER TABLE p DETACH PARTITION p1");
+        awaitDocuments("SELECT n, char_length(body) AS size FROM p", "{'n':2,'size':10000}");
+        awaitState(Connector.State.STREAMING);
+    }
+
+    @Test
+    void an_update_removes_adds_and_changes_tables() throws Exception {
+        sql(TABLES + STOCK + "INSERT INTO stock VALUES (1, 10); INSERT INTO other VALUES (1)");
+        connect("t", "other");
+        sql("DROP TABLE other");
+        awaitState(Connector.State.PAUSED);
+        dql("INSERT INTO other DOCUMENTS ({'_id': 2})");
+        dql("INSERT INTO stock DOCUMENTS ({'_id': 2, 'shelf': 1})");
+        setUp("t", "stock");
+
+        assertThatThrownBy(() -> update("{'tables':['t','stock']}")).hasMessageContaining("--keep postgres");
+        update("{'tables':['t','stock'],'keep':'ibid'}");
+        awaitRows("SELECT shelf FROM stock ORDER BY id", "10", "1");
+        awaitDocuments("SELECT _id.id AS id FROM connector_rejections WHERE _id.collection = 'other'", "{'id':2}");
+        assertThat(progress().copiedRows()).isLessThanOrEqualTo(5);
+
+        update("{'tables':{'t':{'omit':['note']},'stock':{'counters':['shelf']}}}");
+        assertThat(dql("SELECT note FROM t")).containsOnly(Value.Struct.EMPTY);
+        dql("UPDATE stock APPLY shelf INCREMENT BY -1 WHERE _id = 1");
+        awaitRows("SELECT shelf FROM stock WHERE id = 1", "9");
+    }
+
+    @Test
+    void a_resync_that_keeps_postgres_lists_an_older_write() throws Exception {
+        sql(TABLES);
+        connect("t");
+        sql("TRUNCATE ibid.positions");
+        awaitState(Connector.State.HALTED);
+        dql("UPDATE t SET note = 'packed'");
+        sql("UPDATE t SET note = 'void' WHERE id = 1");
+        connectors.resync("shop", Connector.Keep.POSTGRES);
+
+        awaitDocuments(
+                "SELECT _id.id AS id, `values`.note AS note FROM connector_rejections", "{'id':1,'note':'packed'}");
+        awaitDocuments("SELECT note FROM t ORDER BY _id", "{'note':'void'}", "{'note':'packed'}");
+        assertThat(sql("SELECT note FROM t ORDER BY id")).containsExactly("void", "packed");
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @CsvSource({"postgres, 11", "ibid, 10"})
+    void a_creation_keeps_one_of_two_full_sides(String side, String sum) throws Exception {
+        sql(TABLES);
+        setUp("t");
+        dql("INSERT INTO t DOCUMENTS ({'_id': 1, 'n': 1}), ({'_id': 3, 'n': 3})");
+        Value.Struct request = json("{'name':'shop','tables':['t'],'keep':'" + side + "'}")
+                .with("postgres", Value.of(postgres.url(sql.getCatalog())))
+                .with("password", Value.of(postgres.password()));
+        connectors.create(request, Role.ADMIN);
+
+        awaitDocuments("SELECT sum(n) AS n FROM t", "{'n':" + sum + "}");
+        awaitRows("SELECT sum(n) FROM t", sum);
+        assertThat(progress().rejections()).isPositive();
+    }
+}
