@@ -118,7 +118,19 @@ final class ConnectorsCommandTest {
                             .err())
                     .contains("looks like a secret");
             postgres.sql(DATABASE, setup.out());
-            succeed("connectors create shop --config", file, address, password);
+            postgres.sql(DATABASE, "ALTER TABLE \"Staff\" ADD author text DEFAULT current_user");
+            Result created = local(
+                    "connectors",
+                    "create",
+                    "shop",
+                    "--config",
+                    file,
+                    address,
+                    password,
+                    "--url=" + url,
+                    "--api-key=" + KEY);
+            assertThat(created.out()).contains("created the connector");
+            assertThat(created.err()).contains("depends on who writes");
             awaitShown("\"state\":\"streaming\"");
             assertThat(succeed("dql --format json", "SELECT * FROM Staff"))
                     .contains("shop_id")

@@ -17,6 +17,7 @@ import java.time.ZoneId;
 import java.util.List;
 import java.util.Objects;
 import java.util.TimeZone;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The connector in a database that it shares with other roles and their work. */
@@ -96,6 +97,7 @@ class HostingTest extends ConnectorFixture {
                         List.of("true")::equals);
     }
 
+    @Tag("long")
     @Test
     void bytes_that_are_not_utf8_halt_with_a_remedy_that_works() throws Exception {
         sql("CREATE DATABASE ascii ENCODING 'SQL_ASCII' TEMPLATE template0");

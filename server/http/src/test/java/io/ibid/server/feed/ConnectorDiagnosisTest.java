@@ -49,6 +49,17 @@ final class ConnectorDiagnosisTest {
     }
 
     @Test
+    void a_copy_that_waits_for_a_transaction_names_it() {
+        Connector.Problem obstacle = new Connector.Problem("the process 42", "End it.", Instant.EPOCH);
+        Connector.Progress progress = new Connector.Progress(COPYING, obstacle, 0, 0, 0, 0, 0, 0);
+        ConnectorStatus waiting = new ConnectorStatus(
+                "shop", Instant.EPOCH, Value.Struct.EMPTY, progress, UnappliedWrites.Waiting.NONE, 0, 0, 0);
+
+        assertThat(Json.write(ConnectorDiagnosis.of(List.of(waiting), true).getFirst()))
+                .contains("connector_behind", "cannot begin its copy", "the process 42", "End it.");
+    }
+
+    @Test
     void writes_that_postgres_refuses_for_now_are_a_finding_of_a_streaming_connector() {
         Connector.Problem refusal = new Connector.Problem("audit is denied", "Grant it.", Instant.EPOCH);
         ConnectorStatus waiting = new ConnectorStatus(

@@ -1,5 +1,7 @@
 package io.ibid.postgres.table;
 
+import java.sql.SQLException;
+
 /**
  * The two search paths of a connection. With the database's usual one, whoever may create in {@code public} could
  * define a function, an operator or a type that a query then runs with the connector's rights (CVE-2018-1058). So every
@@ -23,5 +25,15 @@ public final class SearchPath {
                 CASE WHEN current_user = 'ibid' THEN replace(reset_val, '"$user"', '""') ELSE reset_val END, false)
               FROM pg_settings WHERE name = 'search_path'""";
 
+    /** PostgreSQL 17 demands the same of every function in an index. */
+    public static final String INDEX_REMEDY =
+            "give the SQL function in the table's index its path, with ALTER FUNCTION ... SET search_path = public";
+
     private SearchPath() {}
+
+    /** Whether the planner has expanded an index's function, and the safe path lacks a name in its body. */
+    public static boolean hidesNameInIndex(SQLException failure) {
+        return String.valueOf(failure.getSQLState()).startsWith("42")
+                && String.valueOf(failure.getMessage()).contains("during inlining");
+    }
 }

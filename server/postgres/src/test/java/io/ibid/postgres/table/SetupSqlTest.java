@@ -3,6 +3,7 @@ package io.ibid.postgres.table;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.ibid.server.http.Fields;
 import io.ibid.testkit.Wait;
@@ -54,6 +55,7 @@ class SetupSqlTest {
         }
     }
 
+    @Tag("long")
     @Test
     void an_owner_who_may_create_roles_creates_the_role_without_replication() throws Exception {
         String login = "new_" + database.name();
@@ -138,6 +140,23 @@ class SetupSqlTest {
         assertThatThrownBy(() -> setUp(ann, "shop", "a")).hasMessageContainingAll("open transaction", "public.a");
         database.execute("COMMIT");
         assertThat(database.strings("SELECT pubname FROM pg_publication")).isEmpty();
+    }
+
+    @Tag("long")
+    @Test
+    void an_index_that_needs_the_usual_path_has_a_remedy() throws Exception {
+        assumeThat(database.strings("SHOW server_version_num").getFirst()).isLessThan("170000");
+        runAs(ann, """
+                CREATE FUNCTION inner_key(text) RETURNS text LANGUAGE sql IMMUTABLE AS 'SELECT lower($1)';
+                CREATE FUNCTION sort_key(text) RETURNS text LANGUAGE sql IMMUTABLE AS 'SELECT inner_key($1)';
+                CREATE INDEX ON a (sort_key(note));""");
+        setUp(ann, "shop", "a");
+        try (Connection connection = settings("a").connect()) {
+            assertThatThrownBy(() -> Catalog.check(connection, settings("a")))
+                    .hasMessageContainingAll("sort_key", "ALTER FUNCTION");
+            runAs(ann, "ALTER FUNCTION sort_key SET search_path = public");
+            assertThat(Catalog.check(connection, settings("a"))).hasSize(1);
+        }
     }
 
     /** Runs the SQL that follows these words in a hint. */
