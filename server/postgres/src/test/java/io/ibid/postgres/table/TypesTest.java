@@ -293,15 +293,15 @@ class TypesTest {
         List<List<String>> cases = cases(KEYS);
         String[] names = new String[cases.size()];
         for (int i = 0; i < names.length; i++) {
-            names[i] = "t" + i;
-            database.execute("CREATE TABLE t" + i + " (k " + cases.get(i).getFirst() + " PRIMARY KEY)");
+            names[i] = "t%02d".formatted(i); // the catalog sorts by name
+            database.execute("CREATE TABLE " + names[i] + " (k " + cases.get(i).getFirst() + " PRIMARY KEY)");
         }
         List<Table> tables = database.setUp(names);
         Connection connection = database.connect();
         connection.setAutoCommit(false);
         for (int i = 0; i < names.length; i++) {
             Value id = value(cases.get(i).get(1));
-            database.execute("INSERT INTO t" + i + " VALUES ("
+            database.execute("INSERT INTO " + names[i] + " VALUES ("
                     + Sql.literal(tables.get(i).keyToSql(id).getFirst()) + ")");
             List<Value> ids = new ArrayList<>(((Value.Array) value(cases.get(i).get(2))).elements());
             List<RowImage> expected = new ArrayList<>();
