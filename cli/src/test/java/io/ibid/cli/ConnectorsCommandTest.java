@@ -90,7 +90,7 @@ final class ConnectorsCommandTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("long")
     void a_file_is_written_from_the_database_and_creates_a_connector_without_secrets() throws Exception {
         Programs.require("postgres", LocalPostgres.find());
         try (LocalPostgres postgres = LocalPostgres.create("fsync=off");
@@ -135,8 +135,44 @@ final class ConnectorsCommandTest {
             assertThat(succeed("dql --format json", "SELECT * FROM Staff"))
                     .contains("shop_id")
                     .doesNotContain("secret");
+            updateTables(postgres, Path.of(file));
+            succeed("connectors delete shop");
+            assertThat(run(KEY, "connectors create shop --keep postgres --table", "\"Staff\"", address, password)
+                            .err())
+                    .contains("warning", "passwordHash");
+            awaitDocuments("SELECT passwordHash FROM Staff", "{\"passwordHash\":\"secret\"}");
             succeed("connectors delete shop");
         }
+    }
+
+    private void updateTables(LocalPostgres postgres, Path file) throws IOException {
+        postgres.sql(
+                DATABASE,
+                "CREATE TABLE stock (id int PRIMARY KEY, n int CHECK (n > 0)); INSERT INTO stock VALUES (1, 5), (2, 50)");
+        postgres.sql(
+                DATABASE,
+                local("connectors", "setup", "shop", "--table=stock", "--user=postgres")
+                        .out());
+        succeed("connectors update shop --table stock --counter stock.n --remove-table", "\"a: #b.c\"");
+        assertThat(succeed("connectors show shop"))
+                .contains("\"omit\":[\"passwordHash\"]", "[\"stock.n\"]")
+                .doesNotContain("#b");
+        awaitDocuments("SELECT sum(n) AS n FROM stock", "{\"n\":55}");
+
+        succeed("dql", "UPDATE stock APPLY n INCREMENT BY -10 WHERE _id = 1");
+        awaitShown("\"rejections\":1");
+        postgres.sql(DATABASE, "UPDATE stock SET n = 12 WHERE id = 1");
+        assertThat(succeed("connectors retry shop --all")).contains("retried: 1");
+        Wait.until(() -> postgres.sql(DATABASE, "SELECT n FROM stock WHERE id = 1"), List.of("2")::equals);
+
+        Files.writeString(file, "tables: {Staff: {omit: [passwordHash, uid]}, stock: {filter: n < 10}}");
+        succeed("connectors update shop --config", file.toString());
+        awaitDocuments("SELECT * FROM Staff", "{\"_id\":1,\"shop_id\":2}");
+        awaitDocuments("SELECT * FROM stock", "{\"_id\":1,\"n\":2}");
+    }
+
+    private void awaitDocuments(String query, String json) {
+        Wait.until(() -> succeed("dql --format json", query).strip(), json::equals);
     }
 
     @Test

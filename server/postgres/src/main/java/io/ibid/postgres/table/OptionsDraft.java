@@ -81,16 +81,7 @@ public final class OptionsDraft {
     /** Returns what is wrong with the tables of a request, and their columns that look like secrets. */
     public static List<String> review(Fields request) throws SQLException {
         try (Connection connection = new Address(request).connect(false)) {
-            TableDefinitions definitions = definitions(connection, request);
-            List<String> warnings = new ArrayList<>();
-            for (TableChoice choice : TableChoice.parse(request)) {
-                try {
-                    warnings.addAll(SecretColumns.warnings(definitions.readBeforeSetup(choice)));
-                } catch (Halt e) {
-                    warnings.add(e.getMessage() + "; " + e.remedy());
-                }
-            }
-            return warnings;
+            return SecretColumns.warnings(definitions(connection, request), TableChoice.parse(request));
         }
     }
 

@@ -65,6 +65,7 @@ final class Prerequisites {
             warnings.add("the database has the encoding SQL_ASCII, which accepts any bytes;"
                     + " the connector halts at the first text that is not UTF-8");
         }
+        warnings.addAll(SecretColumns.warnings(new TableDefinitions(connection, settings), settings.tables()));
         Sql.execute(connection, "SET jit = off"); // compiling the large queries would take longer than running them
         warnings.addAll(TriggerNeeds.warnings(connection, settings));
         return warnings;

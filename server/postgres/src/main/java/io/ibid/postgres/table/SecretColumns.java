@@ -1,5 +1,7 @@
 package io.ibid.postgres.table;
 
+import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
@@ -18,6 +20,19 @@ final class SecretColumns {
 
     static List<Column> of(Table table) {
         return table.columns().stream().filter(SecretColumns::isSuspect).toList();
+    }
+
+    /** Returns the warnings of all tables, or for a table that cannot be read, the reason. */
+    static List<String> warnings(TableDefinitions definitions, List<TableChoice> tables) throws SQLException {
+        List<String> warnings = new ArrayList<>();
+        for (TableChoice choice : tables) {
+            try {
+                warnings.addAll(warnings(definitions.readBeforeSetup(choice)));
+            } catch (Halt e) {
+                warnings.add(e.getMessage() + "; " + e.remedy());
+            }
+        }
+        return warnings;
     }
 
     /** Returns a warning for each suspect column that syncs, unless the user has listed it. */
