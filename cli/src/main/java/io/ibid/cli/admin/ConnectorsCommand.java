@@ -2,6 +2,7 @@ package io.ibid.cli.admin;
 
 import io.ibid.cli.client.ApiClient;
 import io.ibid.cli.config.SmallFile;
+import io.ibid.cli.options.DurationConverter;
 import io.ibid.cli.options.TrafficOptions;
 import io.ibid.cli.terminal.Console;
 import io.ibid.core.value.Json;
@@ -22,6 +23,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
@@ -144,6 +146,13 @@ public final class ConnectorsCommand extends ResourceCommand {
     private @Nullable String retention;
 
     @Option(
+            names = "--wait",
+            paramLabel = "TIME",
+            converter = DurationConverter.class,
+            description = "How long a change waits, such as for its parent, before it is rejected. Default: 7d.")
+    private @Nullable Duration wait;
+
+    @Option(
             names = "--keep",
             paramLabel = "postgres|ibid",
             description =
@@ -240,6 +249,7 @@ public final class ConnectorsCommand extends ResourceCommand {
                 && postgres == null
                 && !hasCredentials
                 && retention == null
+                && wait == null
                 && !tables.hasFile()
                 && !tables.hasFlags()) {
             throw CommandFailure.usage(
@@ -261,7 +271,7 @@ public final class ConnectorsCommand extends ResourceCommand {
             case "--config", "--table", "--read-only", "--postgres", "--password-file", "--postgres-ca" ->
                 action == Action.SETUP || action == Action.CREATE || action == Action.UPDATE;
             case "--user", "--write-config" -> action == Action.SETUP;
-            case "--counter", "--retention" -> action == Action.CREATE || action == Action.UPDATE;
+            case "--counter", "--retention", "--wait" -> action == Action.CREATE || action == Action.UPDATE;
             case "--remove-table", "--remove-counter" -> action == Action.UPDATE;
             case "--keep" -> action == Action.CREATE || action == Action.UPDATE || action == Action.RESYNC;
             case "--rejection", "--all" -> action == Action.RETRY || action == Action.GIVE_UP;
@@ -354,6 +364,7 @@ public final class ConnectorsCommand extends ResourceCommand {
         Long retentionBytes = TrafficOptions.bytes("--retention", retention, RETENTION_BYTES_MAX);
         return connection()
                 .put("keep", keep == null ? Value.MISSING : Value.of(word(keep)))
+                .put("waitSeconds", wait == null ? Value.MISSING : Value.of(wait.toSeconds()))
                 .put("retentionBytes", retentionBytes == null ? Value.MISSING : Value.of((long) retentionBytes));
     }
 

@@ -1,5 +1,6 @@
 package io.ibid.cli.service;
 
+import io.ibid.cli.options.DurationConverter;
 import io.ibid.cli.options.S3Options;
 import io.ibid.cluster.archive.ArchiveSettings;
 import io.ibid.transfer.message.CommandFailure;
@@ -9,9 +10,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.TypeConversionException;
 
 /** The options of {@code serve} for the continuous backup. */
 final class ArchiveOptions {
@@ -25,7 +24,7 @@ final class ArchiveOptions {
     @Option(
             names = "--archive-retention",
             paramLabel = "DURATION",
-            converter = RetentionConverter.class,
+            converter = DurationConverter.class,
             description = "How far back the archive can restore, such as 30d, 12h or 90m. Default: 7d.")
     private @Nullable Duration retention;
 
@@ -43,17 +42,6 @@ final class ArchiveOptions {
                     "Continue without the changes that this branch of the archive has now, as after a rollback of the data folder."
                             + " The branch stays restorable for the retention. Repeatable.")
     private List<String> abandoned = new ArrayList<>();
-
-    static final class RetentionConverter implements ITypeConverter<Duration> {
-        @Override
-        public Duration convert(String text) {
-            if (!text.matches("[1-9][0-9]{0,5}[dhms]")) {
-                throw new TypeConversionException(
-                        "expected a duration such as 7d, 12h, 90m or 45s, not '" + text + "'");
-            }
-            return Duration.parse((text.endsWith("d") ? "P" : "PT") + text);
-        }
-    }
 
     /** Returns the settings, or null without {@code --archive}. Rejects the options that would have no effect. */
     @Nullable

@@ -3,7 +3,9 @@ package io.ibid.postgres;
 import io.ibid.core.store.image.ConnectorEvent;
 import io.ibid.core.value.Value;
 import io.ibid.postgres.table.Column;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Makes one change of several changes of a document. A write that waits would otherwise hold back its own correction,
@@ -24,6 +26,9 @@ final class CombinedChange {
                 .toList();
         return rest.size() > 1
                 && !rest.getFirst().change().table().isLog()
+                && rest.stream()
+                        .map(PendingChange::change)
+                        .noneMatch(change -> change.isCollision() || change.forbiddenColumn() != null)
                 && rest.subList(0, rest.size() - 1).stream().noneMatch(PendingChange::isDeletion);
     }
 
@@ -31,21 +36,22 @@ final class CombinedChange {
     static PendingChange of(PendingChange first, PendingChange second) {
         ConnectorEvent earlier = first.change().event();
         ConnectorEvent later = second.change().event();
-        Value.Struct before = earlier.before();
-        Value.Struct after = earlier.after();
-        Value.Struct between = later.before();
-        if (after == null || between == null || later.after() == null) {
+        if (earlier.after() == null || later.before() == null || later.after() == null) {
             return second;
         }
-        if (before != null) {
-            // The pull may have changed the other columns between the two.
-            for (Column column : second.change().writtenColumns()) {
-                if (Values.areSame(before.get(column.name()), after.get(column.name()))) {
-                    before = before.with(column.name(), between.get(column.name()));
-                    after = after.with(column.name(), between.get(column.name()));
-                }
-            }
+        // Only the columns are kept, under their present names, since each event may use another name.
+        Map<String, Value> old = new HashMap<>();
+        Map<String, Value> between = new HashMap<>();
+        for (Column column : second.change().table().columns()) {
+            Value from = first.change().oldValue(column);
+            Value to = first.change().newValue(column);
+            // The pull may have changed a column between the two.
+            boolean isUntouched = earlier.before() != null && Values.areSame(from, to);
+            old.put(column.name(), isUntouched ? second.change().oldValue(column) : from);
+            between.put(column.name(), isUntouched ? second.change().oldValue(column) : to);
         }
+        Value.Struct before = earlier.before() == null ? null : Value.Struct.of(old);
+        Value.Struct after = Value.Struct.of(between);
         ConnectorEvent both =
                 later.between(before, (Value.Struct) second.change().patch().applyTo(after));
         return new PendingChange(

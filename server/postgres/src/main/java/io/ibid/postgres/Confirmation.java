@@ -119,11 +119,12 @@ final class Confirmation {
                 session,
                 tables.stream().collect(Collectors.toMap(Table::collection, table -> table)),
                 (event, isRejected) -> {});
-        return session.store()
+        Checkpoint recovered = session.store()
                 .commit(
                         stored,
                         stored.advanced(stored.lsn(), push.end),
                         (head, documents) -> settlement.write(documents));
+        return SupersededWaits.drop(session, recovered);
     }
 
     /** @param onSettled gets each write that is applied or rejected, and whether it is rejected */
@@ -131,6 +132,7 @@ final class Confirmation {
             Session session, Map<String, Table> tables, BiConsumer<ConnectorEvent, Boolean> onSettled) {
         Settlement settlement = new Settlement();
         String generation = session.store().checkpoint().generation();
+        long waitMs = WaitSetting.millis(session.store().configuration().fields());
         AtomicLong lastSequence = new AtomicLong(start.sequence());
         feed.readUpTo(start, end.sequence(), stored -> {
             long sequence = lastSequence.incrementAndGet();
@@ -156,9 +158,12 @@ final class Confirmation {
                 List<UUID> queues = WaitingWrite.queuesOf(event, session.settings());
                 long nowMs = System.currentTimeMillis();
                 settlement.store(
-                        new WaitingWrite(sequence, generation, nowMs, outcome.refusal(), queues, event), null, table);
+                        new WaitingWrite(sequence, generation, nowMs, outcome.refusal(), queues, event),
+                        null,
+                        table,
+                        waitMs);
             } else if (!write.refusal().equals(outcome.refusal())) {
-                settlement.store(write.with(outcome.refusal()), write, table);
+                settlement.store(write.with(outcome.refusal()), write, table, waitMs);
             }
         });
         return settlement;

@@ -34,8 +34,11 @@ public final class PostgresConnectorType implements ConnectorType {
 
     @Override
     public Value.Struct configure(Fields requested, Role role) {
-        String[] names = {"name", ADDRESS, PASSWORD, "ca", "tables", "readOnly", "counters", "retentionBytes"};
+        String[] names = {
+            "name", ADDRESS, PASSWORD, "ca", "tables", "readOnly", "counters", "retentionBytes", WaitSetting.FIELD
+        };
         requested.allowOnly(names);
+        WaitSetting.seconds(requested);
         ConnectorSettings settings = ConnectorSettings.parse(requested);
         settings.requireVerifiable();
         Value.Struct.Builder configured = Value.Struct.builder();
@@ -54,7 +57,18 @@ public final class PostgresConnectorType implements ConnectorType {
     @Override
     public Value.Struct reconfigure(Value.Struct stored, Value.Struct changes, OpenDatabase database) {
         Fields request = new Fields(changes);
-        request.allowOnly("name", ADDRESS, PASSWORD, "ca", "tables", "readOnly", "counters", "retentionBytes", KEEP);
+        request.allowOnly(
+                "name",
+                ADDRESS,
+                PASSWORD,
+                "ca",
+                "tables",
+                "readOnly",
+                "counters",
+                "retentionBytes",
+                WaitSetting.FIELD,
+                KEEP);
+        WaitSetting.seconds(request);
         Value.Struct changed = stored;
         if (changes.get("tables") instanceof Value.Struct) {
             // The options of the tables say all that the two lists could.
@@ -105,6 +119,7 @@ public final class PostgresConnectorType implements ConnectorType {
         return ConnectorSettings.parse(configuration)
                 .describe()
                 .with("type", Value.of(POSTGRES))
+                .with(WaitSetting.FIELD, Value.of(WaitSetting.seconds(configuration)))
                 .with(SLOT, configuration.get(SLOT));
     }
 

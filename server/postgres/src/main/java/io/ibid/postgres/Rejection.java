@@ -50,8 +50,8 @@ record Rejection(
         return of(sequence, table, table == null ? event : new RowChange(table, event).listedEvent(), refusal, null);
     }
 
-    static Rejection ofWaiting(WaitingWrite write, @Nullable Table table) {
-        Instant until = Instant.ofEpochMilli(write.sinceMs() + WaitThreshold.CONNECTOR_WAIT_MS.value());
+    static Rejection ofWaiting(WaitingWrite write, @Nullable Table table, long waitMs) {
+        Instant until = Instant.ofEpochMilli(write.sinceMs() + waitMs);
         return of(write.sequence(), table, write.event(), write.refusal(), until);
     }
 

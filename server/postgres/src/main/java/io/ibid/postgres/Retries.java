@@ -7,6 +7,7 @@ import io.ibid.core.store.image.ConnectorEvent;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Keys;
+import io.ibid.core.store.record.Record;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.feed.FeedStore;
@@ -77,7 +78,8 @@ final class Retries {
     }
 
     static boolean isListed(Image image, DocumentId rejection) {
-        return StoredDocuments.document(image, new DocumentKey(Connector.REJECTIONS, rejection)) != null;
+        Record record = image.record(new DocumentKey(Connector.REJECTIONS, rejection));
+        return record != null && record.isVisible(true);
     }
 
     /** Removes the copies of rejections that were deleted. */
@@ -176,12 +178,12 @@ final class Retries {
                 patches.put(column.name(), new Patch.Assign(value));
             } else if (before != null
                     && change.event().after() != null
-                    && !Values.areSame(before.get(column.name()), value)) {
+                    && !Values.areSame(change.oldValue(column), value)) {
                 Long increment = change.increment(column);
                 patches.put(
                         column.name(),
                         increment == null
-                                ? Patch.between(before.get(column.name()), Values.orNull(value))
+                                ? Patch.between(change.oldValue(column), Values.orNull(value))
                                 : new Patch.Add(increment));
             }
         }

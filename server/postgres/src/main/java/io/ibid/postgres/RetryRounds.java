@@ -100,6 +100,8 @@ final class RetryRounds {
         private final WaitingWrites waiting;
         private final List<ConnectorEvent> markers = new ArrayList<>();
         private final List<ConnectorEvent> ofCommit = new ArrayList<>();
+        private final long waitMs =
+                WaitSetting.millis(session.store().configuration().fields());
         private boolean isCommitDue;
         private long spareBytes;
 
@@ -117,9 +119,7 @@ final class RetryRounds {
                 }
             }
             boolean isLast = waiting.isEnded(write.sequence())
-                    || (write.isRefused()
-                            && WaitThreshold.CONNECTOR_WAIT_MS.isReachedBy(
-                                    System.currentTimeMillis() - write.sinceMs()));
+                    || (write.isRefused() && System.currentTimeMillis() - write.sinceMs() >= waitMs);
             ConnectorEvent marker = new RetryMarker(write.sequence(), WaitingWrite.sizeOf(write.event()), isLast)
                     .toEvent(write.event());
             spareBytes -= WaitingWrite.sizeOf(marker);

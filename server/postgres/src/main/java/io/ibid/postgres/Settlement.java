@@ -38,14 +38,14 @@ final class Settlement {
      *
      * @param before null unless it waits already
      */
-    void store(WaitingWrite write, @Nullable WaitingWrite before, @Nullable Table table) {
+    void store(WaitingWrite write, @Nullable WaitingWrite before, @Nullable Table table, long waitMs) {
         stored.put(write.sequence(), write);
         storedByDocument
                 .computeIfAbsent(write.event().key(), any -> new ArrayList<>())
                 .add(write.sequence());
         unlist(before);
         if (write.isRefused()) {
-            listed.put(write.sequence(), Rejection.ofWaiting(write, table));
+            listed.put(write.sequence(), Rejection.ofWaiting(write, table, waitMs));
         }
     }
 

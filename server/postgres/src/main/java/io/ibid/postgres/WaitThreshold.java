@@ -5,9 +5,6 @@ import io.ibid.core.threshold.Threshold;
 
 /** Thresholds of the writes that wait. */
 enum WaitThreshold implements Threshold {
-    /** Time after which a write that PostgreSQL still refuses is rejected. A device may be offline for days. */
-    CONNECTOR_WAIT_MS(Range.limit(7 * 24 * 3_600_000)),
-
     /** Waiting writes of one connector. A further one is rejected. */
     CONNECTOR_WAITING_WRITES(Range.limit(200_000)),
 

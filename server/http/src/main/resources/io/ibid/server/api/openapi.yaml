@@ -1756,6 +1756,7 @@ components:
         keep: {type: string, enum: [postgres, ibid], description: The side that wins where a new table has rows and its collection has documents.}
         counters: {<<: *tableNames, description: 'Integer columns whose concurrent changes add up, as `TABLE.COLUMN`.'}
         retentionBytes: {<<: *int64, description: How much may wait for PostgreSQL before the connector halts. The default is 1 GiB.}
+        waitSeconds: {type: integer, minimum: 1, maximum: 7776000, description: How long a refused write waits before it is rejected. The default is 7 days.}
     ConnectorRequest:
       type: object
       required: [name, postgres]
@@ -1783,6 +1784,7 @@ components:
         pendingEvents: {<<: *int64, description: Changes that PostgreSQL has not confirmed.}
         pendingBytes: *int64
         pushLagSeconds: {type: number, description: The age of the oldest of them.}
+        waitSeconds: *int64
         waitingWrites: {<<: *int64, description: 'Writes that are set aside until they can pass. They do not count as pending.'}
         waitingBytes: *int64
         waitingSince: {<<: *time, nullable: true}

@@ -12,6 +12,7 @@ const REFRESH_MS = 2000;
 const REJECTIONS_SHOWN = 50;
 const REJECTIONS = `SELECT * FROM connector_rejections WHERE connector = :name ORDER BY rejectedAt DESC LIMIT ${REJECTIONS_SHOWN}`;
 
+const GIVE_UP_EFFECT = 'A write gets a last attempt. If that fails, it is undone on every device, and listed as a rejection that can be retried.';
 const RETRY_EFFECT = 'The rejected values replace those that the document has now. A document that was deleted meanwhile is inserted again.';
 
 const COMMANDS = `ibid connectors setup shop --table orders
@@ -71,8 +72,8 @@ function Waiting({ connector, onChanged }) {
   }
   const question = {
     title: 'End the wait of all writes?',
-    message: 'Each gets a last attempt. If that fails, it is undone on every device, and listed as a rejection that can be retried.',
-    action: 'Give up',
+    message: GIVE_UP_EFFECT,
+    action: 'End the wait',
     onConfirm: giveUp,
   };
   return html`
@@ -132,13 +133,13 @@ function Rejections({ connector }) {
     await request(`${pathOf(connector)}/give-up`, { body });
     toast('Ended the wait');
   }
-  const ask = (action, title, message, onConfirm) => html`<${Button} small onClick=${() => confirm({ title, message, action, onConfirm })}>${action}<//>`;
-  const act = ({ _id, state }) =>
-    state === 'waiting'
-      ? ask('Give up', 'End the wait of this write?', 'If its last attempt fails, it is undone and rejected.', () => giveUp({ rejection: _id }))
-      : ask('Retry', 'Retry this write?', RETRY_EFFECT, () => retry({ rejection: _id }));
+  const ask = (label, question) => html`<${Button} small onClick=${() => confirm(question)}>${label}<//>`;
+  const askRetry = (label, title, body) => ask(label, { title, message: RETRY_EFFECT, action: 'Write again', onConfirm: () => retry(body) });
+  const askGiveUp = (body) =>
+    ask('Give up', { title: 'End the wait of this write?', message: GIVE_UP_EFFECT, action: 'End the wait', onConfirm: () => giveUp(body) });
+  const act = ({ _id, state }) => (state === 'waiting' ? askGiveUp({ rejection: _id }) : askRetry('Retry', 'Retry this write?', { rejection: _id }));
   const columns = [...REJECTION_COLUMNS, { title: 'Action', class: 'nowrap', cell: act }];
-  const retryAll = Number(rejections) > 0 && ask('Retry all', 'Retry all rejected writes?', RETRY_EFFECT, () => retry({ all: true }));
+  const retryAll = Number(rejections) > 0 && askRetry('Retry all', 'Retry all rejected writes?', { all: true });
   const empty = html`<${Empty} icon="check" title="No rejections">A change that PostgreSQL rejects is undone on every device, and listed here.<//>`;
   const table = (rows) => html`
     <${Table} class="admin-rejections" label="Rejections of ${name}" columns=${columns} rows=${rows} rowKey=${({ _id }) => stringify(_id)} empty=${empty} />
