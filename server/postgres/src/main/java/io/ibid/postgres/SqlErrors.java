@@ -1,7 +1,6 @@
 package io.ibid.postgres;
 
 import io.ibid.postgres.table.Halt;
-import io.ibid.postgres.table.SearchPath;
 import java.sql.BatchUpdateException;
 import java.sql.SQLException;
 import java.util.Set;
@@ -51,9 +50,6 @@ public final class SqlErrors {
         String state = String.valueOf(unwrapped(failure).getSQLState());
         if (state.startsWith("28")) {
             return "Check the role and pg_hba.conf, or give the new password with `ibid connectors update`.";
-        }
-        if (SearchPath.hidesNameInIndex(failure) && !state.equals("42501")) {
-            return "Qualify the names in that function, or " + SearchPath.INDEX_REMEDY + ".";
         }
         if (state.equals("42501")) {
             return "Grant that privilege to the connector's role. The SQL of `ibid connectors setup` grants those it can find.";

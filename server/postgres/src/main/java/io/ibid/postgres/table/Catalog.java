@@ -144,6 +144,7 @@ public final class Catalog {
     }
 
     public static boolean isEmpty(Connection connection, Table table) throws SQLException {
+        SearchPath.planIndexes(connection, table);
         return !Sql.exists(connection, "SELECT FROM " + table.source() + " LIMIT 1");
     }
 

@@ -155,9 +155,6 @@ final class Prerequisites {
     }
 
     private void checkTable(Table table, TableChoice choice) throws SQLException {
-        if (problems.isEmpty()) {
-            checkIndexes(table);
-        }
         for (String counter : choice.counters()) {
             Column column = table.column(counter);
             if (column == null || !column.isCounter()) {
@@ -179,20 +176,6 @@ final class Prerequisites {
             for (String sequence : Sql.strings(connection, FORBIDDEN_SEQUENCES, table.oid())) {
                 addGrant("USAGE ON SEQUENCE " + sequence);
             }
-        }
-    }
-
-    private void checkIndexes(Table table) throws SQLException {
-        try {
-            Sql.exists(connection, "SELECT FROM " + table.sqlName() + " LIMIT 0");
-        } catch (SQLException e) {
-            if (!SearchPath.hidesNameInIndex(e)) {
-                throw e;
-            }
-            String cause = String.valueOf(e.getMessage()).replaceAll("\\s+", " ");
-            add(
-                    "the table " + table.name() + " cannot be read with a safe search_path: " + cause,
-                    SearchPath.INDEX_REMEDY);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.ibid.postgres.table;
 
+import java.sql.Connection;
 import java.sql.SQLException;
 
 /**
@@ -25,15 +26,18 @@ public final class SearchPath {
                 CASE WHEN current_user = 'ibid' THEN replace(reset_val, '"$user"', '""') ELSE reset_val END, false)
               FROM pg_settings WHERE name = 'search_path'""";
 
-    /** PostgreSQL 17 demands the same of every function in an index. */
-    public static final String INDEX_REMEDY =
-            "give the SQL function in the table's index its path, with ALTER FUNCTION ... SET search_path = public";
+    private static final int FIRST_VERSION_WITH_SAFE_INDEXES = 17;
 
     private SearchPath() {}
 
-    /** Whether the planner has expanded an index's function, and the safe path lacks a name in its body. */
-    public static boolean hidesNameInIndex(SQLException failure) {
-        return String.valueOf(failure.getSQLState()).startsWith("42")
-                && String.valueOf(failure.getMessage()).contains("during inlining");
+    /**
+     * Lets the next query read a table under the safe path. The planner expands the SQL functions of all its indexes, whose
+     * bodies may rely on the usual path, and keeps the result. If PostgreSQL drops that result in between, the query fails
+     * and is retried.
+     */
+    public static void planIndexes(Connection sql, Table table) throws SQLException {
+        if (sql.getMetaData().getDatabaseMajorVersion() < FIRST_VERSION_WITH_SAFE_INDEXES) {
+            Sql.execute(sql, USUAL + "; SELECT FROM " + table.source() + " LIMIT 0; " + SAFE);
+        }
     }
 }

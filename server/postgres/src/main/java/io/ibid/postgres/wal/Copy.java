@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.ibid.core.value.Value;
 import io.ibid.postgres.table.Catalog;
 import io.ibid.postgres.table.RowImage;
+import io.ibid.postgres.table.SearchPath;
 import io.ibid.postgres.table.Sql;
 import io.ibid.postgres.table.Table;
 import java.sql.Connection;
@@ -147,6 +148,7 @@ public final class Copy {
     }
 
     static CopyReader lines(Connection sql, Table table, String query) throws SQLException {
+        SearchPath.planIndexes(sql, table);
         CopyOut copy = sql.unwrap(PGConnection.class).getCopyAPI().copyOut("COPY (" + query + ") TO STDOUT");
         return new CopyReader(sql, copy, line -> table.sqlName());
     }

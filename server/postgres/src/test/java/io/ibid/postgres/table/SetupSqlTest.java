@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
+import io.ibid.core.value.Value;
+import io.ibid.postgres.wal.TableReader;
 import io.ibid.server.http.Fields;
 import io.ibid.testkit.Wait;
 import java.sql.Connection;
@@ -142,20 +144,21 @@ class SetupSqlTest {
         assertThat(database.strings("SELECT pubname FROM pg_publication")).isEmpty();
     }
 
-    @Tag("long")
     @Test
-    void an_index_that_needs_the_usual_path_has_a_remedy() throws Exception {
+    void a_table_whose_index_needs_the_usual_path_is_read() throws Exception {
         assumeThat(database.strings("SHOW server_version_num").getFirst()).isLessThan("170000");
         runAs(ann, """
                 CREATE FUNCTION inner_key(text) RETURNS text LANGUAGE sql IMMUTABLE AS 'SELECT lower($1)';
                 CREATE FUNCTION sort_key(text) RETURNS text LANGUAGE sql IMMUTABLE AS 'SELECT inner_key($1)';
-                CREATE INDEX ON a (sort_key(note));""");
+                CREATE INDEX ON a (sort_key(note));
+                INSERT INTO a (id, note) VALUES (1, 'Tea');""");
         setUp(ann, "shop", "a");
         try (Connection connection = settings("a").connect()) {
-            assertThatThrownBy(() -> Catalog.check(connection, settings("a")))
-                    .hasMessageContainingAll("sort_key", "ALTER FUNCTION");
-            runAs(ann, "ALTER FUNCTION sort_key SET search_path = public");
-            assertThat(Catalog.check(connection, settings("a"))).hasSize(1);
+            Table table = Catalog.check(connection, settings("a")).getFirst();
+            assertThat(TableReader.find(connection, table, List.of(Value.of(1)))
+                            .getFirst()
+                            .fields())
+                    .isEqualTo(Value.Struct.EMPTY.with("note", Value.of("Tea")));
         }
     }
 
