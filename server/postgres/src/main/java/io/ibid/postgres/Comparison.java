@@ -54,7 +54,7 @@ final class Comparison {
         unconfirmed.catchUp(session.tables());
         Map<DocumentKey, RowImage> losingRows = new LinkedHashMap<>();
         AtomicLong eventBytes = new AtomicLong();
-        Checkpoint written = store.commit(stored, next, (head, documents) -> {
+        Checkpoint written = store.writer().commit(stored, next, (head, documents) -> {
             unconfirmed.catchUp(head);
             for (RowImage row : rows) {
                 DocumentKey key = documents.keyOf(table, row);
@@ -67,7 +67,7 @@ final class Comparison {
         });
         if (!losingRows.isEmpty()) {
             store.configuration().extendRetention(eventBytes.get());
-            store.append(written, head -> eventsFor(head, table, losingRows));
+            store.writer().append(written, head -> eventsFor(head, table, losingRows));
         }
         session.ledger().recordMatched(ledgerSql, matched);
         matched.clear();

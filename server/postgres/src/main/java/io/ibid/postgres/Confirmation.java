@@ -120,6 +120,7 @@ final class Confirmation {
                 tables.stream().collect(Collectors.toMap(Table::collection, table -> table)),
                 (event, isRejected) -> {});
         Checkpoint recovered = session.store()
+                .writer()
                 .commit(
                         stored,
                         stored.advanced(stored.lsn(), push.end),
@@ -131,7 +132,7 @@ final class Confirmation {
     private Settlement settle(
             Session session, Map<String, Table> tables, BiConsumer<ConnectorEvent, Boolean> onSettled) {
         Settlement settlement = new Settlement();
-        String generation = session.store().checkpoint().generation();
+        String generation = session.store().checkpoint().get().generation();
         long waitMs = WaitSetting.millis(session.store().configuration().fields());
         AtomicLong lastSequence = new AtomicLong(start.sequence());
         feed.readUpTo(start, end.sequence(), stored -> {

@@ -141,7 +141,7 @@ final class Ledger {
 
     /** Whether the entry of one of the connector's present actors covers this actor. */
     private boolean isOfConnector(Actor actor) {
-        return store.actors().stream().map(Author::prefixOf).anyMatch(Author.prefixOf(actor)::equals);
+        return store.writer().actors().stream().map(Author::prefixOf).anyMatch(Author.prefixOf(actor)::equals);
     }
 
     /**
@@ -225,7 +225,7 @@ final class Ledger {
 
     /** Records the authors under which the connector has written, unless that is done already. */
     void recordAuthors(Connection sql) throws SQLException {
-        Set<Actor> actors = new HashSet<>(store.actors());
+        Set<Actor> actors = new HashSet<>(store.writer().actors());
         actors.removeAll(recordedActors);
         Map<UUID, Entry> entries = new HashMap<>();
         actors.forEach(actor -> entries.put(keyOfAuthor(actor), Entry.EVERYTHING));

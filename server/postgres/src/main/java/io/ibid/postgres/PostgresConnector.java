@@ -41,7 +41,8 @@ final class PostgresConnector implements Connector {
     }
 
     private void planCopy(CopyPlan.Kind kind, List<String> uploads) throws InterruptedException {
-        store.planCopy(CopyPlan.of(kind, uploads), UUID.randomUUID().toString());
+        store.checkpoint()
+                .planCopy(CopyPlan.of(kind, uploads), UUID.randomUUID().toString());
     }
 
     @Override

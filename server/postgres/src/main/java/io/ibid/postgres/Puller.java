@@ -45,7 +45,7 @@ final class Puller implements AutoCloseable {
 
     /** Runs a copy if one is due, and then streams until something fails. */
     static void run(Session session, Worker worker) throws SQLException, InterruptedException {
-        Checkpoint stored = session.store().checkpoint();
+        Checkpoint stored = session.store().checkpoint().get();
         session.feed().events(stored.confirmed()); // a restored server must halt before it touches the slot
         try (Connection brief = worker.own(session.connect())) {
             session.ledger().open(brief);
@@ -165,7 +165,7 @@ final class Puller implements AutoCloseable {
         unconfirmed.catchUp(session.tables());
         PulledRows pulled = rows;
         Settlement settled = settlement;
-        stored = store.commit(stored, stored.advanced(lsn, confirmed), (head, documents) -> {
+        stored = store.writer().commit(stored, stored.advanced(lsn, confirmed), (head, documents) -> {
             unconfirmed.catchUp(head);
             pulled.forEach((table, row) -> {
                 DocumentKey key = documents.keyOf(table, row);

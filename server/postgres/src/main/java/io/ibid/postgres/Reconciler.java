@@ -83,7 +83,7 @@ final class Reconciler implements Copy.Documents {
      */
     private void startOver(Connection sql, Connection replication, List<Table> current)
             throws SQLException, InterruptedException {
-        stored = store.commit(stored, stored.withCopy(plan().withoutProgress()));
+        stored = store.writer().commit(stored, stored.withCopy(plan().withoutProgress()));
         store.configuration().updateTables(before -> {
             TableRecords records = before;
             for (String collection : session.settings().collections()) {
@@ -101,7 +101,7 @@ final class Reconciler implements Copy.Documents {
             return records;
         });
         long lsn = Copy.begin(sql, replication, session.slot());
-        stored = store.commit(stored, stored.advanced(lsn, stored.confirmed()));
+        stored = store.writer().commit(stored, stored.advanced(lsn, stored.confirmed()));
     }
 
     private Checkpoint finish() throws InterruptedException {
@@ -116,8 +116,10 @@ final class Reconciler implements Copy.Documents {
             }
         }
         Checkpoint done = stored.withCopy(null);
-        return store.commit(
-                stored, plan().mayUpload() ? done.withCopyEnd(session.feed().lastSequence()) : done);
+        return store.writer()
+                .commit(
+                        stored,
+                        plan().mayUpload() ? done.withCopyEnd(session.feed().lastSequence()) : done);
     }
 
     @Override

@@ -200,7 +200,7 @@ final class Session {
     }
 
     Connector.Progress progress() {
-        Checkpoint stored = store.findCheckpoint();
+        Checkpoint stored = store.checkpoint().find();
         long rejections = stored == null ? 0 : stored.rejections();
         Connector.Problem halted = halt;
         if (halted != null) {

@@ -38,7 +38,9 @@ final class SupersededWaits {
                 }
             }
             if (settlement.changesWaits()) {
-                stored = session.store().commit(stored, stored, (head, documents) -> settlement.write(documents));
+                stored = session.store()
+                        .writer()
+                        .commit(stored, stored, (head, documents) -> settlement.write(documents));
             }
         }
         return stored;

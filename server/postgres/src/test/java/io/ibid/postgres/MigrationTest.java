@@ -163,6 +163,29 @@ class MigrationTest extends ConnectorFixture {
     }
 
     @Test
+    @Tag("long")
+    void generated_columns_never_make_the_backend_fail() throws Exception {
+        boolean hasVirtual = sql.getMetaData().getDatabaseMajorVersion() >= 18;
+        sql(TABLES + "ALTER TABLE t ADD twice int GENERATED ALWAYS AS (2 * n) STORED, REPLICA IDENTITY FULL");
+        connect("t");
+        assertThat(sql("SELECT relreplident FROM pg_class WHERE relname = 't'")).containsExactly("d");
+        if (hasVirtual) {
+            sql("ALTER PUBLICATION ibid_shop SET (publish_generated_columns = none)"); // as pg_upgrade leaves it
+            sql("ALTER TABLE t ADD thrice int GENERATED ALWAYS AS (3 * n) VIRTUAL");
+        }
+        sql("UPDATE t SET n = 1; DELETE FROM t WHERE id = 2");
+        awaitDocuments("SELECT n FROM t", "{'n':1}");
+        if (hasVirtual) {
+            sql("ALTER TABLE t REPLICA IDENTITY FULL");
+            awaitState(Connector.State.PAUSED);
+            assertThat(progress().problem().error()).contains("rejects every UPDATE");
+            setUp("t");
+            sql("UPDATE t SET n = 4");
+            awaitDocuments("SELECT twice FROM t", "{'twice':8}");
+        }
+    }
+
+    @Test
     void an_update_removes_adds_and_changes_tables() throws Exception {
         sql(TABLES + STOCK + "INSERT INTO stock VALUES (1, 10); INSERT INTO other VALUES (1)");
         connect("t", "other");

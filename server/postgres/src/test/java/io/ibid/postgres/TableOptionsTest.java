@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.postgres.table.SetupSql;
+import io.ibid.postgres.table.TableChoice;
 import io.ibid.server.feed.Connector;
 import io.ibid.server.feed.Connectors;
+import io.ibid.server.http.Fields;
 import io.ibid.server.routing.Role;
 import io.ibid.testbed.LocalPostgres;
 import java.util.List;
@@ -183,7 +185,8 @@ class TableOptionsTest extends ConnectorFixture {
     }
 
     private void connectWith(String options) throws Exception {
-        setUp();
+        Fields request = new Fields(json("{'tables':{'t':" + options + "}}"));
+        sql(SetupSql.of("shop", LocalPostgres.USER, TableChoice.parse(request)));
         createWith(options);
         awaitState(Connector.State.STREAMING);
     }

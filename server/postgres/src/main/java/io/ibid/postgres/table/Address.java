@@ -37,7 +37,7 @@ final class Address {
     /** Fixes the text format of values, whatever the defaults of the database and of this JVM are. */
     private static final String SESSION = """
             SET TimeZone = 'UTC'; SET DateStyle = 'ISO, YMD'; SET IntervalStyle = 'postgres';
-            SET extra_float_digits = 3; SET bytea_output = 'hex'; SET array_nulls = on""";
+            SET extra_float_digits = 3; SET bytea_output = 'hex'; SET array_nulls = on; SET jit = off""";
 
     private final String url;
     private final String user;

@@ -15,7 +15,6 @@ import java.util.SequencedMap;
 public final class Catalog {
     private static final String PUBLICATION = """
             SELECT pubinsert AND pubupdate AND pubdelete AND pubtruncate AND pubviaroot
-              AND coalesce(to_jsonb(p) ->> 'pubgencols', 's') = 's'
               AND (SELECT count(*) FROM pg_catalog.pg_publication_tables t WHERE t.pubname = p.pubname
                    AND schemaname = 'ibid' AND tablename IN ('positions', 'rejections')) = 2
             FROM pg_catalog.pg_publication p WHERE pubname = ?""";
@@ -156,11 +155,5 @@ public final class Catalog {
                             + (isComplete.isEmpty() ? " does not exist" : " omits changes that the connector needs"),
                     "run the SQL that `ibid connectors setup " + settings.name() + "` prints");
         }
-    }
-
-    public static Halt lacksFullIdentity(String sqlName) {
-        return new Halt(
-                "the table " + sqlName + " does not log its old rows",
-                "run ALTER TABLE " + sqlName + " REPLICA IDENTITY FULL");
     }
 }

@@ -5,6 +5,7 @@ import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 /**
  * Tells cheaply whether a table's entries in the catalog have changed. Only a superuser could have PostgreSQL report
@@ -12,6 +13,7 @@ import java.util.Map;
  */
 public final class CatalogVersions {
     /** A row's xmin changes with each ALTER, but not when VACUUM stores its statistics. 16384 is the first oid of a user. */
+    @SuppressWarnings("InlineFormatString") // it would hide the method
     private static final String QUERY = """
             SELECT collection, concat_ws('/', c.oid, c.xmin, p.xmin, row_security_active(c.oid),
               has_table_privilege(c.oid, 'SELECT'), has_schema_privilege(n.oid, 'USAGE'),
@@ -26,11 +28,11 @@ public final class CatalogVersions {
                 (WITH RECURSIVE parts (oid) AS (SELECT c.oid UNION SELECT inhrelid FROM parts JOIN pg_inherits ON inhparent = oid)
                  SELECT md5(string_agg((SELECT concat(oid, ':', xmin) FROM pg_class WHERE oid = parts.oid), ' ' ORDER BY oid))
                  FROM parts) END)
-            FROM unnest(?::text[], ?::name[], ?::name[]) chosen (collection, schema_name, table_name)
+            FROM (VALUES %s) chosen (collection, schema_name, table_name)
             LEFT JOIN pg_namespace n ON nspname = schema_name
             LEFT JOIN LATERAL (SELECT oid, xmin, relhassubclass FROM pg_class
                                WHERE relnamespace = n.oid AND relname = table_name LIMIT 1) c ON true
-            LEFT JOIN pg_publication p ON pubname = ?""";
+            LEFT JOIN pg_publication p ON pubname = %s""";
 
     private CatalogVersions() {}
 
@@ -38,14 +40,22 @@ public final class CatalogVersions {
     public static Map<String, String> read(Connection sql, ConnectorSettings settings, List<TableChoice> tables)
             throws SQLException {
         Map<String, String> versions = new HashMap<>();
+        if (tables.isEmpty()) {
+            return versions;
+        }
+        // With parameters, PostgreSQL would plan the query for each push, which takes longer than running it.
+        String rows = tables.stream()
+                .map(table -> "(%s, %s::name, %s::name)"
+                        .formatted(
+                                Sql.literal(table.collection()),
+                                Sql.literal(table.name().schema()),
+                                Sql.literal(table.name().table())))
+                .sorted()
+                .collect(Collectors.joining(", "));
         Sql.query(
                         sql,
-                        QUERY,
-                        row -> Map.entry(row.getString(1), row.getString(2)),
-                        tables.stream().map(TableChoice::collection).toArray(String[]::new),
-                        tables.stream().map(table -> table.name().schema()).toArray(String[]::new),
-                        tables.stream().map(table -> table.name().table()).toArray(String[]::new),
-                        settings.publication())
+                        QUERY.formatted(rows, Sql.literal(settings.publication())),
+                        row -> Map.entry(row.getString(1), row.getString(2)))
                 .forEach(version -> versions.put(version.getKey(), version.getValue()));
         return versions;
     }

@@ -31,9 +31,11 @@ final class Prerequisites {
             WHERE a.adrelid = ?::oid
               AND CASE WHEN s.relkind = 'S' THEN NOT pg_catalog.has_sequence_privilege(s.oid, 'USAGE, UPDATE') END""";
 
-    private static final String PARTITIONS_WITHOUT_FULL_IDENTITY = """
-            SELECT relid FROM pg_catalog.pg_partition_tree(?::oid::regclass) JOIN pg_catalog.pg_class c ON c.oid = relid
-            WHERE isleaf AND relreplident <> 'f'""";
+    private static final String FULL_WITH_GENERATED = """
+            SELECT c.oid::regclass FROM pg_publication_tables t JOIN pg_namespace n ON nspname = schemaname
+            JOIN pg_class c ON relnamespace = n.oid AND relname = tablename
+            WHERE pubname = ? AND relreplident = 'f' AND schemaname <> 'ibid' AND (current_setting('server_version_num')::int >= 180000
+              OR EXISTS (SELECT FROM pg_attribute WHERE attrelid = c.oid AND attgenerated <> '')) ORDER BY 1""";
 
     private final Connection connection;
     private final ConnectorSettings settings;
@@ -66,6 +68,12 @@ final class Prerequisites {
                     + " the connector halts at the first text that is not UTF-8");
         }
         warnings.addAll(SecretColumns.warnings(new TableDefinitions(connection, settings), settings.tables()));
+        for (String table : Sql.strings(connection, FULL_WITH_GENERATED, settings.publication())) {
+            warnings.add("the table " + table
+                    + " has REPLICA IDENTITY FULL, so PostgreSQL 18 rejects its updates once it"
+                    + " has a generated column that is virtual or from before an upgrade; give it a unique index on the"
+                    + " columns of its id, and run ALTER TABLE " + table + " REPLICA IDENTITY USING INDEX with it");
+        }
         Sql.execute(connection, "SET jit = off"); // compiling the large queries would take longer than running them
         warnings.addAll(TriggerNeeds.warnings(connection, settings));
         return warnings;
@@ -162,9 +170,6 @@ final class Prerequisites {
                         "the table " + table.name() + " has no column " + Sql.identifier(counter) + " that can count",
                         "name a column of integers that is neither generated nor in the primary key");
             }
-        }
-        for (String partition : Sql.strings(connection, PARTITIONS_WITHOUT_FULL_IDENTITY, table.oid())) {
-            add(Catalog.lacksFullIdentity(partition));
         }
         if (!table.isReadOnly()) {
             for (Column column : table.key()) {

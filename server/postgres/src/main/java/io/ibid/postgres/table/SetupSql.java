@@ -95,14 +95,6 @@ public final class SetupSql {
               EXECUTE format('ALTER PUBLICATION %I SET (publish_generated_columns = stored)', publication);
             END IF;
             FOREACH t IN ARRAY writable || read_only LOOP
-              IF EXISTS (SELECT FROM pg_attribute WHERE attrelid = t AND attgenerated = 'v') THEN
-                RAISE 'publishing % would make its updates fail, because it has a virtual generated column', t;
-              END IF;
-              -- The connector needs the whole old row of each change, also from partitions.
-              FOR part IN SELECT oid FROM pg_class WHERE relreplident <> 'f'
-                  AND (oid = t OR oid IN (SELECT relid FROM pg_partition_tree(t))) LOOP
-                exclusive := exclusive || format('ALTER TABLE %s REPLICA IDENTITY FULL', part);
-              END LOOP;
               SELECT relname, relrowsecurity, relowner, relforcerowsecurity, nspname, n.oid AS schema INTO found_row
                 FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace WHERE c.oid = t;
               IF NOT EXISTS (SELECT FROM pg_publication_tables
@@ -128,6 +120,36 @@ public final class SetupSql {
                 exclusive := exclusive || format('DROP POLICY IF EXISTS %1$I ON %2$s; '
                   'CREATE POLICY %1$I ON %2$s TO %3$I USING (true)', publication, t, login);
               END IF;
+            END LOOP;
+            """;
+
+    /** From version 18 on, FULL makes updates fail while the table has a generated column that is not published. */
+    private static final String IDENTITIES = """
+            -- A deletion must log the columns of _id. The primary key does that as a rule, and FULL is the last resort.
+            FOREACH t IN ARRAY writable || read_only LOOP
+              FOR found_row IN SELECT c.oid::regclass AS name, relreplident AS present, k.*,
+                  ARRAY(SELECT attgenerated::text FROM pg_attribute WHERE attrelid = c.oid AND attgenerated <> '') AS generated
+                FROM pg_class c LEFT JOIN LATERAL (
+                  SELECT indisprimary, indisreplident, (SELECT relname FROM pg_class WHERE oid = indexrelid) AS index
+                  FROM pg_index, LATERAL (SELECT array_agg(attname::text), bool_and(attnotnull) FROM pg_attribute
+                    WHERE attrelid = indrelid AND attnum = ANY (indkey[0:indnkeyatts - 1])) a (names, are_required)
+                  WHERE indrelid = c.oid AND indisunique AND indisvalid AND indimmediate AND indpred IS NULL AND indexprs IS NULL
+                    AND are_required AND coalesce(to_jsonb(names) @> (ids -> t::text), indisprimary)
+                  ORDER BY indisreplident DESC, indisprimary DESC, indexrelid LIMIT 1) k ON true
+                WHERE c.oid = t OR c.oid IN (SELECT relid FROM pg_partition_tree(t))
+              LOOP
+                CONTINUE WHEN found_row.present = 'd' AND found_row.indisprimary OR found_row.present = 'i' AND found_row.indisreplident
+                  OR found_row.present = 'f' AND found_row.generated = '{}';
+                command := CASE WHEN found_row.indisprimary THEN 'DEFAULT'
+                  WHEN found_row.index IS NOT NULL AND found_row.generated <> '{}' THEN format('USING INDEX %I', found_row.index) ELSE 'FULL' END;
+                IF command = 'FULL' AND 'v' = ANY (found_row.generated) THEN
+                  RAISE 'publishing % would make its updates fail, because it has a virtual generated column', found_row.name
+                    USING HINT = 'Give it a unique index on all columns of its id, which must be NOT NULL, and run this script again.';
+                END IF;
+                IF command <> 'FULL' OR found_row.present <> 'f' THEN
+                  exclusive := exclusive || format('ALTER TABLE %s REPLICA IDENTITY %s', found_row.name, command);
+                END IF;
+              END LOOP;
             END LOOP;
             """;
 
@@ -165,7 +187,7 @@ public final class SetupSql {
               HINT = 'Nothing was changed. End that transaction, which pg_stat_activity lists, and run this script again.';
             """;
 
-    private static final String STEPS = String.join("\n", CHECKS, ROLE, SCHEMA, TABLES, TRIGGERS, EXCLUSIVE)
+    private static final String STEPS = String.join("\n", CHECKS, ROLE, SCHEMA, TABLES, IDENTITIES, TRIGGERS, EXCLUSIVE)
             .replaceAll("(?m)^(?=.)", "  ")
             .stripTrailing();
 
@@ -186,19 +208,26 @@ public final class SetupSql {
                 literals(choices.stream().filter(table -> !table.isReadOnly()).map(TableChoice::name));
         String others =
                 literals(choices.stream().filter(TableChoice::isReadOnly).map(TableChoice::name));
+        String ids = choices.stream()
+                .filter(table -> !table.id().isEmpty())
+                .map(table -> " || jsonb_build_object("
+                        + Sql.literal(table.name().toString()) + "::regclass::text, ARRAY["
+                        + table.id().stream().sorted().map(Sql::literal).collect(Collectors.joining(", ")) + "])")
+                .collect(Collectors.joining());
         // No name may end the quotation of the block.
         String quote = "$setup$";
-        for (int i = 1; (login + writable + others).contains(quote); i++) {
+        for (int i = 1; (login + writable + others + ids).contains(quote); i++) {
             quote = "$setup" + i + "$";
         }
-        return script(quote, login, Sql.literal(ConnectorSettings.publicationOf(name)), writable, others);
+        return script(quote, login, Sql.literal(ConnectorSettings.publicationOf(name)), writable, others, ids);
     }
 
     private static String literals(Stream<TableName> names) {
         return names.map(name -> Sql.literal(name.toString())).collect(Collectors.joining(", "));
     }
 
-    private static String script(String quote, String login, String publication, String writable, String readOnly) {
+    private static String script(
+            String quote, String login, String publication, String writable, String readOnly, String ids) {
         return """
             -- Prepares this database for an Ibid connector. Run it as the tables' owner, who needs CREATE on the database.
             -- The server needs wal_level = logical, and the connector's role a password and the right to replicate.
@@ -214,6 +243,7 @@ public final class SetupSql {
               publication text := %3$s;
               writable regclass[] := ARRAY[%4$s]::regclass[];
               read_only regclass[] := ARRAY[%5$s]::regclass[];
+              ids jsonb := '{}'::jsonb%7$s;  -- the columns of _id, where they are not the primary key
               t regclass;
               part regclass;
               found_row record;
@@ -225,6 +255,6 @@ public final class SetupSql {
             %1$s;
 
             COMMIT;
-            """.formatted(quote, login, publication, writable, readOnly, STEPS);
+            """.formatted(quote, login, publication, writable, readOnly, STEPS, ids);
     }
 }

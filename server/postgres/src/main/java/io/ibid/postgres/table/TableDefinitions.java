@@ -39,6 +39,7 @@ final class TableDefinitions {
     private static final String ATTRIBUTES = """
             SELECT attname, attnum, atttypid, atttypmod, attgenerated <> '' OR attidentity = 'a' AS is_generated,
                    attgenerated = '' OR attgenerated = 's' AND current_setting('server_version_num')::int >= 180000
+                     AND NOT EXISTS (SELECT FROM pg_publication p WHERE pubname = ? AND to_jsonb(p) ->> 'pubgencols' = 'n')
                      AS is_published,
                    EXISTS (SELECT FROM pg_publication_rel r WHERE r.oid = ?::oid
                            AND NOT to_jsonb(r) -> 'prattrs' @> to_jsonb(attnum)
@@ -58,9 +59,18 @@ final class TableDefinitions {
             SELECT relfilenode FROM pg_partition_tree(?::oid::regclass)
             JOIN pg_class c ON c.oid = relid WHERE isleaf ORDER BY 1""";
 
-    private static final String PARTITIONS_WITHOUT_FULL_IDENTITY = """
-            SELECT relid FROM pg_partition_tree(?::oid::regclass) JOIN pg_class c ON c.oid = relid
-            WHERE isleaf AND relreplident <> 'f'""";
+    /** The table itself, and its partitions, unless they log the old values of these columns. */
+    private static final String UNLOGGED_IDS = """
+            SELECT c.oid::regclass FROM pg_class c
+            WHERE (c.oid = ?::oid OR c.oid IN (SELECT relid FROM pg_partition_tree(?::oid::regclass) WHERE isleaf))
+              AND relreplident <> 'f' AND NOT EXISTS (SELECT FROM pg_index WHERE indrelid = c.oid
+                AND (relreplident = 'd' AND indisprimary OR relreplident = 'i' AND indisreplident)
+                AND ?::text[] <@ ARRAY(SELECT attname::text FROM pg_attribute
+                                       WHERE attrelid = c.oid AND attnum = ANY (indkey[0:indnkeyatts - 1])))""";
+
+    private static final String HAS_UNPUBLISHED_GENERATED = """
+            SELECT FROM pg_attribute, pg_publication p WHERE attrelid = ?::oid AND pubname = ?
+              AND (attgenerated = 'v' OR attgenerated = 's' AND to_jsonb(p) ->> 'pubgencols' = 'n')""";
 
     /** What the catalog says about a table. */
     private record Relation(
@@ -189,21 +199,22 @@ final class TableDefinitions {
 
     /** A deletion must log the whole {@code _id}, and so must an update that changes it. */
     private void requireLoggedIds(Table table, Relation relation) throws SQLException {
-        List<String> id = table.key().stream().map(Column::name).toList();
-        if (!relation.hasFullIdentity
-                && (relation.storage.isPartitioned()
-                        || UniqueKey.of(connection, table.oid()).stream()
-                                .noneMatch(key ->
-                                        key.isReplicaIdentity() && key.columns().containsAll(id)))) {
-            throw Catalog.lacksFullIdentity(table.sqlName());
+        String[] id = table.key().stream().map(Column::name).toArray(String[]::new);
+        List<String> unlogged = Sql.strings(connection, UNLOGGED_IDS, table.oid(), table.oid(), id);
+        if (!unlogged.isEmpty()) {
+            String identity = table.uniqueKey().isPrimary() && table.scope().isEmpty() ? "DEFAULT" : "FULL";
+            throw new Halt(
+                    "the table " + table.sqlName() + " does not log the ids of its old rows",
+                    unlogged.stream()
+                            .map(part -> "ALTER TABLE " + part + " REPLICA IDENTITY " + identity)
+                            .collect(Collectors.joining("; ", "run ", "")));
         }
-        // A new partition logs its primary key.
-        if (relation.storage.isPartitioned()
-                && !(table.uniqueKey().isPrimary() && table.scope().isEmpty())) {
-            List<String> partitions = Sql.strings(connection, PARTITIONS_WITHOUT_FULL_IDENTITY, table.oid());
-            if (!partitions.isEmpty()) {
-                throw Catalog.lacksFullIdentity(partitions.getFirst());
-            }
+        if (relation.hasFullIdentity && Sql.exists(connection, HAS_UNPUBLISHED_GENERATED, table.oid(), publication)) {
+            throw new Halt(
+                    "PostgreSQL rejects every UPDATE and DELETE of the table " + table.sqlName()
+                            + ", also the backend's,"
+                            + " because it has REPLICA IDENTITY FULL and a generated column that is not published",
+                    "run the SQL of `ibid connectors setup` again");
         }
     }
 
@@ -241,6 +252,7 @@ final class TableDefinitions {
                         row.getBoolean("has_default"),
                         row.getBoolean("ignores_differences"),
                         row.getLong("sequence")),
+                publication,
                 relation.storage.membership(),
                 relation.storage.oid());
     }
@@ -316,7 +328,12 @@ final class TableDefinitions {
                     alter + " ADD UNIQUE (" + quoted(choice.id()) + ")");
         }
         if (relation.keyName == null) {
-            return new Halt(table + " has no primary key, and no option id", alter + " ADD PRIMARY KEY (...)");
+            return new Halt(
+                    table + " has no primary key, and no option id"
+                            + (relation.isPublished && !relation.hasFullIdentity
+                                    ? ", so PostgreSQL rejects its updates while it is published"
+                                    : ""),
+                    alter + " ADD PRIMARY KEY (...)");
         }
         return new Halt(
                 "the primary key of " + table + " is deferrable",

@@ -68,10 +68,10 @@ class CatalogTest {
         for (String damage : """
                 ALTER ROLE %1$s NOREPLICATION
                 ALTER TABLE t REPLICA IDENTITY NOTHING
-                ALTER TABLE p1 REPLICA IDENTITY DEFAULT
+                ALTER TABLE p1 REPLICA IDENTITY NOTHING
                 ALTER PUBLICATION ibid_shop DROP TABLE t
                 ALTER PUBLICATION ibid_shop DROP TABLE t; ALTER PUBLICATION ibid_shop ADD TABLE t WHERE (a > 0)
-                ALTER PUBLICATION ibid_shop DROP TABLE t; ALTER PUBLICATION ibid_shop ADD TABLE t (id)
+                ALTER PUBLICATION ibid_shop DROP TABLE t; ALTER PUBLICATION ibid_shop ADD TABLE t (id); ALTER TABLE t REPLICA IDENTITY FULL
                 REVOKE SELECT, DELETE ON t, ibid.positions FROM %1$s
                 REVOKE USAGE ON SCHEMA ibid FROM %1$s
                 REVOKE ALL ON t_id_seq FROM %1$s
