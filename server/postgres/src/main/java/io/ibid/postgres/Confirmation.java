@@ -171,7 +171,7 @@ final class Confirmation {
     }
 
     private static Rejection rejectionOf(long sequence, @Nullable Table table, ConnectorEvent event, Refusal refusal) {
-        return Rejection.of(sequence, table, event, refusal);
+        return Rejection.of(sequence, table, refusal.refusedOf(event), refusal);
     }
 
     private static void readAfresh(Connection sql, Table table, Set<Value> stale, PulledRows rows) throws SQLException {

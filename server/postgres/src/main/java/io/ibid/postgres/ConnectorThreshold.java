@@ -22,6 +22,9 @@ enum ConnectorThreshold implements Threshold {
     /** Time for which a push waits for locks, or for its confirmation, before the connector counts as failing. */
     CONNECTOR_PATIENCE_MS(Range.limit(30_000)),
 
+    /** Time after which a pushed statement is cancelled, unless the connector's role has a {@code statement_timeout}. */
+    CONNECTOR_STATEMENT_MS(Range.limit(5_000)),
+
     /** Log that PostgreSQL may keep for a connector before the server warns. */
     CONNECTOR_RETAINED_WAL_BYTES(Range.limit(1 << 30));
 

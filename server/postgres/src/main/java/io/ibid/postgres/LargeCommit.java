@@ -2,14 +2,17 @@ package io.ibid.postgres;
 
 import static io.ibid.postgres.ConnectorThreshold.CONNECTOR_PUSH_BYTES;
 
+import io.ibid.core.crdt.Actor;
 import io.ibid.core.store.image.ConnectorEvent;
 import io.ibid.core.store.image.FeedEvent;
 import io.ibid.core.store.image.Outbox;
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.value.Value;
 import io.ibid.postgres.table.Table;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -19,12 +22,14 @@ import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongPredicate;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies the rest of a commit that is pushed in parts in one SQL transaction, so that a row may reference one of a later
- * part. Memory holds the events of one part at a time. Used once.
+ * Applies the rest of a commit that is pushed in parts in one SQL transaction, in the order of its writing, and so that
+ * a row may reference one of a later part. Memory holds the events of one part at a time. Used once.
  *
  * <p>The events of a copy count as one commit together with the writes that were made during the copy. A document may
  * then have several events, which must keep their order although a refused one is retried.
@@ -53,16 +58,26 @@ final class LargeCommit {
     }
 
     private interface PartAction {
-        void run(List<PendingChange> part) throws SQLException;
+        void run(List<PendingChange> part) throws SQLException, InterruptedException;
     }
 
     private final Session session;
     private final WaitGate gate;
     private final Checkpoint from;
     private final Map<String, Table> tables;
-    private final long commit;
     private final long end;
-    private final Set<String> collections;
+    private final Collisions collisions;
+    private final Set<Table> written = new HashSet<>();
+
+    /** The sequence numbers of the events that are attempted, in the order of their commits and then of their writing. */
+    private long[] order = {};
+
+    /** By sequence number, the documents of the events that move a row to another parent, and are not applied. */
+    private final Map<Long, DocumentKey> moves = new HashMap<>();
+
+    /** What is left of the events that are applied in part; see {@link Refusal#part}. */
+    private final Map<Long, Value.Struct> parts = new HashMap<>();
+
     private final Map<Long, Refusal> refusals = new HashMap<>();
 
     /** See {@link Ledger#findPushed}. It is filled before the first attempt, so that no event is its own repeat. */
@@ -76,33 +91,57 @@ final class LargeCommit {
             WaitGate gate,
             Checkpoint from,
             Map<String, Table> tables,
-            long commit,
             long end,
-            Set<String> collections) {
+            Collisions collisions) {
         this.session = session;
         this.gate = gate;
         this.from = from;
         this.tables = tables;
-        this.commit = commit;
         this.end = end;
-        this.collections = collections;
+        this.collisions = collisions;
+    }
+
+    /**
+     * Whether a batch must not be pushed before the rest of its commit: a merge has its writes in no order, and a cascade
+     * may reach a row that the rest moves away.
+     */
+    static boolean mustStayWhole(ConnectorFeed feed, Checkpoint from, List<ConnectorEvent> batch) {
+        long start = from.confirmed().sequence();
+        long end = start + batch.size();
+        if (end >= feed.lastSequence()) {
+            return false;
+        }
+        boolean deletes = batch.stream().anyMatch(event -> event.after() == null);
+        if (start < from.copyEnd()) {
+            return deletes && end < from.copyEnd();
+        }
+        ConnectorEvent first = batch.getFirst();
+        return (deletes || first.origin() != ConnectorEvent.Origin.STORE || RetryMarker.of(first) != null)
+                && first.commit() == batch.getLast().commit()
+                && first.commit()
+                        == feed.read(image -> ConnectorEvent.decode(feed.event(image, end)))
+                                .commit();
     }
 
     /** Returns the commit with which a batch begins, or null if the batch has retried all of it already. */
     static @Nullable LargeCommit beyond(
-            Session session, Connection sql, Checkpoint from, List<ConnectorEvent> batch, WaitGate gate)
+            Session session,
+            Connection sql,
+            Checkpoint from,
+            List<ConnectorEvent> batch,
+            WaitGate gate,
+            Collisions collisions)
             throws SQLException {
         long commit = batch.getFirst().commit();
-        Set<String> collections = new HashSet<>();
-        long end = scan(session.feed(), from, commit, collections);
+        long end = scan(session.feed(), from, commit);
         long start = from.confirmed().sequence();
         return end > start + batch.size() || start < from.copyEnd()
-                ? new LargeCommit(session, gate, from, session.reloadTables(sql), commit, end, collections)
+                ? new LargeCommit(session, gate, from, session.reloadTables(sql), end, collisions)
                 : null;
     }
 
-    /** Adds the commit's collections to the set, and returns the sequence number of its last event. */
-    private static long scan(ConnectorFeed feed, Checkpoint from, long commit, Set<String> collections) {
+    /** Returns the sequence number of the commit's last event. */
+    private static long scan(ConnectorFeed feed, Checkpoint from, long commit) {
         Outbox.Position start = from.confirmed();
         Outbox.Position at = start;
         for (List<FeedEvent> read = feed.events(at); !read.isEmpty(); read = feed.events(at)) {
@@ -112,21 +151,15 @@ final class LargeCommit {
                 if (!belongs || at.sequence() - start.sequence() >= EVENTS_MAX) {
                     return at.sequence();
                 }
-                collections.add(event.key().collection());
                 at = at.after(stored);
             }
         }
         return at.sequence();
     }
 
-    long commit() {
-        return commit;
-    }
-
+    /** Returns the tables of the events that {@link #apply} has attempted. */
     List<Table> writtenTables() {
-        return tables.values().stream()
-                .filter(table -> collections.contains(table.collection()) && !table.isReadOnly())
-                .toList();
+        return List.copyOf(written);
     }
 
     /** Returns the sequence number of the last event. */
@@ -138,15 +171,9 @@ final class LargeCommit {
      * Applies the events in the open transaction, retries the refused ones while that helps, and records the rest.
      * Returns false if the transaction must be repeated without an event that has to wait.
      */
-    boolean apply(Connection sql) throws SQLException {
+    boolean apply(Connection sql) throws SQLException, InterruptedException {
         gate.begin();
-        forEachPart(sequence -> true, part -> {
-            pushed.putAll(session.ledger().findPushed(sql, part));
-            session.ledger().record(sql, part);
-            session.staleWrites()
-                    .find(sql, Repeats.remove(part, pushed))
-                    .forEach((change, refusal) -> refusals.put(change.sequence(), refusal));
-        });
+        survey(sql);
         Set<Long> stale = Set.copyOf(refusals.keySet());
         LongPredicate isLeft = sequence -> !stale.contains(sequence);
         for (Stage stage : Stage.values()) {
@@ -169,8 +196,36 @@ final class LargeCommit {
         return !mustRepeat.get();
     }
 
+    /** Reads the events in the order of the feed, records them in the ledger, and finds the order of their writing. */
+    private void survey(Connection sql) throws SQLException, InterruptedException {
+        record Place(long commitStart, long time, long sequence) {}
+        List<Place> places = new ArrayList<>();
+        Constraints constraints = new Constraints(sql);
+        AtomicLong commit = new AtomicLong(-1);
+        order = LongStream.rangeClosed(from.confirmed().sequence() + 1, end).toArray();
+        forEachPart(sequence -> true, part -> {
+            pushed.putAll(session.ledger().findPushed(sql, part));
+            session.ledger().record(sql, part);
+            session.staleWrites()
+                    .find(sql, Repeats.remove(part, pushed))
+                    .forEach((change, refusal) -> refusals.put(change.sequence(), refusal));
+            for (PendingChange change : part) {
+                written.add(change.change().table());
+                boolean startsCommit = commit.getAndSet(change.commit()) != change.commit();
+                long commitStart = startsCommit ? change.sequence() : places.getLast().commitStart;
+                places.add(new Place(commitStart, Step.timeOf(change.change().event()), change.sequence()));
+                if (!change.change().isLoss() && KeptRows.moves(change.change(), constraints)) {
+                    moves.put(change.sequence(), change.key());
+                }
+            }
+        });
+        places.sort(Comparator.comparingLong(Place::commitStart).thenComparingLong(Place::time));
+        order = places.stream().mapToLong(Place::sequence).toArray();
+    }
+
     /** Attempts events again while they become fewer, and returns those that are left. */
-    private Set<Long> retry(Connection sql, Set<Long> sequences, Stage stage) throws SQLException {
+    private Set<Long> retry(Connection sql, Set<Long> sequences, Stage stage)
+            throws SQLException, InterruptedException {
         Set<Long> left = sequences;
         for (int before = Integer.MAX_VALUE; !left.isEmpty() && left.size() < before; ) {
             before = left.size();
@@ -180,9 +235,10 @@ final class LargeCommit {
     }
 
     /** Attempts events in their order, and returns those that another attempt may apply. */
-    private Set<Long> attempt(Connection sql, LongPredicate isIncluded, Stage stage) throws SQLException {
+    private Set<Long> attempt(Connection sql, LongPredicate isIncluded, Stage stage)
+            throws SQLException, InterruptedException {
         Set<Long> left = new HashSet<>();
-        long resyncedMs = session.store().configuration().resyncedMs();
+        Set<Actor> blockedDevices = new HashSet<>();
         Map<DocumentKey, Long> unapplied = new HashMap<>();
         forEachPart(isIncluded, part -> {
             List<PendingChange> ready = new ArrayList<>();
@@ -200,21 +256,60 @@ final class LargeCommit {
                     }
                 }
             }
-            new PushBatch(sql, Repeats.remove(ready, pushed), resyncedMs)
-                    .apply()
-                    .forEach((change, refusal) -> {
-                        refusals.put(change.sequence(), refusal);
-                        if (refusal.mayDependOnOtherRows()) {
-                            unapplied.put(change.key(), change.sequence());
-                        } else if (refusal.equals(Refusal.NO_ROW)) {
-                            withoutRow
-                                    .computeIfAbsent(change.key(), any -> new ArrayList<>())
-                                    .add(change.sequence());
-                        }
-                    });
+            judge(sql, ready, blockedDevices).forEach((change, refusal) -> {
+                refusals.put(change.sequence(), refusal);
+                boolean isEntry = change.change().table().isLog();
+                if (isEntry && refusal.mayPassLater()) {
+                    blockedDevices.add(Step.deviceOf(change.change().event()));
+                }
+                // The entries after a refused one have been applied, unless they wait behind it.
+                if (isEntry ? refusal.mayPassLater() : refusal.mayDependOnOtherRows()) {
+                    unapplied.put(change.key(), change.sequence());
+                } else if (refusal.equals(Refusal.NO_ROW)) {
+                    withoutRow
+                            .computeIfAbsent(change.key(), any -> new ArrayList<>())
+                            .add(change.sequence());
+                }
+            });
         });
         left.addAll(unapplied.values());
         return left;
+    }
+
+    /** Applies what PostgreSQL lacks of some events, and returns the refusals. */
+    private Map<PendingChange, Refusal> judge(Connection sql, List<PendingChange> ready, Set<Actor> blockedDevices)
+            throws SQLException, InterruptedException {
+        Map<Long, DocumentKey> ownMoves = new HashMap<>();
+        List<PendingChange> changes = new ArrayList<>();
+        for (PendingChange change : Repeats.remove(ready, pushed)) {
+            long sequence = change.sequence();
+            Value.Struct rest = parts.get(sequence);
+            RowChange row = change.change();
+            changes.add(
+                    rest == null
+                            ? change
+                            : new PendingChange(sequence, new RowChange(row.table(), Step.narrow(row.event(), rest))));
+            if (moves.remove(sequence) != null) {
+                ownMoves.put(sequence, change.key());
+            }
+        }
+        long resyncedMs = session.store().configuration().resyncedMs();
+        PushBatch.Context context =
+                new PushBatch.Context(tables, resyncedMs, gate.waiting(tables), moves.values(), blockedDevices);
+        Map<PendingChange, Refusal> refused =
+                new PushBatch(sql, collisions.mark(sql, changes, end), context).apply(null);
+        refused.replaceAll((change, refusal) -> {
+            long sequence = change.sequence();
+            if (ownMoves.containsKey(sequence)) {
+                moves.put(sequence, change.key());
+            }
+            if (refusal.part() != null) {
+                parts.put(sequence, refusal.part());
+            }
+            Value.Struct rest = parts.get(sequence);
+            return rest == null ? refusal : refusal.ofPart(rest);
+        });
+        return refused;
     }
 
     private static boolean waits(ConnectorEvent event, Stage stage, Set<DocumentKey> unapplied) {
@@ -235,32 +330,29 @@ final class LargeCommit {
      * A part has at most one event of each document, because a {@link PushBatch} retries events in any order. A write
      * that deletes shares no part with earlier commits, because it must know whether one of their events is refused.
      */
-    private void forEachPart(LongPredicate isIncluded, PartAction action) throws SQLException {
+    private void forEachPart(LongPredicate isIncluded, PartAction action) throws SQLException, InterruptedException {
         SequencedMap<DocumentKey, PendingChange> part = new LinkedHashMap<>();
         long bytes = 0;
-        Outbox.Position at = from.confirmed();
-        while (at.sequence() < end) {
-            for (FeedEvent stored : session.feed().eventsUpTo(at, end)) {
-                Outbox.Position next = at.after(stored);
-                PendingChange change = isIncluded.test(next.sequence())
-                        ? gate.admit(next.sequence(), ConnectorEvent.decode(stored), tables)
-                        : null;
-                if (change != null) {
-                    ConnectorEvent event = change.change().event();
-                    boolean followsOtherCommit =
-                            !part.isEmpty() && part.firstEntry().getValue().commit() != event.commit();
-                    if (part.containsKey(event.key())
-                            || (deletesByWrite(event) && followsOtherCommit)
-                            || CONNECTOR_PUSH_BYTES.isReachedBy(bytes)) {
-                        action.run(List.copyOf(part.values()));
-                        part.clear();
-                        bytes = 0;
-                    }
-                    part.put(event.key(), change);
-                    bytes += gate.hasMarkers() ? WaitingWrite.sizeOf(event) : stored.sizeBytes();
-                }
-                at = next;
+        for (long sequence : order) {
+            FeedEvent stored = isIncluded.test(sequence)
+                    ? session.feed().read(image -> session.feed().event(image, sequence - 1))
+                    : null;
+            PendingChange change = stored == null ? null : gate.admit(sequence, ConnectorEvent.decode(stored), tables);
+            if (stored == null || change == null) {
+                continue;
             }
+            ConnectorEvent event = change.change().event();
+            boolean followsOtherCommit =
+                    !part.isEmpty() && part.firstEntry().getValue().commit() != event.commit();
+            if (part.containsKey(event.key())
+                    || (deletesByWrite(event) && followsOtherCommit)
+                    || CONNECTOR_PUSH_BYTES.isReachedBy(bytes)) {
+                action.run(List.copyOf(part.values()));
+                part.clear();
+                bytes = 0;
+            }
+            part.put(event.key(), change);
+            bytes += gate.hasMarkers() ? WaitingWrite.sizeOf(event) : stored.sizeBytes();
         }
         if (!part.isEmpty()) {
             action.run(List.copyOf(part.values()));

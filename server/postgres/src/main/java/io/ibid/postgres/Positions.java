@@ -29,7 +29,7 @@ record Positions(String slot) {
             boolean waits = row.sqlState().startsWith(WAITS);
             Refusal refusal = waits
                     ? new Refusal(row.sqlState().substring(WAITS.length()), row.constraint(), row.message(), true)
-                    : new Refusal(row.sqlState(), row.constraint(), row.message());
+                    : Refusal.stored(row.sqlState(), row.constraint(), row.message());
             return new Outcome(row.sequence(), refusal, waits);
         }
     }
@@ -213,7 +213,7 @@ record Positions(String slot) {
                 insert.setString(5, escape.apply(Json.write(event.key().id().value())));
                 insert.setString(6, (event.outcome().waits() ? WAITS : "") + refusal.sqlState());
                 insert.setString(7, refusal.constraint());
-                insert.setString(8, escape.apply(refusal.message()));
+                insert.setString(8, escape.apply(refusal.storedMessage()));
                 insert.addBatch();
             }
             insert.executeBatch();

@@ -1,289 +1,182 @@
 package io.ibid.postgres;
 
+import io.ibid.core.crdt.Actor;
 import io.ibid.core.crdt.HybridClock;
 import io.ibid.core.store.image.ConnectorEvent;
+import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.value.Value;
 import io.ibid.postgres.table.Column;
-import io.ibid.postgres.table.RowImage;
-import io.ibid.postgres.table.SearchPath;
-import io.ibid.postgres.table.UnfitValue;
-import io.ibid.postgres.wal.TableReader;
+import io.ibid.postgres.table.Table;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.SQLException;
-import java.sql.Statement;
+import java.sql.Savepoint;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.SequencedMap;
+import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.postgresql.util.ServerErrorMessage;
 
 /**
- * Applies events in an open SQL transaction, and finds those that PostgreSQL refuses. All events are tried at once, and
- * a group that fails is rolled back and halved. Used once.
+ * Applies events in an open SQL transaction in the order of their writing, and finds what PostgreSQL refuses of them.
+ * Used once.
  */
 final class PushBatch {
-    private static final int PATCHED_ROWS_PER_QUERY = 100;
-
-    /** SQLSTATE {@code successful_completion}. */
-    private static final String SUCCESS = "00000";
+    /**
+     * What a batch must know of the other writes.
+     *
+     * @param tables by collection
+     * @param resyncedMs see {@link StoredConfiguration#resyncedMs}
+     * @param waiting the writes that wait, and are not in the batch
+     * @param moving the documents whose move to another parent is in another part of the commit, and not applied
+     * @param blockedDevices those with a log entry that an earlier part of the commit could not apply yet
+     */
+    record Context(
+            Map<String, Table> tables,
+            long resyncedMs,
+            Iterable<RowChange> waiting,
+            Collection<DocumentKey> moving,
+            Set<Actor> blockedDevices) {}
 
     private final Connection sql;
-    private final long resyncedMs;
+    private final Context context;
+    private final Attempts attempts;
+    private final Constraints constraints;
+    private final List<Step> steps = new ArrayList<>();
     private final Map<PendingChange, Refusal> refusals =
             new TreeMap<>(Comparator.comparingLong(PendingChange::sequence));
 
-    private final List<RowStatement> all = new ArrayList<>();
-    private final Map<List<Column>, String> upserts = new HashMap<>();
-
-    /** Follows the size of the last result, since rows beyond the reader's limit of bytes are transferred in vain. */
-    private int patchedRowsMax = PATCHED_ROWS_PER_QUERY;
-
-    /**
-     * Converts the events, without using the connection.
-     *
-     * @param resyncedMs see {@link StoredConfiguration#resyncedMs}
-     */
-    PushBatch(Connection sql, List<PendingChange> changes, long resyncedMs) {
+    /** Converts the events, without using the connection. */
+    PushBatch(Connection sql, List<PendingChange> changes, Context context) {
         this.sql = sql;
-        this.resyncedMs = resyncedMs;
-        for (PendingChange change : withDeletionsLast(changes)) {
-            RowStatement statement = change.change().concernsRow() ? statementFor(change) : null;
-            if (statement != null) {
-                all.add(statement);
-            }
-        }
-    }
-
-    /** Moves the deletions of each commit to its end, because a cascade may reach a row that the commit moves away. */
-    private static List<PendingChange> withDeletionsLast(List<PendingChange> changes) {
-        List<PendingChange> ordered = new ArrayList<>();
-        List<PendingChange> deletions = new ArrayList<>();
+        this.context = context;
+        this.attempts = new Attempts(sql);
+        this.constraints = new Constraints(sql);
+        Map<List<Column>, String> upserts = new HashMap<>();
+        PendingChange commitStart = null;
         for (PendingChange change : changes) {
-            if (!deletions.isEmpty() && deletions.getFirst().commit() != change.commit()) {
-                ordered.addAll(deletions);
-                deletions.clear();
+            commitStart = commitStart == null || commitStart.commit() != change.commit() ? change : commitStart;
+            if (change.change().concernsRow() && admits(change)) {
+                Step step = new Step(change, commitStart.sequence(), upserts);
+                if (step.statement() != null || step.unfit() != null) {
+                    steps.add(step);
+                }
             }
-            (change.isDeletion() ? deletions : ordered).add(change);
         }
-        ordered.addAll(deletions);
-        return ordered;
+        steps.sort(Step.IN_ORDER);
     }
 
-    /** Returns the rejected events. Any other failure is thrown, and the transaction must then be rolled back. */
-    Map<PendingChange, Refusal> apply() throws SQLException {
-        if (!all.isEmpty()) {
-            applyCommits(all);
+    private boolean admits(PendingChange pending) {
+        RowChange change = pending.change();
+        Refusal refusal = null;
+        if (change.isLoss()) {
+            refusal = precedesResync(change.event()) ? Refusal.LOST : null;
+        } else if (change.event().isHusk()) {
+            refusal = Refusal.NO_ROW;
+        } else if (change.table().isReadOnly()) {
+            refusal = Refusal.READ_ONLY;
+        } else if (change.table().isLog() && change.event().before() != null) {
+            refusal = Refusal.LOG;
         }
-        return refusals;
-    }
-
-    private @Nullable RowStatement statementFor(PendingChange pending) {
-        if (pending.change().isLoss()) {
-            if (precedesResync(pending.change().event())) {
-                refusals.put(pending, Refusal.LOST);
-            }
-        } else if (pending.change().event().isHusk()) {
-            refusals.put(pending, Refusal.NO_ROW);
-        } else if (pending.change().table().isReadOnly()) {
-            refusals.put(pending, Refusal.READ_ONLY);
-        } else {
-            try {
-                return RowStatement.of(pending, upserts);
-            } catch (UnfitValue e) {
-                refusals.put(pending, new Refusal(e.sqlState(), null, String.valueOf(e.getMessage())));
-            }
+        if (refusal != null) {
+            refusals.put(pending, refusal);
         }
-        return null;
+        return refusal == null && !change.isLoss();
     }
 
     /** A resync gives old values of rows a new time, so they may beat a write that was in fact made after them. */
     private boolean precedesResync(ConnectorEvent event) {
         return event.writes().stream()
-                .anyMatch(write -> HybridClock.milliseconds(write.dot().hlc()) <= resyncedMs);
-    }
-
-    /** Splits only between commits, so that a deferred constraint sees each commit whole. */
-    private void applyCommits(List<RowStatement> statements) throws SQLException {
-        int boundary = commitBoundary(statements);
-        if (boundary == 0) {
-            applyCommit(statements);
-        } else if (!attempt(statements)) {
-            applyCommits(statements.subList(0, boundary));
-            applyCommits(statements.subList(boundary, statements.size()));
-        }
-    }
-
-    /** Returns the start of a commit that is closest to the middle, or 0 if all statements are of one commit. */
-    private static int commitBoundary(List<RowStatement> statements) {
-        int middle = statements.size() / 2;
-        int best = 0;
-        for (int i = 1; i < statements.size(); i++) {
-            if (statements.get(i).pending().commit()
-                            != statements.get(i - 1).pending().commit()
-                    && (best == 0 || Math.abs(i - middle) < Math.abs(best - middle))) {
-                best = i;
-            }
-        }
-        return best;
+                .anyMatch(write -> HybridClock.milliseconds(write.dot().hlc()) <= context.resyncedMs());
     }
 
     /**
-     * If a commit does not pass at once, its deletions wait until its other events make no more progress. The events
-     * that still fail are then tried again, because they may need a deletion.
+     * Returns the events that are refused, wholly or in {@linkplain Refusal#part part}. Only a failure of the connection or
+     * of the whole database is thrown, and the transaction must then be rolled back.
      */
-    private void applyCommit(List<RowStatement> statements) throws SQLException {
-        int others = (int) statements.stream()
-                .takeWhile(statement -> !statement.pending().isDeletion())
-                .count();
-        if (others == 0 || others == statements.size()) {
-            applyWhileProgressing(statements);
-        } else if (!attempt(statements)) {
-            List<RowStatement> left = applyWhileProgressing(statements.subList(0, others));
-            applyWhileProgressing(Stream.concat(statements.stream().skip(others), left.stream())
-                    .toList());
+    Map<PendingChange, Refusal> apply(@Nullable LockQueue queue) throws SQLException, InterruptedException {
+        if (steps.isEmpty()) {
+            return refusals;
         }
+        Savepoint start = steps.stream().anyMatch(Step::isDivisible) ? sql.setSavepoint() : null;
+        KeptRows keptRows = new KeptRows(sql, constraints, context, steps);
+        Judge judge = new Judge(sql, attempts, constraints, keptRows, context.blockedDevices());
+        List<Step> rest = new ArrayList<>(steps);
+        rest.remove(queue == null ? null : queue.admitOne(steps, judge));
+        Verdicts verdicts = judge.judge(rest);
+        Map<PendingChange, Refusal> refused = verdicts.refusals(keptRows);
+        if (start != null) {
+            refused = judgeEarlierStates(start, verdicts, refused);
+            sql.releaseSavepoint(start);
+        }
+        refusals.putAll(refused);
+        return refusals;
     }
 
     /**
-     * A commit has one event for each document, in no meaningful order. So its failed events are retried as long as
-     * others succeed: a row may have come before the row that it references. Returns the events that still fail.
+     * A trigger may have refused a write because of a value that was written after it, such as the payment of its order.
+     * This starts over with such events divided by their times, and keeps the result only if fewer events are refused.
      */
-    private List<RowStatement> applyWhileProgressing(List<RowStatement> statements) throws SQLException {
-        List<RowStatement> left = statements;
-        while (!left.isEmpty()) {
-            List<RowStatement> failed = new ArrayList<>();
-            applyOrCollect(left, failed);
-            if (failed.size() == left.size()) {
-                break;
-            }
-            left = failed.reversed();
+    private Map<PendingChange, Refusal> judgeEarlierStates(
+            Savepoint start, Verdicts verdicts, Map<PendingChange, Refusal> refused) throws SQLException {
+        Set<Long> divided = overtakers(verdicts);
+        if (divided.isEmpty()) {
+            return refused;
         }
-        return left;
+        Set<Long> before = sequences(refused);
+        Map<PendingChange, Refusal> after = startOver(start, divided);
+        // An event that has passed whole must not fail for being divided.
+        if (divided.removeIf(
+                sequence -> !before.contains(sequence) && sequences(after).contains(sequence))) {
+            Map<PendingChange, Refusal> third = startOver(start, divided);
+            return third.size() < before.size() || divided.isEmpty() ? third : startOver(start, Set.of());
+        }
+        return after.size() < before.size() ? after : startOver(start, Set.of());
     }
 
-    private void applyOrCollect(List<RowStatement> statements, List<RowStatement> failed) throws SQLException {
-        if (attempt(statements)) {
-            return;
-        }
-        if (statements.size() == 1) {
-            failed.add(statements.getFirst());
-        } else {
-            applyOrCollect(statements.subList(0, statements.size() / 2), failed);
-            applyOrCollect(statements.subList(statements.size() / 2, statements.size()), failed);
-        }
+    private static Set<Long> sequences(Map<PendingChange, Refusal> refused) {
+        return refused.keySet().stream().map(PendingChange::sequence).collect(Collectors.toSet());
     }
 
-    /** Applies all statements or none. Deferred constraints are checked here, since a failed COMMIT names no event. */
-    private boolean attempt(List<RowStatement> statements) throws SQLException {
-        execute("SAVEPOINT attempt; SET CONSTRAINTS ALL DEFERRED; " + SearchPath.USUAL);
-        List<RowStatement> withoutRow = new ArrayList<>();
-        try {
-            for (int start = 0; start < statements.size(); ) {
-                start = executeAlike(statements, start, withoutRow);
+    /** Returns the events with writes on both sides of a step that a trigger has refused, and that may refer to them. */
+    private Set<Long> overtakers(Verdicts verdicts) {
+        Map<Value, List<Step>> referring = new HashMap<>();
+        verdicts.failures().forEach((step, failure) -> {
+            for (Value value : failure.isOfTrigger() ? Dependencies.references(step) : Set.<Value>of()) {
+                referring.computeIfAbsent(value, any -> new ArrayList<>()).add(step);
             }
-            execute("SET CONSTRAINTS ALL IMMEDIATE; RELEASE SAVEPOINT attempt; " + SearchPath.SAFE);
-        } catch (SQLException e) {
-            Refusal refusal = Refusal.of(e);
-            if (refusal == null) {
-                refusal = refusalOfSyntax(statements, e);
+        });
+        Set<Long> found = new HashSet<>();
+        for (Step step : referring.isEmpty() ? List.<Step>of() : steps) {
+            if (step.isDivisible()
+                    && Dependencies.partsOf(step.key().id().value()).stream()
+                            .flatMap(part -> referring.getOrDefault(part, List.of()).stream())
+                            .anyMatch(refused -> step.spans(refused.time())
+                                    && (!refused.isInsert() || !refused.key().equals(step.key())))) {
+                found.add(step.sequence());
             }
-            execute("ROLLBACK TO SAVEPOINT attempt; RELEASE SAVEPOINT attempt");
-            if (statements.size() == 1) {
-                refusals.put(statements.getFirst().pending(), refusal);
-            }
-            return false;
         }
-        statements.forEach(statement -> refusals.remove(statement.pending()));
-        withoutRow.forEach(statement -> refusals.put(statement.pending(), Refusal.NO_ROW));
-        return true;
+        return found;
     }
 
-    /**
-     * Returns a refusal if parsing the values of a statement repeats the attempt's failure, and otherwise throws that
-     * failure. Its SQLSTATE cannot tell a malformed value from an error in the schema or in a trigger.
-     */
-    private Refusal refusalOfSyntax(List<RowStatement> statements, SQLException failure) throws SQLException {
-        ServerErrorMessage error = SqlErrors.ofServer(failure);
-        if (error == null || !Refusal.mayBlameSyntax(error)) {
-            throw failure;
+    private Map<PendingChange, Refusal> startOver(Savepoint start, Set<Long> divided) throws SQLException {
+        sql.rollback(start);
+        List<Step> plan = new ArrayList<>();
+        for (Step step : steps) {
+            plan.addAll(
+                    divided.contains(step.sequence())
+                            ? step.divide(constraints.requiredColumns(step.table()))
+                            : List.of(step));
         }
-        for (RowStatement statement : statements) {
-            RowStatement parsing = statement.parsing();
-            if (parsing != null && Objects.equals(sqlStateOf(parsing), error.getSQLState())) {
-                if (!sqlStateOf(parsing.withNullArguments()).equals(SUCCESS)) {
-                    throw failure;
-                }
-                return Refusal.ofSyntax(error);
-            }
-        }
-        throw failure;
-    }
-
-    /** Runs a query in the state before the failed attempt. */
-    private String sqlStateOf(RowStatement query) throws SQLException {
-        execute("ROLLBACK TO SAVEPOINT attempt");
-        try (PreparedStatement prepared = sql.prepareStatement(query.text())) {
-            query.bind(prepared);
-            prepared.execute();
-            return SUCCESS;
-        } catch (SQLException e) {
-            return String.valueOf(e.getSQLState());
-        }
-    }
-
-    /** Sends consecutive statements of the same text in one round trip, and returns the index after them. */
-    private int executeAlike(List<RowStatement> statements, int start, List<RowStatement> withoutRow)
-            throws SQLException {
-        List<RowStatement> alike = nextAlike(statements.subList(start, statements.size()));
-        int[] counts = RowWriter.execute(sql, alike);
-        for (int i = 0; i < counts.length; i++) {
-            if (counts[i] == 0 && statements.get(start + i).needsRow()) {
-                withoutRow.add(statements.get(start + i));
-            }
-        }
-        return start + alike.size();
-    }
-
-    /** Returns the first statements that can be sent together. Those that patch JSON first lock and read their rows. */
-    private List<RowStatement> nextAlike(List<RowStatement> statements) throws SQLException {
-        RowStatement first = statements.getFirst();
-        List<Column> patched = first.pending().change().patchedColumns();
-        Stream<RowStatement> alike = statements.stream()
-                .takeWhile(statement -> statement.text().equals(first.text())
-                        && statement.pending().change().patchedColumns().equals(patched));
-        if (patched.isEmpty()) {
-            return alike.toList();
-        }
-        // A second patch of a row must read the result of the first.
-        SequencedMap<Value, RowStatement> byId = new LinkedHashMap<>();
-        for (RowStatement statement : alike.limit(patchedRowsMax).toList()) {
-            if (byId.putIfAbsent(statement.id(), statement) != null) {
-                break;
-            }
-        }
-        List<RowStatement> patching = new ArrayList<>();
-        execute(SearchPath.SAFE);
-        for (RowImage row :
-                TableReader.lock(sql, first.pending().change().table(), patched, List.copyOf(byId.keySet()))) {
-            RowStatement statement = Objects.requireNonNull(byId.get(row.id()));
-            patching.add(row.fields() == null ? statement : statement.patching(row.fields()));
-        }
-        execute(SearchPath.USUAL);
-        patchedRowsMax = Math.min(2 * patching.size(), PATCHED_ROWS_PER_QUERY);
-        return patching;
-    }
-
-    private void execute(String text) throws SQLException {
-        try (Statement statement = sql.createStatement()) {
-            statement.execute(text);
-        }
+        plan.sort(Step.IN_ORDER);
+        KeptRows keptRows = new KeptRows(sql, constraints, context, plan);
+        return new Judge(sql, attempts, constraints, keptRows, context.blockedDevices())
+                .judge(plan)
+                .refusals(keptRows);
     }
 }

@@ -14,6 +14,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -22,32 +23,18 @@ import org.jspecify.annotations.Nullable;
  * One instance for each connection, confined to the push's thread.
  */
 final class Pusher {
-    /** Below PostgreSQL's default deadlock timeout, so that in a deadlock the push usually yields, and not the application. */
-    static final long LOCK_TIMEOUT_MS = 250;
-
     /** The second timeout frees the locks of a leader that is frozen or cut off. */
     private static final String TIMEOUTS =
-            "SET lock_timeout = " + LOCK_TIMEOUT_MS + "; SET idle_in_transaction_session_timeout = '30s'";
+            "SET lock_timeout = " + Attempts.LOCK_TIMEOUT_MS + "; SET idle_in_transaction_session_timeout = '30s'";
 
     /** How often an idle push looks at its feed, which a new store id changes without a commit. */
     private static final long IDLE_POLL_MS = 1_000;
-
-    /** After this many deadlocks or lock timeouts in a row, a commit is pushed in parts. */
-    private static final int CONTENDED_ATTEMPTS_MAX = 5;
 
     private final Session session;
     private final Worker worker;
     private final ConnectorFeed feed;
     private final Connection sql;
     private final Collisions collisions = new Collisions();
-
-    /** Shrinks under contention, because a large batch would meet a deadlock in every attempt. */
-    private int eventsMax = StoreThreshold.FEED_BATCH_EVENTS.intValue();
-
-    private int contendedAttempts;
-
-    /** The commit that is pushed in parts, because it meets a deadlock whenever it locks all its rows; or -1. */
-    private long dividedCommit = -1;
 
     private final RetryRounds rounds;
     private final RetryRequests requests;
@@ -113,8 +100,13 @@ final class Pusher {
         WaitGate current = gate != null && gate.startsAt(from) ? gate : new WaitGate(session, from);
         gate = current;
         long startNs = System.nanoTime();
+        long last = from.confirmed().sequence() + events.size();
+        LockQueue queue = new LockQueue(
+                sql,
+                current::wasLocked,
+                () -> feed.lastSequence() > last || events.stream().anyMatch(event -> RetryMarker.of(event) == null));
         try {
-            long end = push(from, events, current);
+            long end = push(from, events, current, queue);
             if (end == from.confirmed().sequence()) {
                 return false;
             }
@@ -123,26 +115,23 @@ final class Pusher {
             if (!SqlErrors.isContention(e)) {
                 throw e;
             }
-            sql.rollback();
-            sql.setAutoCommit(true);
-            eventsMax = Math.max(1, events.size() / 4);
-            if (++contendedAttempts >= CONTENDED_ATTEMPTS_MAX) {
-                dividedCommit = events.getFirst().commit();
+            // The lock is not one of a write, which would wait alone, but such as that of the connector's position.
+            if (!sql.getAutoCommit()) {
+                sql.rollback();
+                sql.setAutoCommit(true);
             }
             if (CONNECTOR_PATIENCE_MS.isExceededBy(millisSince(progressAtNs))) {
                 worker.onStall(e);
             }
             return false;
         } finally {
-            rounds.onWorked(current.hasMarkers() ? millisSince(startNs) : 0);
+            rounds.onWorked(current.hasMarkers() ? millisSince(startNs) - queue.waitedMs() : 0);
         }
         isTidyingDue = current.heldEvents() > 0;
-        contendedAttempts = 0;
-        eventsMax = Math.min(2 * eventsMax, StoreThreshold.FEED_BATCH_EVENTS.intValue());
         return true;
     }
 
-    /** Returns whole commits, unless one alone is too large or too contended. */
+    /** Returns whole commits, unless one alone is too large. */
     private List<ConnectorEvent> nextBatch(Outbox.Position from) {
         List<ConnectorEvent> batch = new ArrayList<>();
         Outbox.Position at = from;
@@ -150,7 +139,8 @@ final class Pusher {
         for (List<FeedEvent> read = feed.events(at); !read.isEmpty(); read = feed.events(at)) {
             for (FeedEvent stored : read) {
                 ConnectorEvent event = ConnectorEvent.decode(stored);
-                boolean isFull = batch.size() >= eventsMax || StoreThreshold.FEED_BATCH_BYTES.isReachedBy(bytes);
+                boolean isFull = StoreThreshold.FEED_BATCH_EVENTS.isReachedBy(batch.size())
+                        || StoreThreshold.FEED_BATCH_BYTES.isReachedBy(bytes);
                 if (CONNECTOR_PUSH_BYTES.isReachedBy(bytes)) {
                     // A commit that does not fit begins a batch of its own.
                     int start = batch.size();
@@ -159,7 +149,7 @@ final class Pusher {
                     }
                     return start == 0 ? batch : batch.subList(0, start);
                 }
-                if (isFull && (event.commit() != batch.getLast().commit() || event.commit() == dividedCommit)) {
+                if (isFull && event.commit() != batch.getLast().commit()) {
                     return batch;
                 }
                 batch.add(event);
@@ -171,8 +161,15 @@ final class Pusher {
     }
 
     /** Returns the sequence number that PostgreSQL has afterwards. */
-    private long push(Checkpoint from, List<ConnectorEvent> events, WaitGate gate)
+    private long push(Checkpoint from, List<ConnectorEvent> events, WaitGate gate, LockQueue queue)
             throws SQLException, InterruptedException {
+        LargeCommit ordered = LargeCommit.mustStayWhole(feed, from, events)
+                ? LargeCommit.beyond(session, sql, from, events, gate, collisions)
+                : null;
+        if (ordered != null) {
+            sql.setAutoCommit(false);
+            return pushWhole(from, ordered, gate);
+        }
         List<PendingChange> changes = changes(from, events, gate, session.tables());
         changes = Repeats.remove(changes, session.ledger().findPushed(sql, changes));
         changes = collisions.mark(sql, changes, feed.lastSequence());
@@ -180,21 +177,20 @@ final class Pusher {
         List<PendingChange> attempted = new ArrayList<>(gate.combine(changes));
         Map<PendingChange, Refusal> stale = session.staleWrites().find(sql, attempted);
         attempted.removeIf(stale::containsKey);
-        PushBatch batch =
-                new PushBatch(sql, attempted, session.store().configuration().resyncedMs());
+        Map<String, Table> tables = session.tables();
+        long resyncedMs = session.store().configuration().resyncedMs();
+        PushBatch batch = new PushBatch(
+                sql, attempted, new PushBatch.Context(tables, resyncedMs, gate.waiting(tables), List.of(), Set.of()));
         sql.setAutoCommit(false);
-        if (events.size() == 1 && contendedAttempts > 0) {
-            // A single event locks no other event's row, so it may keep its place in the lock queue of its own row.
-            Sql.execute(sql, "SET LOCAL lock_timeout = " + CONNECTOR_PATIENCE_MS.value());
-        }
         long end = from.confirmed().sequence() + events.size();
         if (session.positions().advance(sql, from, end)) {
-            Map<PendingChange, Refusal> refusals = batch.apply();
+            Map<PendingChange, Refusal> refusals = batch.apply(queue);
             refusals.putAll(stale);
             boolean mayNeedLaterRows = refusals.values().stream().anyMatch(Refusal::mayDependOnOtherRows)
                     || (refusals.containsValue(Refusal.NO_ROW)
                             && from.confirmed().sequence() < from.copyEnd());
-            LargeCommit large = mayNeedLaterRows ? LargeCommit.beyond(session, sql, from, events, gate) : null;
+            LargeCommit large =
+                    mayNeedLaterRows ? LargeCommit.beyond(session, sql, from, events, gate, collisions) : null;
             if (large != null) {
                 sql.rollback();
                 return pushWhole(from, large, gate);
@@ -223,12 +219,6 @@ final class Pusher {
     /** Returns the sequence number that PostgreSQL has afterwards, or the confirmed one if the push must be repeated. */
     private long pushWhole(Checkpoint from, LargeCommit large, WaitGate gate)
             throws SQLException, InterruptedException {
-        if (large.commit() == dividedCommit) {
-            // The time grows with each failure, since a long transaction on an unrelated table uses all of it.
-            long othersMs =
-                    CONNECTOR_PATIENCE_MS.cap(1_000L << Math.clamp(contendedAttempts - CONTENDED_ATTEMPTS_MAX, 0, 10));
-            TableLocks.acquireUnlessHeld(sql, large.writtenTables(), othersMs);
-        }
         long end = from.confirmed().sequence();
         if (session.positions().advance(sql, from, large.end())
                 && large.apply(sql)

@@ -1,6 +1,9 @@
 package io.ibid.postgres;
 
-import java.sql.SQLException;
+import io.ibid.core.store.image.ConnectorEvent;
+import io.ibid.core.value.Cbor;
+import io.ibid.core.value.Value;
+import java.util.Base64;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.util.ServerErrorMessage;
@@ -10,12 +13,24 @@ import org.postgresql.util.ServerErrorMessage;
  *
  * @param mayPassLater whether waiting can help: the change lacks a parent, needs a row that stays locked, or has met an
  *     error that does not blame its values. {@code ibid.rejections} does not store this
+ * @param part null if the whole change is refused. Otherwise it has the refused columns, each with the refused increment
+ *     or with null if it is assigned
  */
-record Refusal(@Nullable String sqlState, @Nullable String constraint, String message, boolean mayPassLater) {
+record Refusal(
+        @Nullable String sqlState,
+        @Nullable String constraint,
+        String message,
+        boolean mayPassLater,
+        Value.@Nullable Struct part) {
     static final Refusal NO_ROW = new Refusal("02000", null, "the row does not exist");
     static final Refusal READ_ONLY = new Refusal("25006", null, "the table is read-only");
     static final Refusal LOST = new Refusal(
             "40001", null, "the write was made before or shortly after a resync, and a later value has won");
+
+    static final Refusal LOG = new Refusal("IB005", null, "the table is a log, whose documents are only inserted");
+
+    /** Separates a stored message from the part that follows it. No message contains it. */
+    private static final char SEPARATOR = '\u001e';
 
     private static final int MESSAGE_CHARS_MAX = 1_000;
 
@@ -25,12 +40,9 @@ record Refusal(@Nullable String sqlState, @Nullable String constraint, String me
     /** The classes with which a trigger asks for another attempt. */
     private static final Set<String> TRANSIENT_CLASSES = Set.of("08", "40", "53", "55", "57");
 
-    /** PostgreSQL's routines that report a trigger's own error code, and a violation of row-level security. */
-    private static final Set<String> REFUSING_ROUTINES = Set.of("exec_stmt_raise", "ExecWithCheckOptions");
-
     Refusal {
         message = message.codePoints()
-                .filter(character -> character != 0)
+                .filter(character -> character != 0 && character != SEPARATOR)
                 .limit(MESSAGE_CHARS_MAX)
                 .collect(StringBuilder::new, StringBuilder::appendCodePoint, StringBuilder::append)
                 .toString();
@@ -39,6 +51,40 @@ record Refusal(@Nullable String sqlState, @Nullable String constraint, String me
     /** Creates a final refusal. */
     Refusal(@Nullable String sqlState, @Nullable String constraint, String message) {
         this(sqlState, constraint, message, false);
+    }
+
+    Refusal(@Nullable String sqlState, @Nullable String constraint, String message, boolean mayPassLater) {
+        this(sqlState, constraint, message, mayPassLater, null);
+    }
+
+    /** Reads a final refusal from {@code ibid.rejections}. */
+    static Refusal stored(String sqlState, @Nullable String constraint, String storedMessage) {
+        int end = storedMessage.indexOf(SEPARATOR);
+        if (end < 0) {
+            return new Refusal(sqlState, constraint, storedMessage);
+        }
+        Value part = Cbor.decode(Base64.getDecoder().decode(storedMessage.substring(end + 1)));
+        return new Refusal(sqlState, constraint, storedMessage.substring(0, end), false, (Value.Struct) part);
+    }
+
+    /** Returns the message with the part, for which {@code ibid.rejections} has no column. */
+    String storedMessage() {
+        return part == null
+                ? message
+                : message + SEPARATOR + Base64.getEncoder().encodeToString(Cbor.encode(part));
+    }
+
+    Refusal ofPart(Value.Struct refused) {
+        return new Refusal(sqlState, constraint, message, mayPassLater, refused);
+    }
+
+    Refusal withMayPassLater(boolean mayPass) {
+        return new Refusal(sqlState, constraint, message, mayPass, part);
+    }
+
+    /** Returns as much of an event as is refused. */
+    ConnectorEvent refusedOf(ConnectorEvent event) {
+        return part == null ? event : Step.narrow(event, part);
     }
 
     /** Returns what lets the change pass. It depends on the SQLSTATE alone, so a stored refusal has the same remedy. */
@@ -58,6 +104,7 @@ record Refusal(@Nullable String sqlState, @Nullable String constraint, String me
             case "42704" ->
                 "Define what the message names. A setting that a trigger reads can be given to the connector's role with"
                         + " ALTER ROLE ... SET.";
+            case "IB005" -> "Insert another document that corrects this one.";
             case "0A000" -> "Remove the rule or the trigger that the message names, or make the table read-only.";
             default ->
                 state.startsWith("22") || state.startsWith("23")
@@ -70,13 +117,8 @@ record Refusal(@Nullable String sqlState, @Nullable String constraint, String me
     boolean mayDependOnOtherRows() {
         return sqlState == null
                 || !(sqlState.startsWith("22")
-                        || Set.of("23502", "23514", "02000", "25006", "40001").contains(sqlState));
-    }
-
-    /** Whether an error may come from a type's input function, as 42601 does for a malformed {@code tsquery}. */
-    static boolean mayBlameSyntax(ServerErrorMessage error) {
-        String state = error.getSQLState();
-        return state != null && !TRANSIENT_CLASSES.contains(state.substring(0, 2));
+                        || Set.of("23502", "23514", "02000", "25006", "40001", "IB005")
+                                .contains(sqlState));
     }
 
     /** Returns the refusal of a value that its type cannot parse, with the SQLSTATE that most types report for that. */
@@ -84,18 +126,20 @@ record Refusal(@Nullable String sqlState, @Nullable String constraint, String me
         return new Refusal("22P02", null, String.valueOf(error.getMessage()));
     }
 
-    /** Returns the refusal that an error is, or null if the error alone does not blame the change. */
-    static @Nullable Refusal of(SQLException failure) {
-        ServerErrorMessage error = SqlErrors.ofServer(failure);
-        String state = error == null ? null : error.getSQLState();
-        if (error == null || state == null) {
-            return null;
-        }
+    /** Whether a trigger has chosen the error's SQLSTATE. */
+    static boolean isRaised(ServerErrorMessage error) {
+        return "exec_stmt_raise".equals(error.getRoutine());
+    }
+
+    static Refusal of(ServerErrorMessage error) {
+        String state = String.valueOf(error.getSQLState());
         String errorClass = state.substring(0, 2);
-        boolean isRefusal = VALUE_CLASSES.contains(errorClass)
-                || (REFUSING_ROUTINES.contains(String.valueOf(error.getRoutine()))
-                        && !TRANSIENT_CLASSES.contains(errorClass));
+        boolean violatesPolicy = "ExecWithCheckOptions".equals(error.getRoutine());
+        boolean isFinal = VALUE_CLASSES.contains(errorClass)
+                || violatesPolicy
+                || (isRaised(error) && !TRANSIENT_CLASSES.contains(errorClass));
         // The detail is left out, because it may quote a row that the device must not read.
-        return isRefusal ? new Refusal(state, error.getConstraint(), String.valueOf(error.getMessage())) : null;
+        return new Refusal(
+                state, error.getConstraint(), String.valueOf(error.getMessage()), !isFinal || state.equals("23503"));
     }
 }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /** Removes from an event the writes that PostgreSQL has already, according to the {@link Ledger}. Used once. */
 final class Repeats {
     /** Differs from every value of a column, since PostgreSQL's text has no NUL. */
-    private static final Value UNKNOWN = Value.of("\0");
+    static final Value UNKNOWN = Value.of("\0");
 
     private final ConnectorEvent event;
 

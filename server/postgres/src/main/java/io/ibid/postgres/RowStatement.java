@@ -170,9 +170,9 @@ record RowStatement(PendingChange pending, String text, List<@Nullable String> a
     }
 
     /** Binds the arguments without a type. PostgreSQL then checks them against the column, where a cast would truncate. */
-    void bind(PreparedStatement statement) throws SQLException {
+    void bind(PreparedStatement statement, int offset) throws SQLException {
         for (int i = 0; i < arguments.size(); i++) {
-            statement.setObject(i + 1, arguments.get(i), Types.OTHER);
+            statement.setObject(offset + i + 1, arguments.get(i), Types.OTHER);
         }
     }
 }

@@ -48,6 +48,14 @@ final class RowWriter {
         return first.table().isFiltered() ? writer.executeFiltered(alike) : writer.executeBatch(alike);
     }
 
+    /** Whether a change needs nothing but its statement, which may then be sent in any way. */
+    static boolean isPlain(RowChange change) {
+        Table table = change.table();
+        return !table.isFiltered()
+                && !(change.isInsert()
+                        && (table.hasSequenceKey() || !table.scope().isEmpty()));
+    }
+
     static SQLException refusal(String sqlState, String message) {
         return new PSQLException(new ServerErrorMessage("SERROR\0C" + sqlState + "\0M" + message + "\0"));
     }
@@ -72,7 +80,7 @@ final class RowWriter {
         int[] counts;
         try (PreparedStatement prepared = sql.prepareStatement(alike.getFirst().text())) {
             for (RowStatement statement : alike) {
-                statement.bind(prepared);
+                statement.bind(prepared, 0);
                 prepared.addBatch();
             }
             counts = prepared.executeBatch();

@@ -43,7 +43,12 @@ final class WaitGate {
         /** The held events that do not wait yet. */
         final List<Long> beginning = new ArrayList<>();
 
-        final Set<UUID> heldQueues = new HashSet<>();
+        /** For each queue with a held event, the commit of the first one. */
+        final Map<UUID, Long> heldQueues = new HashMap<>();
+
+        /** The markers of the writes that have last met a lock. */
+        final Set<Long> locked = new HashSet<>();
+
         final Set<Long> pausedCommits = new HashSet<>();
 
         /** For each queue, the last waiting write that this transaction settles. */
@@ -88,6 +93,10 @@ final class WaitGate {
     /** Returns how many events of the transaction are not attempted. */
     int heldEvents() {
         return decisions.held.size();
+    }
+
+    boolean wasLocked(long sequence) {
+        return decisions.locked.contains(sequence);
     }
 
     /** Whether the transaction attempts waiting writes again. */
@@ -152,7 +161,7 @@ final class WaitGate {
         Refusal obstacle;
         if (isPaused && !session.settings().collections().contains(collection)) {
             obstacle = WaitingWrite.REMOVED;
-        } else if (isBehind(queues, write)) {
+        } else if (isBehind(queues, write, event.commit())) {
             obstacle = WaitingWrite.BEHIND;
         } else {
             obstacle = isPaused ? WaitingWrite.PAUSED : refused.get(sequence);
@@ -168,7 +177,7 @@ final class WaitGate {
                     sequence, new Positions.Unapplied(event.key(), new Positions.Outcome(sequence, obstacle, waits)));
         }
         if (waits) {
-            decisions.heldQueues.addAll(queues);
+            queues.forEach(queue -> decisions.heldQueues.putIfAbsent(queue, event.commit()));
             if (write == null) {
                 decisions.beginning.add(sequence);
             }
@@ -181,6 +190,9 @@ final class WaitGate {
         if (isLast) {
             decisions.last.add(sequence);
         }
+        if (write != null && "55P03".equals(write.refusal().sqlState())) {
+            decisions.locked.add(sequence);
+        }
         decisions.hasMarkers |= write != null;
     }
 
@@ -188,17 +200,28 @@ final class WaitGate {
         return decisions.settled.getOrDefault(write.queues().getFirst(), 0L) >= write.sequence();
     }
 
-    private boolean isBehind(List<UUID> queues, @Nullable WaitingWrite write) {
+    /** The entries of a log are not in their order within a commit, so {@link Judge} decides which of those are behind. */
+    private boolean isBehind(List<UUID> queues, @Nullable WaitingWrite write, long commit) {
         for (UUID queue : queues) {
+            boolean isOfLog = !queue.equals(queues.getFirst());
             long settled = decisions.settled.getOrDefault(queue, 0L);
             long first = decisions.hasStoredWrites
                     ? session.feed().readWaiting(waiting -> waiting.nextIn(queue, settled))
                     : 0;
-            if (write == null ? first != 0 || decisions.heldQueues.contains(queue) : first != write.sequence()) {
+            Long held = decisions.heldQueues.get(queue);
+            boolean followsHeld = held != null && !(isOfLog && held == commit);
+            boolean followsStored =
+                    write == null ? first != 0 : first != write.sequence() && !(isOfLog && isOfCommit(first, commit));
+            if (followsHeld || followsStored) {
                 return true;
             }
         }
         return false;
+    }
+
+    private boolean isOfCommit(long sequence, long commit) {
+        WaitingWrite write = session.feed().findWaiting(sequence);
+        return write != null && write.event().commit() == commit;
     }
 
     private boolean reserve(ConnectorEvent event) {

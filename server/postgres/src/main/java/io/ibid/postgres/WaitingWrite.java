@@ -64,7 +64,7 @@ record WaitingWrite(
             for (FieldWrite write : event.writes()) {
                 byte[] author = Arrays.copyOf(write.dot().actor().bytes(), AUTHOR_BYTES);
                 queues.add(UUID.nameUUIDFromBytes(
-                        new ByteWriter(64).u8(0).text(collection).bytes(author).toByteArray()));
+                        new ByteWriter(64).u8(0).bytes(author).toByteArray()));
             }
         }
         return List.copyOf(queues);

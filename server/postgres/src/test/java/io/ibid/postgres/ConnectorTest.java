@@ -131,10 +131,10 @@ class ConnectorTest extends ConnectorFixture {
         sql("CREATE TABLE things (id int PRIMARY KEY, words tsquery);" + trigger("things", "EXECUTE 'SELEC 1'"));
         connect("things");
         dql("INSERT INTO things DOCUMENTS ({'_id': 1, 'words': 'b'})");
-        awaitState(Connector.State.FAILING);
+        awaitDocuments("SELECT state, sqlState FROM connector_rejections", "{'state':'waiting','sqlState':'42601'}");
 
         sql("DROP FUNCTION obstacle CASCADE");
-        awaitConfirmation();
+        awaitDocuments("SELECT * FROM connector_rejections");
         assertThat(sql("SELECT id FROM things")).containsExactly("1");
     }
 
@@ -314,9 +314,9 @@ class ConnectorTest extends ConnectorFixture {
 
             lock.execute("BEGIN; SELECT FROM stock FOR UPDATE");
             dql("UPDATE stock APPLY shelf INCREMENT BY 2");
-            awaitState(Connector.State.FAILING);
+            awaitDocuments("SELECT DISTINCT sqlState FROM connector_rejections", "{'sqlState':'55P03'}");
             lock.execute("COMMIT");
-            awaitConfirmation();
+            awaitArrival();
             assertThat(sql("SELECT sum(shelf) FROM stock")).containsExactly("60");
 
             String writeLog = "INSERT INTO unrelated SELECT generate_series(1, 5000); SELECT pg_current_wal_lsn()";
@@ -448,7 +448,7 @@ class ConnectorTest extends ConnectorFixture {
                     .mapToObj("({'_id': %d, 'boss': 100})"::formatted)
                     .collect(Collectors.joining(
                             ", ", "INSERT INTO staff DOCUMENTS ", ", ({'_id': 100}) ON ID CONFLICT DO UPDATE")));
-            awaitConfirmation();
+            awaitArrival();
         });
 
         assertThat(sql("SELECT count(*) FROM staff WHERE boss = 100")).containsExactly("12");
@@ -465,7 +465,7 @@ class ConnectorTest extends ConnectorFixture {
         connect("staff");
         whileLocking("totals", IntStream.of(1, 1, 1), () -> {
             dql("INSERT INTO staff DOCUMENTS ({'_id': 1, 'boss': 3}), ({'_id': 2, 'boss': 3}), ({'_id': 3})");
-            awaitConfirmation();
+            awaitArrival();
         });
 
         assertThat(sql("SELECT count(*) FROM staff; SELECT n FROM totals")).containsExactly("3", "3");
@@ -479,7 +479,7 @@ class ConnectorTest extends ConnectorFixture {
         connect("stock");
         whileLocking("stock", IntStream.of(1, 1, 1, 1), () -> {
             dql("UPDATE stock APPLY shelf INCREMENT BY 1");
-            awaitConfirmation();
+            awaitArrival();
         });
 
         assertThat(sql("SELECT shelf FROM stock")).containsExactly("6");
@@ -502,13 +502,21 @@ class ConnectorTest extends ConnectorFixture {
                 assertThat(sql("SELECT pid FROM pg_locks WHERE relation = 'staff'::regclass"
                                 + " AND locktype = 'relation' AND mode = 'ExclusiveLock'"))
                         .isEmpty();
-                return progress().state() == Connector.State.FAILING;
+                return !dql("SELECT * FROM connector_rejections WHERE sqlState = '55P03'")
+                        .isEmpty();
             });
+            assertThat(sql("SELECT id FROM staff WHERE boss = 3")).containsExactly("1");
             forgotten.execute("COMMIT");
-            awaitConfirmation();
+            awaitArrival();
 
             assertThat(sql("SELECT id FROM staff WHERE boss = 3 ORDER BY id")).containsExactly("1", "2");
         }
+    }
+
+    /** Waits until no write is pending or waiting. */
+    private void awaitArrival() {
+        awaitConfirmation();
+        awaitDocuments("SELECT * FROM connector_rejections");
     }
 
     /** Runs an action while a session for each id locks that row again and again, for longer than the lock timeout. */
@@ -852,11 +860,15 @@ class ConnectorTest extends ConnectorFixture {
 
     @Test
     void a_copy_that_exceeds_the_retention_survives_the_next_write() throws Exception {
-        sql(STOCK + trigger("stock", "RAISE object_in_use"));
+        sql(STOCK);
         dql(IntStream.rangeClosed(1, 100)
                 .mapToObj("({'_id': %d})"::formatted)
                 .collect(Collectors.joining(", ", "INSERT INTO stock DOCUMENTS ", "")));
         sql(SetupSql.of("shop", LocalPostgres.USER, List.of("stock"), List.of()));
+        sql("""
+                CREATE FUNCTION obstacle() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RAISE object_in_use; END';
+                CREATE TRIGGER obstacle BEFORE UPDATE ON ibid.positions
+                FOR EACH ROW WHEN (NEW.sequence > OLD.sequence) EXECUTE FUNCTION obstacle()""");
         String request = "{'name':'shop','postgres':'%s','password':'%s','tables':['stock'],'retentionBytes':1024}"
                 .formatted(postgres.url("postgres"), postgres.password());
         connectors.create(json(request), Role.ADMIN);
