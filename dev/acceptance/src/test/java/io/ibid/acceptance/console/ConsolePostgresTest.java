@@ -22,7 +22,8 @@ class ConsolePostgresTest {
         browser.awaitText("No connectors yet");
         try (LocalPostgres postgres = LocalPostgres.create("fsync=off")) {
             postgres.sql(DATABASE, """
-                CREATE TABLE orders (id text PRIMARY KEY, note text, price integer CHECK (price >= 0));
+                CREATE TABLE clients (id integer PRIMARY KEY);
+                CREATE TABLE orders (id text PRIMARY KEY, note text, price integer CHECK (price >= 0), client integer REFERENCES clients);
                 INSERT INTO orders VALUES ('o1', '', 4);
                 """);
             postgres.sql(DATABASE, SetupSql.of("shop", LocalPostgres.USER, List.of("orders"), List.of()));
@@ -38,6 +39,20 @@ class ConsolePostgresTest {
             browser.awaitText("orders_price_check");
             assertThat(browser.find("tbody").getText()).contains("orders \"o1\"", "<b>bold</b>", "23514");
             assertThat(browser.text()).doesNotContain(postgres.password());
+
+            site.execute("UPDATE orders SET client = 7");
+            browser.awaitText("1 write set aside");
+            browser.awaitText("Waiting");
+            browser.assertAccessible();
+            browser.screenshot("postgres-waiting");
+            browser.press("Give up all");
+            browser.press("End the wait");
+            browser.awaitNoText("Waiting");
+            postgres.sql(DATABASE, "INSERT INTO clients VALUES (7)");
+            browser.press("Retry");
+            browser.press("Write again");
+            browser.awaitNoText("orders_client_fkey");
+            assertThat(site.execute("SELECT * FROM orders WHERE client = 7")).hasSize(1);
 
             postgres.sql(DATABASE, "TRUNCATE orders");
             browser.awaitText("The connector has halted");
