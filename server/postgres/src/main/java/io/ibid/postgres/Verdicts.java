@@ -164,9 +164,12 @@ final class Verdicts {
         return refusals;
     }
 
-    /** For a deletion, 23503 reports a child and not a missing parent. */
+    /**
+     * For a deletion, 23503 reports a child and not a missing parent. A step waits even if a later one has replaced some
+     * of its values, since {@link WaitGate} then repeats the push with that one behind it, or with both combined.
+     */
     private boolean waitsByItself(Step step, Failure failure) {
-        return failure.refusal().mayPassLater() && !(step.isDeletion() && failure.is("23503")) && !isSuperseded(step);
+        return failure.refusal().mayPassLater() && !(step.isDeletion() && failure.is("23503"));
     }
 
     /** What the waiting steps of a batch concern. */
