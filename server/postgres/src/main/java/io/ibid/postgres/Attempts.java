@@ -55,9 +55,9 @@ final class Attempts {
 
     private final Set<Step> withoutRow = new HashSet<>();
 
-    Attempts(Connection sql) {
+    Attempts(Connection sql, Constraints constraints) {
         this.sql = sql;
-        this.sender = new StatementSender(sql);
+        this.sender = new StatementSender(sql, constraints);
     }
 
     /** Whether the last successful attempt has found no row for a step that needs one. */

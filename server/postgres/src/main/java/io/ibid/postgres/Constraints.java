@@ -43,6 +43,10 @@ final class Constraints {
             SELECT ARRAY[attname::text] FROM pg_attribute JOIN parts ON part = attrelid JOIN pg_type t ON t.oid = atttypid
             WHERE attnum > 0 AND (attnotnull OR typnotnull) AND NOT atthasdef AND attidentity = '' AND typdefault IS NULL""";
 
+    private static final String TRIGGERS = PARTS + """
+            SELECT ARRAY[]::text[] FROM pg_class c JOIN parts ON part = c.oid
+            WHERE relhasrules OR relrowsecurity OR EXISTS (SELECT FROM pg_trigger WHERE tgrelid = part AND NOT tgisinternal)""";
+
     private record Query(String text, Table table) {}
 
     private final Connection sql;
@@ -60,6 +64,11 @@ final class Constraints {
     /** Whether deleting a row of this table may delete or change other rows. */
     boolean cascadesFrom(Table table) throws SQLException {
         return !read(REFERENCED_BY_CASCADE, table).isEmpty();
+    }
+
+    /** Whether triggers, rules or policies could tell one statement for several rows from one for each. */
+    boolean hasTriggers(Table table) throws SQLException {
+        return !read(TRIGGERS, table).isEmpty();
     }
 
     boolean cascadesTo(Table table) throws SQLException {

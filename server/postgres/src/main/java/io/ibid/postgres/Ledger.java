@@ -18,6 +18,7 @@ import io.ibid.postgres.table.Sql;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
+import java.sql.Savepoint;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -26,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.ToLongFunction;
@@ -59,13 +61,19 @@ final class Ledger {
             SELECT wanted, hlc, epoch, total FROM unnest(CAST(? AS uuid[])) AS wanted,
             LATERAL (SELECT * FROM ibid.ledger WHERE connector = ? AND key = wanted LIMIT 1) AS found""";
 
-    private static final String UPSERT = """
+    private static final String INSERT = """
             INSERT INTO ibid.ledger AS old (connector, expires, key, hlc, epoch, total)
             SELECT ?, CASE WHEN ? THEN current_date + %d END, *
             FROM unnest(CAST(? AS uuid[]), CAST(? AS bigint[]), CAST(? AS bigint[]), CAST(? AS bigint[]))
+            """.formatted(KEPT_DAYS);
+
+    private static final String UPSERT = INSERT + """
             ON CONFLICT (connector, key) DO UPDATE
             SET hlc = EXCLUDED.hlc, epoch = EXCLUDED.epoch, total = EXCLUDED.total, expires = EXCLUDED.expires
-            WHERE old.hlc < EXCLUDED.hlc""".formatted(KEPT_DAYS);
+            WHERE old.hlc < EXCLUDED.hlc""";
+
+    /** From this number of new documents on, a plain INSERT saves more than its savepoint costs. */
+    private static final int NEW_DOCUMENTS_MIN = 64;
 
     /** What PostgreSQL has of one actor's writes. The last two numbers are 0 unless the entry is a counter's. */
     record Entry(long hlc, long epochHlc, long total) {
@@ -199,9 +207,31 @@ final class Ledger {
 
     /** Records the writes of changes in the transaction of their push, after their {@link #findPushed}. */
     void record(Connection sql, List<PendingChange> changes) throws SQLException {
-        Map<UUID, Entry> entries = new HashMap<>();
+        // In the order of the index, neighbouring keys share its pages.
+        Map<UUID, Entry> entries = new TreeMap<>();
         changes.forEach(pending -> addEntries(entries, pending));
-        upsert(sql, entries, true);
+        boolean areNew = changes.size() >= NEW_DOCUMENTS_MIN
+                && changes.stream().allMatch(pending -> pending.change().isInsert());
+        if (!areNew || !tryInsert(sql, entries)) {
+            upsert(sql, entries, true);
+        }
+    }
+
+    /** Costs about half as much as an upsert. Returns false if a document has had entries in an earlier life. */
+    private boolean tryInsert(Connection sql, Map<UUID, Entry> entries) throws SQLException {
+        Savepoint savepoint = sql.setSavepoint();
+        boolean isInserted = true;
+        try {
+            write(sql, INSERT, entries, true);
+        } catch (SQLException e) {
+            if (!RowWriter.UNIQUE_VIOLATION.equals(e.getSQLState())) {
+                throw e;
+            }
+            sql.rollback(savepoint);
+            isInserted = false;
+        }
+        sql.releaseSavepoint(savepoint);
+        return isInserted;
     }
 
     private static void addEntries(Map<UUID, Entry> entries, PendingChange pending) {
@@ -252,10 +282,14 @@ final class Ledger {
     }
 
     private void upsert(Connection sql, Map<UUID, Entry> entries, boolean expires) throws SQLException {
+        write(sql, UPSERT, entries, expires);
+    }
+
+    private void write(Connection sql, String text, Map<UUID, Entry> entries, boolean expires) throws SQLException {
         if (!exists || entries.isEmpty()) {
             return;
         }
-        try (PreparedStatement upsert = sql.prepareStatement(UPSERT)) {
+        try (PreparedStatement upsert = sql.prepareStatement(text)) {
             upsert.setString(1, slot);
             upsert.setBoolean(2, expires);
             upsert.setArray(3, sql.createArrayOf("uuid", entries.keySet().toArray()));

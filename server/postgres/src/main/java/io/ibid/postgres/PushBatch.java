@@ -55,8 +55,8 @@ final class PushBatch {
     PushBatch(Connection sql, List<PendingChange> changes, Context context) {
         this.sql = sql;
         this.context = context;
-        this.attempts = new Attempts(sql);
         this.constraints = new Constraints(sql);
+        this.attempts = new Attempts(sql, constraints);
         Map<List<Column>, String> upserts = new HashMap<>();
         PendingChange commitStart = null;
         for (PendingChange change : changes) {

@@ -68,6 +68,17 @@ record RowStatement(PendingChange pending, String text, List<@Nullable String> a
         return new RowStatement(pending, insertText(change.table(), change.writtenColumns()), arguments, needsRow);
     }
 
+    /** Returns one statement for inserts of the same text and of different rows. */
+    static RowStatement ofRows(List<RowStatement> inserts) {
+        RowStatement first = inserts.getFirst();
+        String insert = first.withoutUpdate().text;
+        String row = ", (" + String.join(", ", Collections.nCopies(first.arguments.size(), "?")) + ")";
+        List<@Nullable String> arguments = new ArrayList<>();
+        inserts.forEach(each -> arguments.addAll(each.arguments));
+        String text = insert + row.repeat(inserts.size() - 1) + first.text.substring(insert.length());
+        return new RowStatement(first.pending, text, arguments, first.needsRow);
+    }
+
     /** Returns this update for a row that is locked, with the members of its JSON that the event leaves alone. */
     RowStatement patching(Value.Struct row) {
         RowChange change = pending.change();

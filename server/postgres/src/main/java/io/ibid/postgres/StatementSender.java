@@ -27,16 +27,21 @@ final class StatementSender {
     /** A statement has at most 1,600 columns, and the driver takes 65,535 arguments. */
     private static final int SCRIPT_STATEMENTS_MAX = 32;
 
+    /** The rows of one INSERT, which costs PostgreSQL much less than one for each. Its arguments have the same limit. */
+    private static final int INSERT_ROWS = SCRIPT_STATEMENTS_MAX;
+
     /** Runs the deferred constraints and triggers of a log's entry before the next one. */
     private static final String AFTER_LOG_ENTRY = "SET CONSTRAINTS ALL IMMEDIATE; SET CONSTRAINTS ALL DEFERRED";
 
     private final Connection sql;
+    private final Constraints constraints;
 
     /** Follows the size of the last result, since rows beyond the reader's limit of bytes are transferred in vain. */
     private int patchedRowsMax = PATCHED_ROWS_PER_QUERY;
 
-    StatementSender(Connection sql) {
+    StatementSender(Connection sql, Constraints constraints) {
         this.sql = sql;
+        this.constraints = constraints;
     }
 
     /** @param withoutRow receives the steps that need a row, and have affected none */
@@ -52,6 +57,9 @@ final class StatementSender {
                 if (script.size() == SCRIPT_STATEMENTS_MAX) {
                     sendScript(script, withoutRow);
                 }
+            } else if (mayShareInserts(alike)) {
+                sendScript(script, withoutRow);
+                start += sendSharedInserts(alike);
             } else {
                 sendScript(script, withoutRow);
                 List<RowStatement> statements = patched.isEmpty()
@@ -98,6 +106,33 @@ final class StatementSender {
         Sql.execute(sql, SearchPath.USUAL);
         patchedRowsMax = Math.min(2 * patching.size(), PATCHED_ROWS_PER_QUERY);
         return patching;
+    }
+
+    /** Without triggers, a plain insert cannot miss its row, so no count is needed for each. */
+    private boolean mayShareInserts(List<Step> alike) throws SQLException {
+        Step first = alike.getFirst();
+        if (alike.size() < 2 * INSERT_ROWS
+                || !first.isInsert()
+                || !RowWriter.isPlain(first.change())
+                || alike.stream().map(Step::key).distinct().count() < alike.size()) {
+            return false;
+        }
+        Sql.execute(sql, SearchPath.SAFE);
+        boolean hasTriggers = constraints.hasTriggers(first.table());
+        Sql.execute(sql, SearchPath.USUAL);
+        return !hasTriggers;
+    }
+
+    /** Returns how many of the steps have filled whole statements, and are sent. */
+    private int sendSharedInserts(List<Step> inserts) throws SQLException {
+        List<RowStatement> shared = new ArrayList<>();
+        for (int end = INSERT_ROWS; end <= inserts.size(); end += INSERT_ROWS) {
+            shared.add(RowStatement.ofRows(inserts.subList(end - INSERT_ROWS, end).stream()
+                    .map(StatementSender::statementOf)
+                    .toList()));
+        }
+        RowWriter.execute(sql, shared);
+        return shared.size() * INSERT_ROWS;
     }
 
     private void sendBatch(List<Step> steps, List<RowStatement> statements, Set<Step> withoutRow) throws SQLException {

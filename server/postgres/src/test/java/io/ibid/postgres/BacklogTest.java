@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -259,6 +260,31 @@ class BacklogTest extends BacklogFixture {
         awaitDocuments("SELECT count(*) AS n FROM connector_rejections", "{'n':" + size / 10 + "}");
         assertThat(Long.parseLong(sql("SELECT last_value FROM statements").getFirst()))
                 .isLessThan(40L * size);
+    }
+
+    @Test
+    @Tag("long")
+    void many_inserts_pass_twice_and_a_trigger_sees_each_after_the_last() throws Exception {
+        sql("""
+                CREATE TABLE t (id int PRIMARY KEY, n int CHECK (n > 0)); CREATE TABLE u (LIKE t INCLUDING ALL);
+                CREATE TABLE seen (id bigint);
+                CREATE FUNCTION f() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN INSERT INTO seen SELECT count(*) FROM u; RETURN NULL; END';
+                CREATE TRIGGER f AFTER INSERT ON u FOR EACH ROW EXECUTE FUNCTION f()""");
+        connectTables("{'t':{},'u':{}}");
+        String documents = IntStream.range(0, 200)
+                .mapToObj("({'_id': %1$d, 'n': %1$d})"::formatted)
+                .collect(Collectors.joining(", ", " DOCUMENTS ", ""));
+        for (String statement : List.of(
+                "INSERT INTO t" + documents,
+                "DELETE FROM t",
+                "INSERT INTO t" + documents,
+                "INSERT INTO u" + documents)) {
+            dql(statement);
+            awaitConfirmation();
+        }
+
+        assertThat(sql("SELECT count(*) FROM t WHERE n = id; SELECT count(DISTINCT id) FROM seen"))
+                .containsExactly("199", "199");
     }
 
     private static Tuning.Scope pushing(int bytes) {
