@@ -32,10 +32,14 @@ public final class ConnectorsHandler {
                 "create the connector",
                 () -> of(exchange).create(object(body), exchange.principal().role()));
         audit.record(exchange, "connector.create", definition(created).build());
-        List<Value> warnings = of(exchange).warnings(created.name()).stream()
+        exchange.sendJson(201, describeWithWarnings(exchange, created));
+    }
+
+    private Value.Struct describeWithWarnings(Exchange exchange, ConnectorStatus connector) {
+        List<Value> warnings = of(exchange).warnings(connector.name()).stream()
                 .<Value>map(Value::of)
                 .toList();
-        exchange.sendJson(201, describe(created).with("warnings", new Value.Array(warnings)));
+        return describe(connector).with("warnings", new Value.Array(warnings));
     }
 
     public void list(Exchange exchange) {
@@ -65,7 +69,8 @@ public final class ConnectorsHandler {
                 () -> of(exchange)
                         .update(name, object(body), exchange.principal().role()));
         audit.record(exchange, "connector.update", definition(updated).build());
-        exchange.sendJson(200, describe(updated));
+        boolean choosesTables = object(body).indexOf("tables") >= 0;
+        exchange.sendJson(200, choosesTables ? describeWithWarnings(exchange, updated) : describe(updated));
     }
 
     public void resync(Exchange exchange) throws InterruptedException {

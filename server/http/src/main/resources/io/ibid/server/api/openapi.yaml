@@ -1773,7 +1773,7 @@ components:
         tableOptions: *tableOptions
         readOnly: *tableNames
         counters: {type: array, items: {type: string}}
-        warnings: {type: array, items: {type: string}, description: 'Only after a creation: what may go wrong, such as a grant that a trigger lacks.'}
+        warnings: {type: array, items: {type: string}, description: 'Only after a creation or a change of the tables: what may go wrong, such as a grant that a trigger lacks.'}
         slot: {type: string, description: Its replication slot in PostgreSQL.}
         retentionBytes: *int64
         createdAt: *time
