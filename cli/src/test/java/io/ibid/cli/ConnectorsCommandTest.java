@@ -167,7 +167,7 @@ final class ConnectorsCommandTest {
 
         Files.writeString(file, "tables: {Staff: {omit: [passwordHash, uid]}, stock: {filter: n < 10}}");
         succeed("connectors update shop --config", file.toString());
-        awaitDocuments("SELECT * FROM Staff", "{\"_id\":1,\"shop_id\":2}");
+        awaitDocuments("SELECT * FROM Staff", "{\"_id\":1,\"author\":\"postgres\",\"shop_id\":2}");
         awaitDocuments("SELECT * FROM stock", "{\"_id\":1,\"n\":2}");
     }
 
