@@ -214,7 +214,8 @@ final class TableDefinitions {
                     "PostgreSQL rejects every UPDATE and DELETE of the table " + table.sqlName()
                             + ", also the backend's,"
                             + " because it has REPLICA IDENTITY FULL and a generated column that is not published",
-                    "run the SQL of `ibid connectors setup` again");
+                    (table.scope().isEmpty() ? "" : "give it a unique index on all columns of its id, and ")
+                            + "run the SQL of `ibid connectors setup` again");
         }
     }
 
