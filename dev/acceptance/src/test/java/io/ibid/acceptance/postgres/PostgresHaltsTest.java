@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Each test halts the connector, follows the remedy that it names, and looks for what each side had written. */
+/** Each test disturbs the connector, follows its remedy if it halts, and looks for what each side had written. */
 @Tag("long")
 class PostgresHaltsTest {
     private static LocalPostgres postgres;
@@ -127,21 +127,21 @@ class PostgresHaltsTest {
     }
 
     @Test
-    void a_truncate_can_be_accepted() {
+    void a_truncate_deletes_the_documents_without_a_halt() {
         connect();
         shop.sql("TRUNCATE orders");
-        resync("TRUNCATE", "postgres");
+        shop.settle();
 
         assertThat(till.execute("SELECT * FROM orders")).isEmpty();
-        assertKeptOrListed("orders", "a", "open");
         assertBothWaysWork();
     }
 
     @Test
-    void a_truncate_can_be_undone() {
+    void a_truncate_during_a_halt_can_be_undone() {
         connect();
+        halt();
         shop.sql("TRUNCATE orders, stock");
-        resync("TRUNCATE", "ibid");
+        resync("slot", "ibid");
 
         assertThat(shop.sql("SELECT id FROM orders ORDER BY id; SELECT shelf FROM stock"))
                 .containsExactly("a", "b", "c", "10");
@@ -149,16 +149,14 @@ class PostgresHaltsTest {
     }
 
     @Test
-    void a_changed_column_type_halts_and_the_resync_brings_the_new_values() {
+    void a_changed_column_type_brings_the_new_values_without_a_halt() {
         connect();
         shop.sql("ALTER TABLE products ALTER price TYPE bigint USING price * 100; UPDATE products SET name = 'mint'");
-        shop.awaitHalt();
         till.execute("UPDATE orders SET note = 'window' WHERE _id = 'b'");
-        shop.awaitDelivery(till);
-        resync("price", "postgres");
+        shop.settle();
 
         assertThat(shop.sql("TABLE products")).containsExactly("tea|MINT|300");
-        assertKeptOrListed("orders", "b", "window");
+        assertThat(shop.sql("SELECT note FROM orders WHERE id = 'b'")).containsExactly("window");
         assertBothWaysWork();
     }
 
@@ -264,15 +262,14 @@ class PostgresHaltsTest {
         connect();
         String backup = folder.resolve("monday.backup").toString();
         shop.administer("backup", backup);
-        shop.sql("TRUNCATE products");
-        shop.awaitHalt();
+        halt();
         till.execute("UPDATE stock APPLY shelf INCREMENT BY -1");
         till.execute("UPDATE orders SET state = 'held' WHERE _id = 'a'");
         till.execute("DELETE FROM orders WHERE _id = 'c'");
         till.execute("INSERT INTO orders DOCUMENTS ({'_id': 'd', 'state': 'new'})");
         shop.awaitDelivery(till);
         shop.sql("UPDATE stock SET shelf = 49 WHERE id = 'chai'"); // the resync finds no difference in this row
-        resync("TRUNCATE", "ibid");
+        resync("slot", "ibid");
         shop.goOffline(till);
         servers.close();
         shop.sql(
@@ -371,8 +368,8 @@ class PostgresHaltsTest {
         shop.settle();
         shop.goOffline(till);
         shop.administer("dql", "EVICT FROM orders WHERE _id = 'd'");
-        shop.sql("TRUNCATE products");
-        resync("TRUNCATE", "ibid");
+        halt();
+        resync("slot", "ibid");
 
         assertThat(shop.sql("SELECT state FROM orders WHERE id = 'd'")).containsExactly("new");
     }
@@ -400,8 +397,9 @@ class PostgresHaltsTest {
     @Test
     void a_connector_without_a_ledger_keeps_working() {
         connect();
-        shop.sql("DROP TABLE ibid.ledger; TRUNCATE products");
-        resync("TRUNCATE", "postgres");
+        shop.sql("DROP TABLE ibid.ledger");
+        halt();
+        resync("slot", "postgres");
 
         assertBothWaysWork();
     }
@@ -432,9 +430,13 @@ class PostgresHaltsTest {
         shop.settle();
     }
 
-    private void writeOnBothSidesOfACutLink() {
+    private void cutLink() {
         shop.link.cut();
         shop.waiting().untilValue(this::slots, List.of("f")::equals);
+    }
+
+    private void writeOnBothSidesOfACutLink() {
+        cutLink();
         shop.sql("UPDATE orders SET state = 'paid' WHERE id = 'a'; DELETE FROM orders WHERE id = 'c'");
         till.execute("UPDATE orders SET note = 'window' WHERE _id = 'b'");
         till.execute("INSERT INTO orders DOCUMENTS ({'_id': 'd', 'state': 'new'})");
@@ -443,6 +445,16 @@ class PostgresHaltsTest {
 
     private void loseSlot() {
         writeOnBothSidesOfACutLink();
+        dropSlotAndReconnect();
+    }
+
+    private void halt() {
+        cutLink();
+        dropSlotAndReconnect();
+        shop.awaitHalt();
+    }
+
+    private void dropSlotAndReconnect() {
         shop.sql("SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots"
                 + " WHERE database = current_database()");
         shop.link.reconnect();
