@@ -66,7 +66,7 @@ final class Judge {
         // A log's entry is judged only once, so the writes before it get all their chances first.
         Set<Actor> blockedBefore = Set.copyOf(blockedDevices);
         for (List<Step> run : runs) {
-            sift(run);
+            siftByCommit(run);
             settle(run);
         }
         for (int before = -1; runs.size() > 1 && verdicts.appliedSteps() > before; ) {
@@ -93,6 +93,32 @@ final class Judge {
             }
         }
         return runs;
+    }
+
+    /** Lets the refused steps of a commit pass together before the next commit, which may build on them. */
+    private void siftByCommit(List<Step> steps) throws SQLException {
+        List<List<Step>> commits = runs(
+                steps, (step, next) -> step.whole().commit() == next.whole().commit());
+        if (commits.size() <= 1 || steps.getFirst().table().isLog()) {
+            sift(steps);
+            return;
+        }
+        List<Step> admitted = verdicts.admit(steps);
+        Failure failure = admitted.isEmpty() ? null : attempt(admitted);
+        if (failure == null) {
+            return;
+        }
+        int middle = commits.size() / 2;
+        for (List<List<Step>> half : failure.kind() == Failure.Kind.TIMED_OUT
+                ? commits.stream().map(List::of).toList()
+                : List.of(commits.subList(0, middle), commits.subList(middle, commits.size()))) {
+            List<Step> group = half.stream().flatMap(List::stream).toList();
+            siftByCommit(group);
+            if (half.size() == 1 && hopeful(group).size() > 1) {
+                combine(group);
+                retriedAt = -1; // the steps of other commits were not among them
+            }
+        }
     }
 
     /** Applies the steps in their order, except those that fail alone. A transaction is divided only if it fails. */

@@ -49,6 +49,10 @@ final class WaitGate {
         /** The markers of the writes that have last met a lock. */
         final Set<Long> locked = new HashSet<>();
 
+
+        /** Why each waiting write that has a marker waits on. */
+        final Map<Long, @Nullable Refusal> heldWrites = new HashMap<>();
+
         final Set<Long> pausedCommits = new HashSet<>();
 
         /** For each queue, the last waiting write that this transaction settles. */
@@ -161,6 +165,8 @@ final class WaitGate {
         Refusal obstacle;
         if (isPaused && !session.settings().collections().contains(collection)) {
             obstacle = WaitingWrite.REMOVED;
+        } else if (write != null && decisions.heldWrites.containsKey(write.sequence())) {
+            obstacle = decisions.heldWrites.get(write.sequence()); // a restart has added a second marker
         } else if (isBehind(queues, write, event.commit())) {
             obstacle = WaitingWrite.BEHIND;
         } else {
@@ -180,6 +186,8 @@ final class WaitGate {
             queues.forEach(queue -> decisions.heldQueues.putIfAbsent(queue, event.commit()));
             if (write == null) {
                 decisions.beginning.add(sequence);
+            } else {
+                decisions.heldWrites.put(write.sequence(), obstacle);
             }
         } else if (write != null) {
             queues.forEach(queue -> decisions.settled.merge(queue, write.sequence(), Math::max));
@@ -286,14 +294,16 @@ final class WaitGate {
         }
         Map<DocumentKey, List<PendingChange>> byDocument =
                 attempted.stream().collect(Collectors.groupingBy(PendingChange::key));
+        Set<Long> blocked = HeldValues.findBlocked(refusals, waiting(session.tables()));
         Set<DocumentKey> waiting = new HashSet<>();
         for (PendingChange change : refusals.keySet().stream()
                 .sorted(Comparator.comparingLong(PendingChange::sequence))
                 .toList()) {
+            Refusal refusal = Objects.requireNonNull(refusals.get(change));
             if (!waiting.contains(change.key())
                     && noteIfWaiting(
                             change,
-                            Objects.requireNonNull(refusals.get(change)),
+                            blocked.contains(change.sequence()) ? refusal.withMayPassLater(true) : refusal,
                             byDocument.getOrDefault(change.key(), List.of()))) {
                 waiting.add(change.key());
             }

@@ -72,11 +72,16 @@ abstract class BacklogFixture extends ConnectorFixture {
         }
     }
 
-    /** Brings the device online until PostgreSQL has judged its writes, and it has the result. */
-    void sync() {
+    /** Brings the device online, and waits until the server has its writes. */
+    void deliver() {
         offline("INSERT INTO syncs DOCUMENTS ({'_id': " + ++syncs + "})");
         device.sync().start(List.of(), database.sync().listening());
         Wait.until(() -> dql("SELECT * FROM syncs").size() == syncs);
+    }
+
+    /** Brings the device online until PostgreSQL has judged its writes, and it has the result. */
+    void sync() {
+        deliver();
         awaitConfirmation();
         for (String collection : collections) {
             String query = "SELECT * FROM " + collection + " ORDER BY _id";
