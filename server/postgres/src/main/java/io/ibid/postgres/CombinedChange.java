@@ -34,8 +34,8 @@ final class CombinedChange {
 
     /** Returns a change with the effect of both, in the place of the second. */
     static PendingChange of(PendingChange first, PendingChange second) {
-        ConnectorEvent earlier = first.change().event();
-        ConnectorEvent later = second.change().event();
+        ConnectorEvent earlier = first.change().withPresentNames().event();
+        ConnectorEvent later = second.change().withPresentNames().event();
         if (earlier.after() == null || later.before() == null || later.after() == null) {
             return second;
         }

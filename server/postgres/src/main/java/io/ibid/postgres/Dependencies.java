@@ -61,8 +61,8 @@ final class Dependencies {
     static Set<Value> references(Step step) {
         Set<Value> values = new LinkedHashSet<>(partsOf(step.key().id().value()));
         Value.Struct document = step.isDeletion()
-                ? step.change().event().before()
-                : step.change().event().after();
+                ? step.change().withPresentNames().event().before()
+                : step.change().withPresentNames().event().after();
         for (Column column : step.table().columns()) {
             values.add(Objects.requireNonNull(document).get(column.name()));
         }
@@ -121,7 +121,7 @@ final class Dependencies {
                 .toList();
         Map<UniqueValue, Step> held = new HashMap<>();
         for (Step step : duplicates.isEmpty() ? List.<Step>of() : steps) {
-            Value.Struct before = step.change().event().before();
+            Value.Struct before = step.change().withPresentNames().event().before();
             for (List<Column> key : changedKeys(step, constraints)) {
                 if (before != null) {
                     held.putIfAbsent(valueOf(key, before), step);
@@ -129,7 +129,8 @@ final class Dependencies {
             }
         }
         for (Step step : duplicates) {
-            Value.Struct after = Objects.requireNonNull(step.change().event().after());
+            Value.Struct after = Objects.requireNonNull(
+                    step.change().withPresentNames().event().after());
             for (List<Column> key : changedKeys(step, constraints)) {
                 Step holder = held.get(valueOf(key, after));
                 if (holder != null && !holder.key().equals(step.key())) {

@@ -175,8 +175,7 @@ final class Pusher {
         changes = collisions.mark(sql, changes, feed.lastSequence());
         // The events are converted before the transaction, which must not be idle for long.
         List<PendingChange> attempted = new ArrayList<>(gate.combine(changes));
-        Map<PendingChange, Refusal> stale = session.staleWrites().find(sql, attempted);
-        attempted.removeIf(stale::containsKey);
+        Map<PendingChange, Refusal> stale = session.staleWrites().sift(sql, attempted);
         Map<String, Table> tables = session.tables();
         long resyncedMs = session.store().configuration().resyncedMs();
         PushBatch batch = new PushBatch(

@@ -7,6 +7,8 @@ import io.ibid.postgres.table.Table;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -77,18 +79,55 @@ record RowChange(Table table, ConnectorEvent event) {
     }
 
     /**
-     * Returns the field that stands for a column: its own, or an earlier name if the event writes only that. Removing
-     * such a field beside the new one only tidies the document.
+     * Returns the field that stands for a column: its own, or an earlier name if the event has written that later.
+     * Removing such a field beside the new one only tidies the document.
      */
-    private String field(Column column) {
+    String field(Column column) {
         Value.Struct after = orEmpty(event.after());
+        String field = column.name();
         for (String former : table.formerNames(column)) {
             boolean isTidying = after.indexOf(former) < 0 && after.indexOf(column.name()) >= 0;
-            if (isChanged(former) && !isTidying && !isChanged(column.name())) {
-                return former;
+            if (isChanged(former) && !isTidying && (!isChanged(field) || lastWriteTo(former) > lastWriteTo(field))) {
+                field = former;
             }
         }
-        return column.name();
+        return field;
+    }
+
+    private long lastWriteTo(String field) {
+        return event.commit() == Reconciler.COMMIT
+                ? 0
+                : event.writes().stream()
+                        .filter(write ->
+                                write.path().depth() > 0 && write.path().key(0).equals(field))
+                        .mapToLong(write -> write.dot().hlc())
+                        .max()
+                        .orElse(0);
+    }
+
+    /** Returns the same change of the row, with each written column under its present name alone. */
+    RowChange withPresentNames() {
+        Value.Struct before = event.before();
+        Value.Struct after = event.after();
+        for (Column column : writtenColumns()) {
+            if (after != null && !table.formerNames(column).isEmpty()) {
+                Long increment = increment(column);
+                Value old = increment != null && newValue(column) instanceof Value.Int(long total)
+                        ? Value.of(total - increment)
+                        : oldValue(column);
+                before = before == null ? null : renamed(before, column, old);
+                after = renamed(after, column, Values.orNull(newValue(column)));
+            }
+        }
+        return new RowChange(table, event.between(before, after));
+    }
+
+    private Value.Struct renamed(Value.Struct document, Column column, Value value) {
+        Value.Struct result = document.with(column.name(), value);
+        for (String former : table.formerNames(column)) {
+            result = result.with(former, Value.MISSING);
+        }
+        return result;
     }
 
     Value oldValue(Column column) {
@@ -127,7 +166,22 @@ record RowChange(Table table, ConnectorEvent event) {
             return null;
         }
         Value old = oldValue(column);
-        return Values.difference(Values.isNull(old) ? Value.of(0) : old, newValue(column));
+        Long increment = Values.difference(Values.isNull(old) ? Value.of(0) : old, newValue(column));
+        return increment == null || table.formerNames(column).isEmpty()
+                ? increment
+                : Long.valueOf(increment + incrementsOfOtherNames(column));
+    }
+
+    /** One merge may bring the increments of apps that know a counter by different names. */
+    private long incrementsOfOtherNames(Column counter) {
+        return Stream.concat(Stream.of(counter.name()), table.formerNames(counter).stream())
+                .filter(name -> !name.equals(field(counter)) && event.commit() != Reconciler.COMMIT)
+                .map(name -> Values.difference(
+                        orEmpty(event.before()).get(name),
+                        orEmpty(event.after()).get(name)))
+                .filter(Objects::nonNull)
+                .mapToLong(Long::longValue)
+                .sum();
     }
 
     /** Returns what happens to the row if PostgreSQL accepts the change. */

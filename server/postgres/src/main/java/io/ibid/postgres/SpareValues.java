@@ -8,7 +8,6 @@ import java.sql.SQLException;
 import java.sql.Savepoint;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Pattern;
 
@@ -52,7 +51,7 @@ final class SpareValues {
         if (!constraints.referencedColumns(holder.table()).contains(column)) {
             values.add(Value.NULL);
         }
-        Value old = Objects.requireNonNull(holder.change().event().before()).get(column.name());
+        Value old = holder.change().oldValue(column);
         if (old instanceof Value.Int || old instanceof Value.Float) {
             values.addAll(unusedNumbers(holder, column));
         } else if (old instanceof Value.Text(String text)) {

@@ -43,7 +43,28 @@ final class StaleWrites {
         this.configuration = configuration;
     }
 
-    /** Returns the stale ones among changes that are in their order. It reads no row unless one may be stale. */
+    /**
+     * Marks the stale columns of updates, whose other writes may still pass. Removes the other stale changes from the
+     * list, and returns their refusals.
+     */
+    Map<PendingChange, Refusal> sift(Connection sql, List<PendingChange> changes) throws SQLException {
+        Map<PendingChange, Refusal> stale = find(sql, changes);
+        if (!stale.isEmpty()) {
+            Map<Long, PendingChange> marked = new HashMap<>();
+            stale.keySet().stream()
+                    .filter(change -> !change.staleColumns().isEmpty())
+                    .forEach(change -> marked.put(change.sequence(), change));
+            marked.values().forEach(stale::remove);
+            changes.removeIf(stale::containsKey);
+            changes.replaceAll(change -> marked.getOrDefault(change.sequence(), change));
+        }
+        return stale;
+    }
+
+    /**
+     * Returns the stale ones among changes that are in their order, an update with its stale columns. It reads no row
+     * unless one may be stale.
+     */
     Map<PendingChange, Refusal> find(Connection sql, List<PendingChange> changes) throws SQLException {
         TableRecords records = configuration.tables();
         Map<String, Reread> rereads = records.rereads();
@@ -104,13 +125,23 @@ final class StaleWrites {
             RowChange change = pending.change();
             Value next = change.patch().applyTo(row);
             DocumentKey key = change.event().key();
-            if (row instanceof Value.Struct present && overwritesUnseen(change, present, next)) {
-                stale.put(pending, STALE);
-                tainted.addLast(key);
-            } else {
+            List<Column> unseen =
+                    row instanceof Value.Struct present ? overwrittenUnseen(change, present, next) : List.of();
+            if (unseen.isEmpty()) {
                 row = next;
                 tainted.remove(key);
+                continue;
             }
+            tainted.addLast(key);
+            if (change.isInsert() || !(next instanceof Value.Struct rest && row instanceof Value.Struct present)) {
+                stale.put(pending, STALE);
+                continue;
+            }
+            stale.put(new PendingChange(pending.sequence(), change, unseen), STALE);
+            for (Column column : unseen) {
+                rest = rest.with(column.name(), present.get(column.name()));
+            }
+            row = rest;
         }
         while (tainted.size() > TAINTED_MAX) {
             tainted.removeFirst();
@@ -118,7 +149,8 @@ final class StaleWrites {
     }
 
     /** @param next the row after the change, or a missing value */
-    private static boolean overwritesUnseen(RowChange change, Value.Struct row, Value next) {
+    private static List<Column> overwrittenUnseen(RowChange change, Value.Struct row, Value next) {
+        List<Column> unseen = new ArrayList<>();
         for (Column column : change.table().columns()) {
             Value seen = change.oldValue(column);
             Value present = row.get(column.name());
@@ -126,10 +158,10 @@ final class StaleWrites {
                     ? change.increment(column) == null && differs(seen, present, after.get(column.name()))
                     : !(seen instanceof Value.Missing) && !Values.areSame(seen, present);
             if (isOverwritten) {
-                return true;
+                unseen.add(column);
             }
         }
-        return false;
+        return unseen;
     }
 
     /** Of an object, only the written members count. */

@@ -34,9 +34,10 @@ final class Step {
     /**
      * What one transaction has left in a column.
      *
+     * @param field the name under which the event writes the column
      * @param increment null if the column is assigned
      */
-    private record Edit(long time, String column, @Nullable Long increment) {}
+    private record Edit(long time, String field, @Nullable Long increment) {}
 
     private final PendingChange whole;
 
@@ -80,8 +81,10 @@ final class Step {
         } catch (UnfitValue e) {
             refusal = new Refusal(e.sqlState(), null, String.valueOf(e.getMessage()));
         }
+        boolean isStale = !whole.staleColumns().isEmpty()
+                && change.writtenColumns().stream().anyMatch(whole.staleColumns()::contains);
         this.statement = converted;
-        this.unfit = refusal;
+        this.unfit = isStale ? StaleWrites.STALE : refusal;
     }
 
     /**
@@ -142,7 +145,7 @@ final class Step {
         return statement;
     }
 
-    /** Returns the refusal of a value that its column cannot hold, or null. */
+    /** Returns the refusal of a value that its column cannot hold or that is stale, or null. */
     @Nullable
     Refusal unfit() {
         return unfit;
@@ -204,13 +207,15 @@ final class Step {
      * @param required the columns that an insert cannot leave out, although their values were written later
      */
     List<Step> divide(Collection<Column> required) {
+        List<String> requiredFields =
+                required.stream().map(whole.change()::field).toList();
         SortedMap<Long, List<Edit>> byTime = new TreeMap<>();
         if (isInsert()) {
             byTime.put(time, new ArrayList<>());
         }
         for (Edit edit : allEdits()) {
-            boolean joinsInsert = isInsert()
-                    && (edit.time < time || (edit.increment == null && required.contains(table().column(edit.column))));
+            boolean joinsInsert =
+                    isInsert() && (edit.time < time || (edit.increment == null && requiredFields.contains(edit.field)));
             byTime.computeIfAbsent(joinsInsert ? time : edit.time, any -> new ArrayList<>())
                     .add(edit);
         }
@@ -240,7 +245,7 @@ final class Step {
     private static Value.Struct describeEdits(List<Edit> edits) {
         Value.Struct columns = Value.Struct.EMPTY;
         for (Edit edit : edits) {
-            String name = edit.column;
+            String name = edit.field;
             long sum = columns.get(name) instanceof Value.Int(long earlier) ? earlier : 0;
             columns = columns.with(name, edit.increment == null ? Value.NULL : Value.of(sum + edit.increment));
         }
@@ -262,7 +267,7 @@ final class Step {
         some.forEach(later::remove);
         Value.Struct inserted = Objects.requireNonNull(all.event().after());
         for (Edit edit : later) {
-            String name = edit.column;
+            String name = edit.field;
             inserted = inserted.with(
                     name, edit.increment == null ? Value.MISSING : minus(inserted.get(name), edit.increment));
         }
@@ -297,17 +302,18 @@ final class Step {
         RowChange all = whole.change();
         List<Edit> found = new ArrayList<>();
         for (Column column : all.writtenColumns()) {
-            List<FieldWrite> writes = writesTo(column.name());
+            String field = all.field(column);
+            List<FieldWrite> writes = writesTo(field);
             if (column.isCounter() && areOnlyIncrements(column, writes)) {
-                writes.forEach(write -> found.add(new Edit(write.dot().hlc(), column.name(), incrementOf(write))));
+                writes.forEach(write -> found.add(new Edit(write.dot().hlc(), field, incrementOf(write))));
             } else {
-                found.add(new Edit(lastTimeOf(column.name()), column.name(), all.increment(column)));
+                found.add(new Edit(lastTimeOf(field), field, all.increment(column)));
             }
         }
         // These are refused, which only a step that has them can be.
         Value.Struct before = Objects.requireNonNullElse(all.event().before(), Value.Struct.EMPTY);
         Value.Struct after = Objects.requireNonNull(all.event().after());
-        Stream.concat(table().readOnlyColumns().stream().map(Column::name), table().omitted().stream())
+        Stream.concat(table().readOnlyColumns().stream().map(all::field), table().omitted().stream())
                 .filter(name -> !Values.areSame(before.get(name), after.get(name)))
                 .forEach(name -> found.add(new Edit(lastTimeOf(name), name, null)));
         return found;
