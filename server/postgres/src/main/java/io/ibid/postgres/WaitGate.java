@@ -49,7 +49,6 @@ final class WaitGate {
         /** The markers of the writes that have last met a lock. */
         final Set<Long> locked = new HashSet<>();
 
-
         /** Why each waiting write that has a marker waits on. */
         final Map<Long, @Nullable Refusal> heldWrites = new HashMap<>();
 
