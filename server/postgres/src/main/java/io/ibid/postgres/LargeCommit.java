@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongPredicate;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
@@ -227,11 +228,24 @@ final class LargeCommit {
     private Set<Long> retry(Connection sql, Set<Long> sequences, Stage stage)
             throws SQLException, InterruptedException {
         Set<Long> left = sequences;
+        long[] forwards = order;
+        // The order matters in a log, and during a copy, where a document may have several events.
+        boolean mayReverse = from.confirmed().sequence() >= from.copyEnd()
+                && written.stream().noneMatch(Table::isLog);
         for (int before = Integer.MAX_VALUE; !left.isEmpty() && left.size() < before; ) {
             before = left.size();
+            // A chain of references to later parts would otherwise need a round for each part.
+            order = order == forwards && mayReverse ? reversed(forwards) : forwards;
             left = attempt(sql, left::contains, stage);
         }
+        order = forwards;
         return left;
+    }
+
+    private static long[] reversed(long[] sequences) {
+        return IntStream.range(0, sequences.length)
+                .mapToLong(i -> sequences[sequences.length - 1 - i])
+                .toArray();
     }
 
     /** Attempts events in their order, and returns those that another attempt may apply. */

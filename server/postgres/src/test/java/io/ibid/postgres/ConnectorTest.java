@@ -431,8 +431,10 @@ class ConnectorTest extends ConnectorFixture {
             awaitConfirmation();
 
             assertThat(sql("SELECT count(*) FROM staff")).containsExactly("401");
-            awaitDocuments("SELECT count(*) AS n FROM staff", "{'n':401}");
-            awaitDocuments("SELECT _id.id AS id, sqlState FROM connector_rejections", "{'id':401,'sqlState':'23503'}");
+            awaitDocuments("SELECT count(*) AS n FROM staff", "{'n':402}");
+            awaitDocuments(
+                    "SELECT _id.id AS id, sqlState, state FROM connector_rejections",
+                    "{'id':401,'sqlState':'23503','state':'waiting'}");
         }
     }
 
