@@ -600,9 +600,13 @@ class ConnectorTest extends ConnectorFixture {
             });
 
             assertThat(sql("SELECT orders::text FROM orders; SELECT lines::text FROM lines"))
-                    .containsExactly("(2,a,second)", "(3,2,last)");
+                    .containsExactly("(2,a,second)", "(3,2,)");
             assertThat(dql("SELECT `values` AS lost FROM connector_rejections WHERE operation != 'resync'"))
                     .containsExactly(json("{'lost':{'parent':9}}"));
+
+            // The note waits behind the move, which waits for its parent.
+            sql("INSERT INTO orders VALUES (9)");
+            waiting().untilValue(() -> sql("SELECT lines::text FROM lines"), List.of("(3,9,last)")::equals);
         }
     }
 
