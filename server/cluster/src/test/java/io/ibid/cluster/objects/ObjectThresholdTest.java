@@ -48,6 +48,7 @@ class ObjectThresholdTest {
             S3ProvidersTest providers = new S3ProvidersTest();
             providers.start();
             try {
+                providers.aKeyIsWrittenAgainAfterOthers();
                 providers.versionsNeedARuleThatExpiresAllNoncurrentOnes();
                 providers.throttlingIsAnOutageOnlyIfItLasts();
             } finally {

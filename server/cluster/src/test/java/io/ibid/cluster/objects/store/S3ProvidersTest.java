@@ -84,6 +84,15 @@ public class S3ProvidersTest {
     }
 
     @Test
+    public void aKeyIsWrittenAgainAfterOthers() {
+        for (String key : List.of("a", "b", "c", "d", "e", "a")) {
+            store.put(key, new byte[1]);
+        }
+
+        assertThat(s3.errors).isEmpty();
+    }
+
+    @Test
     public void throttlingIsAnOutageOnlyIfItLasts() {
         List<String> outages = new CopyOnWriteArrayList<>();
         s3.onRequest = () -> {
