@@ -239,7 +239,7 @@ final class ConnectorsCommandTest {
     private void haltAndResync(LocalPostgres postgres) throws Exception {
         String reader = succeed("keys create --name reader --role read").strip();
         assertThat(run(reader, "connectors list").err()).contains("rejected the API key");
-        postgres.sql(DATABASE, "TRUNCATE orders");
+        postgres.sql(DATABASE, "TRUNCATE ibid.positions; DELETE FROM orders");
         awaitShown("\"state\":\"halted\"");
 
         assertThat(metrics()).contains(HALTED + "1.0");

@@ -54,7 +54,7 @@ class ConsolePostgresTest {
             browser.awaitNoText("orders_client_fkey");
             assertThat(site.execute("SELECT * FROM orders WHERE client = 7")).hasSize(1);
 
-            postgres.sql(DATABASE, "TRUNCATE orders");
+            postgres.sql(DATABASE, "TRUNCATE ibid.positions; DELETE FROM orders");
             browser.awaitText("The connector has halted");
             browser.assertAccessible();
             browser.screenshot("postgres");
