@@ -1,0 +1,55 @@
+package io.ibid.core.error;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ibid.testkit.Checkout;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Keeps docs/reference/errors.md equal to the codes that the engine, the HTTP API and the npm package raise. */
+class ErrorsPageTest {
+    private static final Pattern ROW_OF_PAGE = Pattern.compile("(?m)^\\| `([^`]+)`( \\| [^|\\n]+){2,} \\|$");
+    private static final Pattern ROW_OF_TSV = Pattern.compile("\n([^\t\n]+)\t");
+    private static final Pattern HTTP_FAILURE = Pattern.compile("new Failure\\(\\s*[\\w.()]+,\\s*\"([^\"]+)\"");
+    private static final Pattern DECLARED_IN_JAVASCRIPT = Pattern.compile("(?m)^  '?([a-z/-]+)'?: '.*',$");
+
+    @Test
+    void the_page_has_one_row_with_a_cause_and_a_remedy_for_each_code_and_no_other() throws IOException {
+        Set<String> raised = new TreeSet<>(matches(ROW_OF_TSV, text("hosts/native/error-codes.tsv")));
+        raised.addAll(matches(HTTP_FAILURE, text("server/http/src/main/java")));
+        raised.addAll(matches(HTTP_FAILURE, text("server/cluster/src/main/java")));
+        raised.addAll(raisedInJavaScript());
+
+        assertThat(matches(ROW_OF_PAGE, text("docs/reference/errors.md"))).containsExactlyInAnyOrderElementsOf(raised);
+    }
+
+    /** The package also declares codes of Ditto that it never uses. */
+    private static List<String> raisedInJavaScript() throws IOException {
+        String uses = DECLARED_IN_JAVASCRIPT.matcher(text("sdks/js/src")).replaceAll("");
+        return matches(DECLARED_IN_JAVASCRIPT, text("sdks/js/src/errors.ts")).stream()
+                .filter(code -> uses.contains("'" + code + "'"))
+                .toList();
+    }
+
+    private static List<String> matches(Pattern pattern, String text) {
+        return pattern.matcher(text).results().map(match -> match.group(1)).toList();
+    }
+
+    /** Returns the text of a file, or of all files in a folder. */
+    private static String text(String path) throws IOException {
+        StringBuilder text = new StringBuilder();
+        try (Stream<Path> files = Files.walk(Checkout.ROOT.resolve(path))) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                text.append(Files.readString(file));
+            }
+        }
+        return text.toString();
+    }
+}
