@@ -107,7 +107,7 @@ public final class Bench {
     }
 
     /**
-     * Returns the steps that fill a page. They must take less than a quarter of an hour on two cores.
+     * Returns the steps that fill a page. They must take less than half an hour on two cores.
      *
      * @param divisor divides the large sizes, for tests
      */
@@ -132,10 +132,10 @@ public final class Bench {
                     new Step(find(search, "search/build"), FEW_ROUNDS, SHORT_WARM_UP),
                     Step.unwarmed(find(search, "search/typing"), FEW_ROUNDS));
         }
-        return Page.comparesStores(page) ? stepsOfStoresPage(divisor) : stepsOfMainPage(divisor);
+        return Stream.concat(stepsOnAllStores(divisor).stream(), stepsOnRocksDb(divisor).stream()).toList();
     }
 
-    private static List<Step> stepsOfStoresPage(int divisor) {
+    private static List<Step> stepsOnAllStores(int divisor) {
         List<Benchmark> cold = ColdBenchmarks.all(divisor);
         List<String> reads = List.of("query/by-id", "query/scan-filter-2-nested", "query/join-1000-by-index");
         List<String> statements = new ArrayList<>(reads);
@@ -157,26 +157,12 @@ public final class Bench {
                 .toList();
     }
 
-    private static List<Step> stepsOfMainPage(int divisor) {
-        List<Benchmark> cold = ColdBenchmarks.all(divisor);
-        List<String> queries = List.of(
-                "query/by-id",
-                "query/index-equality-1pct",
-                "query/index-range-order-limit20",
-                "query/scan-filter-2-nested",
-                "query/group-3-aggregates",
-                "query/join-1000-by-index");
+    private static List<Step> stepsOnRocksDb(int divisor) {
+        List<String> queries = List.of("query/index-equality-1pct", "query/index-range-order-limit20", "query/group-3-aggregates");
         List<Benchmark> postgres = PostgresBenchmarks.all(divisor);
-        List<String> beyondCache = List.of("query/by-id", "query/scan-filter-2-nested", "query/join-1000-by-index");
         return List.of(
-                Step.unwarmed(find(cold, "cold/first-10k"), Settings.ROUNDS_MIN),
-                Step.unwarmed(find(cold, "cold/first-100k"), FEW_ROUNDS),
-                Step.unwarmed(find(cold, "cold/update"), FEW_ROUNDS),
-                Step.warmed(find("store/insert-100"), SHORT_WARM_UP),
-                Step.warmed(find("store/insert-1"), SHORT_WARM_UP),
-                Step.warmed(find("store/update-8threads"), SHORT_WARM_UP),
+                Step.unwarmed(find(ColdBenchmarks.all(divisor), "cold/first-100k"), FEW_ROUNDS),
                 Step.warmed(QueryBenchmarks.together(100_000 / divisor, queries), SHORT_WARM_UP),
-                Step.warmed(QueryBenchmarks.beyondCache(100_000 / divisor, beyondCache), SHORT_WARM_UP),
                 Step.warmed(find("sync/first-10k"), Settings.WARM_UP),
                 Step.warmed(find("sync/update-latency"), SHORT_WARM_UP),
                 Step.unwarmed(find("sync/update-bytes"), 1),

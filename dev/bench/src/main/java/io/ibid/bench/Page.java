@@ -22,24 +22,19 @@ import org.jspecify.annotations.Nullable;
 /**
  * Fills in the Markdown of docs/performance*.md. People write the text, and the first three columns of each table: the
  * name of a measurement, its work and its unit. All further cells and the row {@code Run} are replaced together, so the
- * page cannot mix runs.
+ * command cannot mix runs. Goals are left to the {@link Report}.
  */
 final class Page {
     static final String NOT_MEASURED = "not measured";
 
     private static final String RUN = "| Run |";
     private static final String TABLE_HEAD = "| Benchmark | Work | Unit |";
-    private static final String SORTED_FILES = "Sorted files";
     private static final int WRITTEN_COLUMNS = 3;
 
     private Page() {}
 
     static boolean isPage(String text) {
         return text.contains("\n" + RUN) && text.contains("\n" + TABLE_HEAD);
-    }
-
-    static boolean comparesStores(String text) {
-        return text.contains("| " + SORTED_FILES + " |");
     }
 
     static String fill(String page, String run, List<Measurement> measurements) {
@@ -83,14 +78,12 @@ final class Page {
     private static Optional<String> cell(String column, String name, List<Measurement> lines) {
         String encrypted = StoreVariant.ENCRYPTED.name(name);
         return switch (column) {
-            case "Ibid" -> find(lines, name, null).map(one -> number(one.value()) + missedGoal(one));
+            case "Ibid", "RocksDB" -> find(lines, name, null).map(Page::value);
             case "Ratio" -> find(lines, name, null).map(Page::ratio);
-            case "RocksDB" -> find(lines, name, null).map(Page::valueWithBound);
-            case SORTED_FILES ->
-                find(lines, StoreVariant.SORTED.name(name), null).map(Page::valueWithBound);
-            case "With a key" -> find(lines, encrypted, null).map(Page::valueWithBound);
-            case "Over RocksDB" -> find(lines, encrypted, StoreVariant.BASELINE).map(Page::ratioWithGoal);
-            case "Over SQLite" -> find(lines, encrypted, "sqlite").map(Page::ratioWithGoal);
+            case "Sorted files" -> find(lines, StoreVariant.SORTED.name(name), null).map(Page::value);
+            case "With a key" -> find(lines, encrypted, null).map(Page::value);
+            case "Over RocksDB" -> find(lines, encrypted, StoreVariant.BASELINE).map(Page::ratio);
+            case "Over SQLite" -> find(lines, encrypted, "sqlite").map(Page::ratio);
             case "RxDB", "PouchDB", "Yjs" ->
                 find(lines, name, column.toLowerCase(Locale.ROOT)).map(one -> number(one.referenceValue()));
             default -> find(lines, name, null).map(one -> number(one.referenceValue()));
@@ -111,20 +104,8 @@ final class Page {
                         : "");
     }
 
-    private static String valueWithBound(Measurement one) {
-        return number(one.value()) + (one.goalIsBound() ? missedGoal(one) : "");
-    }
-
-    private static String ratioWithGoal(Measurement one) {
-        return ratio(one) + (one.goalIsBound() ? "" : missedGoal(one));
-    }
-
-    private static String missedGoal(Measurement one) {
-        Double goal = one.goal();
-        if (goal == null || !Boolean.FALSE.equals(one.met())) {
-            return "";
-        }
-        return "; misses its goal of " + (one.goalIsBound() ? "" : "a ratio of ") + number(goal);
+    private static String value(Measurement one) {
+        return number(one.value());
     }
 
     /** Formats a value with three significant digits. */

@@ -76,12 +76,12 @@ final class PageTest {
         assertThat(run(page, List.of(Step.unwarmed(broken, 1), Step.unwarmed(fine, 1))))
                 .isEqualTo(1);
 
-        assertThat(progress.toString()).contains("error: a/broken", "no disk");
+        assertThat(progress.toString()).contains("error: a/broken", "no disk", ">= 3x NO");
         assertThat(Files.readString(page))
                 .containsPattern("\\| Run \\| Ibid \\d.* JDK \\d.* cores")
                 .endsWith("""
                         | `a/broken` | fails | ms | not measured | not measured | not measured |
-                        | `a/fine` | its speed | docs/s | 12,300; misses its goal of a ratio of 3 | 6,000 | 2.06 (1.9 to 2.2) |
+                        | `a/fine` | its speed | docs/s | 12,300 | 6,000 | 2.06 (1.9 to 2.2) |
                         | `a/fine` | its bytes | B | 62 | 31 | 2 |
 
                         | Group | Work |
@@ -129,8 +129,15 @@ final class PageTest {
                 """;
 
         assertThat(Page.fill(page, "", samples.lines(1.3)))
-                .contains("| 10 | 12 | 15 | 1.5; misses its goal of a ratio of 1.3 |");
-        assertThat(Page.fill(page, "", samples.bounded(14))).contains("| 10 | 12 | 15; misses its goal of 14 | 1.5 |");
+                .contains("| 10 | 12 | 15 | 1.5 |");
+        assertThat(Page.fill(page, "", samples.bounded(14))).contains("| 10 | 12 | 15 | 1.5 |");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "-native", "-radio", "-search", "-web"})
+    void a_page_leaves_goals_to_the_output(String suffix) throws IOException {
+        assertThat(Files.readAllLines(Path.of("../../docs/performance" + suffix + ".md")))
+                .noneMatch(line -> line.contains("goal"));
     }
 
     @Test
@@ -143,10 +150,10 @@ final class PageTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"performance.md", "performance-stores.md", "performance-radio.md"})
+    @ValueSource(strings = {"performance.md",  "performance-radio.md"})
     @Tag("long")
     @EnabledOnOs(OS.LINUX)
-    @Timeout(value = 20, unit = TimeUnit.MINUTES)
+    @Timeout(value = 30, unit = TimeUnit.MINUTES)
     void the_run_of_the_page_fills_every_cell(String name) throws IOException, InterruptedException {
         Path page = Files.copy(Path.of("../../docs", name), folder.resolve("page.md"));
         List<Step> smallest = Bench.stepsOf(Files.readString(page), 50).stream()
