@@ -132,7 +132,8 @@ public final class Bench {
                     new Step(find(search, "search/build"), FEW_ROUNDS, SHORT_WARM_UP),
                     Step.unwarmed(find(search, "search/typing"), FEW_ROUNDS));
         }
-        return Stream.concat(stepsOnAllStores(divisor).stream(), stepsOnRocksDb(divisor).stream()).toList();
+        return Stream.concat(stepsOnAllStores(divisor).stream(), stepsOnRocksDb(divisor).stream())
+                .toList();
     }
 
     private static List<Step> stepsOnAllStores(int divisor) {
@@ -158,7 +159,8 @@ public final class Bench {
     }
 
     private static List<Step> stepsOnRocksDb(int divisor) {
-        List<String> queries = List.of("query/index-equality-1pct", "query/index-range-order-limit20", "query/group-3-aggregates");
+        List<String> queries =
+                List.of("query/index-equality-1pct", "query/index-range-order-limit20", "query/group-3-aggregates");
         List<Benchmark> postgres = PostgresBenchmarks.all(divisor);
         return List.of(
                 Step.unwarmed(find(ColdBenchmarks.all(divisor), "cold/first-100k"), FEW_ROUNDS),

@@ -80,7 +80,8 @@ final class Page {
         return switch (column) {
             case "Ibid", "RocksDB" -> find(lines, name, null).map(Page::value);
             case "Ratio" -> find(lines, name, null).map(Page::ratio);
-            case "Sorted files" -> find(lines, StoreVariant.SORTED.name(name), null).map(Page::value);
+            case "Sorted files" ->
+                find(lines, StoreVariant.SORTED.name(name), null).map(Page::value);
             case "With a key" -> find(lines, encrypted, null).map(Page::value);
             case "Over RocksDB" -> find(lines, encrypted, StoreVariant.BASELINE).map(Page::ratio);
             case "Over SQLite" -> find(lines, encrypted, "sqlite").map(Page::ratio);

@@ -128,8 +128,7 @@ final class PageTest {
                 | `a/disk` | size | MB |
                 """;
 
-        assertThat(Page.fill(page, "", samples.lines(1.3)))
-                .contains("| 10 | 12 | 15 | 1.5 |");
+        assertThat(Page.fill(page, "", samples.lines(1.3))).contains("| 10 | 12 | 15 | 1.5 |");
         assertThat(Page.fill(page, "", samples.bounded(14))).contains("| 10 | 12 | 15 | 1.5 |");
     }
 
@@ -150,7 +149,7 @@ final class PageTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"performance.md",  "performance-radio.md"})
+    @ValueSource(strings = {"performance.md", "performance-radio.md"})
     @Tag("long")
     @EnabledOnOs(OS.LINUX)
     @Timeout(value = 30, unit = TimeUnit.MINUTES)
