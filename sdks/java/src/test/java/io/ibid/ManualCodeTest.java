@@ -72,6 +72,7 @@ class ManualCodeTest {
             public class %s {
                 public static Ditto ditto;
                 public static DittoQueryResultItem item;
+                public static String sharedKey;
                 public static void run() throws Exception {
             %s
                 }
@@ -129,7 +130,7 @@ class ManualCodeTest {
             }
         }
         assertThat(blocks.stream().map(block -> block.name.replaceFirst("_md_.*", "")))
-                .contains("README", "java", "sdk", "query_builder");
+                .contains("README", "java", "query_builder");
         compile(blocks);
     }
 

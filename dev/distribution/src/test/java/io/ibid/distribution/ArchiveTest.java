@@ -138,9 +138,9 @@ class ArchiveTest {
     @Test
     @Tag("long")
     void an_app_moves_from_ibid_peer_to_ibid_lite_by_the_command_that_its_error_names() throws Exception {
-        compile(Project.writeReadmeProgram(folder.resolve("sources")));
+        compile(Project.writeTwoPeers(folder.resolve("sources")));
         Path app = Files.createDirectory(folder.resolve("app"));
-        assertThat(readmeProgram(app, merge(classPath("peer"))).output()).contains("The phone has");
+        assertThat(twoPeers(app, merge(classPath("peer"))).output()).contains("The phone has");
         List<Path> databases = files(app).stream()
                 .filter(file -> file.endsWith("ditto_store/CURRENT"))
                 .map(file -> app.resolve(file).getParent().getParent())
@@ -149,7 +149,7 @@ class ArchiveTest {
 
         String lite = classPath("lite");
         List<String> before = modificationTimes(app);
-        assertThat(readmeProgram(app, lite).run().output())
+        assertThat(twoPeers(app, lite).run().output())
                 .contains(
                         "depend on io.ibid:ibid-peer",
                         "ibid convert --data " + databases.getFirst().toRealPath() + " --to sorted-files");
@@ -159,10 +159,10 @@ class ArchiveTest {
             archive.ibid(folder, "convert", "--data", database, "--to", "sorted-files")
                     .output();
         }
-        assertThat(readmeProgram(app, lite).output()).contains("The phone has");
+        assertThat(twoPeers(app, lite).output()).contains("The phone has");
     }
 
-    private Command readmeProgram(Path in, String libraries) throws IOException {
+    private Command twoPeers(Path in, String libraries) throws IOException {
         return new Command(
                 in,
                 archive.runtime().resolve("bin/java"),
@@ -209,12 +209,12 @@ class ArchiveTest {
 
     @Test
     @Tag("long")
-    void the_readmes_program_runs_on_the_module_path_of_ibid_lite() throws Exception {
-        List<Path> sources = Project.writeReadmeProgram(folder.resolve("sources"));
+    void a_program_runs_on_the_module_path_of_ibid_lite() throws Exception {
+        List<Path> sources = Project.writeTwoPeers(folder.resolve("sources"));
         Files.writeString(sources.getLast(), Files.readString(sources.getLast()).replace("ibid.peer", "ibid.lite"));
         compile(sources);
         String modulePath = classPath("lite") + ":" + folder.resolve("classes");
-        Project.assertReadmeProgramRuns(folder, archive.runtime(), "-p", modulePath, "-m", "app/app.TwoPeers");
+        Project.assertTwoPeersRuns(folder, archive.runtime(), "-p", modulePath, "-m", "app/app.TwoPeers");
     }
 
     @Test
@@ -319,9 +319,9 @@ class ArchiveTest {
     }
 
     @Test
-    void the_readmes_program_runs_on_the_module_path() throws Exception {
-        String modulePath = compile(Project.writeReadmeProgram(folder.resolve("sources")));
-        Project.assertReadmeProgramRuns(
+    void a_program_runs_on_the_module_path() throws Exception {
+        String modulePath = compile(Project.writeTwoPeers(folder.resolve("sources")));
+        Project.assertTwoPeersRuns(
                 folder,
                 archive.runtime(),
                 "--enable-native-access=rocksdbjni",

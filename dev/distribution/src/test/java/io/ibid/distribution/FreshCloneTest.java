@@ -104,7 +104,7 @@ class FreshCloneTest {
     }
 
     @Test
-    void a_new_project_runs_the_readmes_program() throws Exception {
+    void a_new_project_runs_a_program() throws Exception {
         assertProjectRuns(printedDependency);
     }
 
@@ -123,20 +123,23 @@ class FreshCloneTest {
         assertThat(jars.stream().mapToLong(File::length).sum()).isLessThanOrEqualTo(30_000_000);
     }
 
-    /** The page's first two lines, and then those for one platform. */
+    /** The page's first two lines, also with RocksDB, and then those for one platform. */
     @Test
-    void the_documented_gradle_lines_build_the_readmes_program() throws Exception {
+    void the_documented_gradle_lines_build_a_program() throws Exception {
         Path gradle = Programs.require("gradle");
         Files.createSymbolicLink(folder.resolve("ibid-maven"), repository);
         String basic = Project.documented("mavenCentral()");
         String onePlatform = basic.lines().findFirst().orElseThrow() + "\n" + forThisPlatform("exclude(group");
-        assertThat(runWithGradle(gradle, basic)).contains("rocksdbjni-").doesNotContain("ibid-rocksdb-");
+        assertThat(runWithGradle(gradle, basic)).contains("ibid-lite-").doesNotContain("rocksdb");
+        assertThat(runWithGradle(gradle, basic.replace("ibid-lite", "ibid-peer")))
+                .contains("rocksdbjni-")
+                .doesNotContain("ibid-rocksdb-");
         assertThat(runWithGradle(gradle, onePlatform)).contains("ibid-rocksdb-").doesNotContain("rocksdbjni-");
     }
 
     /** Returns the program's class path. */
     private String runWithGradle(Path gradle, String lines) throws Exception {
-        Project.writeReadmeProgram(folder.resolve("src/main/java"));
+        Project.writeTwoPeers(folder.resolve("src/main/java"));
         Files.delete(folder.resolve("src/main/java/module-info.java"));
         Files.writeString(folder.resolve("settings.gradle.kts"), "");
         Files.writeString(folder.resolve("build.gradle.kts"), """
@@ -156,7 +159,7 @@ class FreshCloneTest {
         String path = Files.readString(folder.resolve("libraries.txt"))
                 + File.pathSeparator
                 + folder.resolve("build/classes/java/main");
-        Project.assertReadmeProgramRuns(
+        Project.assertTwoPeersRuns(
                 folder, Command.JDK, "--enable-native-access=ALL-UNNAMED", "-cp", path, "app.TwoPeers");
         return path;
     }
@@ -168,11 +171,11 @@ class FreshCloneTest {
     }
 
     /**
-     * Builds the README's program, runs it on the class path, on the module path and in a Spring Boot jar, and returns
+     * Builds the program of two peers, runs it on the class path, on the module path and in a Spring Boot jar, and returns
      * its libraries.
      */
     private List<File> assertProjectRuns(String dependencies) throws Exception {
-        Project.writeReadmeProgram(folder.resolve("src/main/java"));
+        Project.writeTwoPeers(folder.resolve("src/main/java"));
         Files.writeString(folder.resolve("pom.xml"), """
             <project xmlns="http://maven.apache.org/POM/4.0.0">
               <modelVersion>4.0.0</modelVersion>
@@ -203,9 +206,9 @@ class FreshCloneTest {
         String libraries = Files.readString(folder.resolve("libraries.txt")).strip();
         String path = libraries + File.pathSeparator + folder.resolve("target/classes");
         String unnamed = "--enable-native-access=ALL-UNNAMED";
-        Project.assertReadmeProgramRuns(folder, Command.JDK, unnamed, "-cp", path, "app.TwoPeers");
-        Project.assertReadmeProgramRuns(folder, Command.JDK, unnamed, "-jar", folder.resolve("target/app-1.jar"));
-        Project.assertReadmeProgramRuns(
+        Project.assertTwoPeersRuns(folder, Command.JDK, unnamed, "-cp", path, "app.TwoPeers");
+        Project.assertTwoPeersRuns(folder, Command.JDK, unnamed, "-jar", folder.resolve("target/app-1.jar"));
+        Project.assertTwoPeersRuns(
                 folder, runtime, "--enable-native-access=rocksdbjni", "-p", path, "-m", "app/app.TwoPeers");
         return Stream.of(libraries.split(File.pathSeparator)).map(File::new).toList();
     }

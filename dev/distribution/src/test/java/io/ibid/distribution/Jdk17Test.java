@@ -31,7 +31,7 @@ class Jdk17Test {
         jdk = Programs.requireJdk17();
         archive = Archive.unpack(Path.of(System.getProperty("ibid.archives")), folder, Command.JDK);
         lite = archive.ibid(folder, "classpath", "--lite").output().strip();
-        String encrypted = Project.codeBlock(Project.ROOT.resolve("README.md"), "class TwoPeers")
+        String encrypted = Files.readString(Project.TWO_PEERS)
                 .replace("TwoPeers", "Encrypted")
                 .replace(
                         ".build()",
@@ -46,8 +46,7 @@ class Jdk17Test {
                                 lite,
                                 "-d",
                                 folder,
-                                Project.writeReadmeProgram(folder.resolve("sources"))
-                                        .getFirst(),
+                                Project.writeTwoPeers(folder.resolve("sources")).getFirst(),
                                 Files.writeString(folder.resolve("Encrypted.java"), encrypted),
                                 sources.resolve("Devices.java"),
                                 sources.resolve("LikeAndroid.java"))
@@ -56,11 +55,11 @@ class Jdk17Test {
     }
 
     @Test
-    void the_readmes_program_runs_on_both_libraries_with_the_jdks_intrinsics() throws Exception {
+    void a_program_runs_on_both_libraries_with_the_jdks_intrinsics() throws Exception {
         Path loaded = folder.resolve("loaded.txt");
         for (String jars :
                 List.of(lite, archive.ibid(folder, "classpath").output().strip())) {
-            Project.assertReadmeProgramRuns(
+            Project.assertTwoPeersRuns(
                     folder, jdk, "-Xlog:class+load:file=" + loaded, "-cp", withPrograms(jars), "app.TwoPeers");
             assertThat(loaded).content().contains("JdkIntrinsics");
         }
@@ -68,8 +67,8 @@ class Jdk17Test {
 
     @Test
     @Tag("long")
-    void the_readmes_program_runs_with_a_key() throws Exception {
-        Project.assertReadmeProgramRuns(folder, jdk, "-cp", withPrograms(lite), "Encrypted");
+    void a_program_runs_with_a_key() throws Exception {
+        Project.assertTwoPeersRuns(folder, jdk, "-cp", withPrograms(lite), "app.Encrypted");
     }
 
     @Test

@@ -20,6 +20,9 @@ final class Project {
     static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
     static final String VERSION = Objects.requireNonNull(System.getProperty("ibid.version"), "set by pom.xml");
 
+    /** The source of {@code app.TwoPeers}, which syncs two databases in one process. */
+    static final Path TWO_PEERS = ROOT.resolve("dev/distribution/src/test/resources/two-peers/app/TwoPeers.java");
+
     private Project() {}
 
     /** The first code block of docs/guide/install.md that contains the text. */
@@ -48,23 +51,20 @@ final class Project {
         return runtime;
     }
 
-    /**
-     * Writes the README's program as the class {@code app.TwoPeers}, and the documented descriptor of the module
-     * {@code app}.
-     */
-    static List<Path> writeReadmeProgram(Path sources) throws IOException {
+    /** Writes {@link #TWO_PEERS}, and the documented descriptor of the module {@code app}. */
+    static List<Path> writeTwoPeers(Path sources) throws IOException {
         Files.createDirectories(sources.resolve("app"));
-        String program = "package app;\n" + codeBlock(ROOT.resolve("README.md"), "class TwoPeers");
+        String program = Files.readString(TWO_PEERS);
         return List.of(
                 Files.writeString(sources.resolve("app/TwoPeers.java"), program),
                 Files.writeString(sources.resolve("module-info.java"), documented("module app")));
     }
 
     /**
-     * Runs the README's program with these arguments for {@code java}. It must print its document, and no warning about
+     * Runs {@link #TWO_PEERS} with these arguments for {@code java}. It must print its document, and no warning about
      * native code.
      */
-    static void assertReadmeProgramRuns(Path folder, Path runtime, Object... arguments)
+    static void assertTwoPeersRuns(Path folder, Path runtime, Object... arguments)
             throws IOException, InterruptedException {
         Stream<Object> java = Stream.of(runtime.resolve("bin/java"), "-XX:TieredStopAtLevel=1", "-Dport=" + freePort());
         Object[] words = Stream.concat(java, Stream.of(arguments)).toArray();

@@ -1,4 +1,4 @@
-package io.ibid.example;
+package app;
 
 import io.ibid.Ditto;
 import io.ibid.DittoConfig;
