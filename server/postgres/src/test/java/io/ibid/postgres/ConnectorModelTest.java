@@ -17,7 +17,6 @@ import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -26,7 +25,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  * each row must equal its document, and {@link WriteOracle} must explain each write. A seed fixes the random numbers but
  * not the threads, so repeat a failed one several times: {@code -Dibid.seeds=7..7}. Every third seed has no migrations.
  */
-@Tag("long")
 class ConnectorModelTest extends ConnectorFixture {
     private static final int STEPS = 90;
 

@@ -111,14 +111,24 @@ final class WriteOracle {
         backendWrites.replaceAll((field, step) -> Math.min(step, steps.size()));
     }
 
-    /** Returns the items with only valid writes that have no row. These must not need an operator, as for a late parent. */
+    /**
+     * Returns the items with only valid writes that have no row. These must not need an operator, as for a late parent.
+     * A parent with a contested write may itself wait for one, so only {@link #violations} checks its items.
+     */
     List<Row> missingItems(Set<Row> rows) {
         return writes.stream()
                 .map(Write::row)
                 .distinct()
                 .filter(row -> row.table().equals("items") && !rows.contains(row))
                 .filter(row -> writesTo(row).allMatch(write -> isValid(write) && write.column() != null))
+                .filter(row -> writesTo(row).noneMatch(this::choosesContestedParent))
                 .toList();
+    }
+
+    private boolean choosesContestedParent(Write write) {
+        return write.column().name().equals("list")
+                && write.value() instanceof Value.Int(long id)
+                && !writesTo(new Row("lists", (int) id)).allMatch(this::isValid);
     }
 
     List<String> violations(Outcome outcome, ModelColumn counter) {
