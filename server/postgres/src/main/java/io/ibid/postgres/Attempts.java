@@ -1,6 +1,8 @@
 package io.ibid.postgres;
 
 import static io.ibid.postgres.ConnectorThreshold.CONNECTOR_STATEMENT_MS;
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import io.ibid.postgres.table.SearchPath;
 import io.ibid.postgres.table.Sql;
@@ -24,6 +26,18 @@ import org.postgresql.util.ServerErrorMessage;
 final class Attempts {
     /** Below PostgreSQL's default deadlock timeout, so that in a deadlock the push usually yields, and not the application. */
     static final long LOCK_TIMEOUT_MS = 250;
+
+    /**
+     * The application looks for a deadlock once, a second after it has begun to wait for the push, and fails if the push
+     * is waiting for it just then. So a transaction of this age waits only briefly.
+     */
+    private static final long OLD_TRANSACTION_MS = 1_000 - 2 * LOCK_TIMEOUT_MS;
+
+    private static final long OLD_LOCK_TIMEOUT_MS = 10;
+
+    private static final String LIMIT_AND_AGE = """
+            SELECT extract(epoch FROM current_setting('statement_timeout')::interval) * 1000,
+                extract(epoch FROM clock_timestamp() - transaction_timestamp()) * 1000""";
 
     private static final long STATEMENT_MS_MIN = 50;
 
@@ -50,6 +64,9 @@ final class Attempts {
     /** The limit of a statement: the role's own, if it has one. It is 0 until the first attempt. */
     private long statementMs;
 
+    /** Since when the transaction may hold rows, by {@link System#nanoTime}. It is set by the first attempt. */
+    private long holdsSinceNs;
+
     /** The shorter limits of the tables whose statements have timed out. */
     private final Map<Table, Long> slowTables = new HashMap<>();
 
@@ -68,11 +85,32 @@ final class Attempts {
     /** Returns null if the steps are applied. Deferred constraints are checked here, since a failed COMMIT names no step. */
     @Nullable
     Failure attempt(List<Step> steps, Guard guard) throws SQLException {
-        return attempt(steps, guard, lockMs);
+        readSettingsOnce();
+        boolean isOld = NANOSECONDS.toMillis(System.nanoTime() - holdsSinceNs) >= OLD_TRANSACTION_MS;
+        return attempt(steps, guard, isOld ? Math.min(lockMs, OLD_LOCK_TIMEOUT_MS) : lockMs);
     }
 
+    /** Attempts the transaction's first step. It holds no row yet, so it may wait long. */
     @Nullable
-    Failure attempt(List<Step> steps, Guard guard, long lockTimeoutMs) throws SQLException {
+    Failure attemptFirst(Step step, Guard guard, long lockTimeoutMs) throws SQLException {
+        readSettingsOnce();
+        Failure failure = attempt(List.of(step), guard, lockTimeoutMs);
+        holdsSinceNs = System.nanoTime();
+        return failure;
+    }
+
+    private void readSettingsOnce() throws SQLException {
+        if (statementMs == 0) {
+            record Settings(long statementMs, long ageMs) {}
+            Settings own = Sql.query(
+                            sql, LIMIT_AND_AGE, row -> new Settings((long) row.getDouble(1), (long) row.getDouble(2)))
+                    .getFirst();
+            statementMs = own.statementMs > 0 ? own.statementMs : CONNECTOR_STATEMENT_MS.value();
+            holdsSinceNs = System.nanoTime() - MILLISECONDS.toNanos(own.ageMs);
+        }
+    }
+
+    private @Nullable Failure attempt(List<Step> steps, Guard guard, long lockTimeoutMs) throws SQLException {
         for (Step step : steps) {
             Refusal unfit = step.unfit();
             if (unfit != null) {
@@ -111,12 +149,7 @@ final class Attempts {
         return failure;
     }
 
-    private long limitOf(List<Step> steps) throws SQLException {
-        if (statementMs == 0) {
-            String query = "SELECT extract(epoch FROM current_setting('statement_timeout')::interval) * 1000";
-            long own = Sql.query(sql, query, row -> (long) row.getDouble(1)).getFirst();
-            statementMs = own > 0 ? own : CONNECTOR_STATEMENT_MS.value();
-        }
+    private long limitOf(List<Step> steps) {
         long limit = statementMs;
         for (Step step : slowTables.isEmpty() ? List.<Step>of() : steps) {
             limit = Math.min(limit, slowTables.getOrDefault(step.table(), limit));

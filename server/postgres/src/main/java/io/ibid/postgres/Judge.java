@@ -48,7 +48,7 @@ final class Judge {
 
     /** Attempts a step before all others, with a long wait for its locks. Returns whether that has decided it. */
     boolean attemptFirst(Step step, long lockTimeoutMs) throws SQLException {
-        if (attempts.attempt(List.of(step), () -> keptRows.guard(List.of(step), any -> true), lockTimeoutMs) != null) {
+        if (attempts.attemptFirst(step, () -> keptRows.guard(List.of(step), any -> true), lockTimeoutMs) != null) {
             return false;
         }
         onPassed(List.of(step));

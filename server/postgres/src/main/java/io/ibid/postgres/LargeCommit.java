@@ -8,6 +8,7 @@ import io.ibid.core.store.image.FeedEvent;
 import io.ibid.core.store.image.Outbox;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.value.Value;
+import io.ibid.postgres.table.Column;
 import io.ibid.postgres.table.Table;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -80,6 +81,9 @@ final class LargeCommit {
     private final Map<Long, Value.Struct> parts = new HashMap<>();
 
     private final Map<Long, Refusal> refusals = new HashMap<>();
+
+    /** See {@link PendingChange#staleColumns}. The other columns of these updates may still pass. */
+    private final Map<Long, List<Column>> staleColumns = new HashMap<>();
 
     /** See {@link Ledger#findPushed}. It is filled before the first attempt, so that no event is its own repeat. */
     private final Map<Long, List<Ledger.@Nullable Entry>> pushed = new HashMap<>();
@@ -207,9 +211,13 @@ final class LargeCommit {
         forEachPart(sequence -> true, part -> {
             pushed.putAll(session.ledger().findPushed(sql, part));
             session.ledger().record(sql, part);
-            session.staleWrites()
-                    .find(sql, Repeats.remove(part, pushed))
-                    .forEach((change, refusal) -> refusals.put(change.sequence(), refusal));
+            session.staleWrites().find(sql, Repeats.remove(part, pushed)).forEach((change, refusal) -> {
+                if (change.staleColumns().isEmpty()) {
+                    refusals.put(change.sequence(), refusal);
+                } else {
+                    staleColumns.put(change.sequence(), change.staleColumns());
+                }
+            });
             for (PendingChange change : part) {
                 written.add(change.change().table());
                 boolean startsCommit = commit.getAndSet(change.commit()) != change.commit();
@@ -299,10 +307,10 @@ final class LargeCommit {
             long sequence = change.sequence();
             Value.Struct rest = parts.get(sequence);
             RowChange row = change.change();
-            changes.add(
-                    rest == null
-                            ? change
-                            : new PendingChange(sequence, new RowChange(row.table(), Step.narrow(row.event(), rest))));
+            changes.add(new PendingChange(
+                    sequence,
+                    rest == null ? row : new RowChange(row.table(), Step.narrow(row.event(), rest)),
+                    staleColumns.getOrDefault(sequence, List.of())));
             if (moves.remove(sequence) != null) {
                 ownMoves.put(sequence, change.key());
             }

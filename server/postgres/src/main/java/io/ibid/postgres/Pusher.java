@@ -194,17 +194,18 @@ final class Pusher {
                 sql.rollback();
                 return pushWhole(from, large, gate);
             }
-            if (isOutdated(changes.stream()
-                            .map(each -> each.change().table())
-                            .distinct()
-                            .toList())
-                    || gate.mustRepeat(refusals, changes)) {
+            List<Table> written = changes.stream()
+                    .map(each -> each.change().table())
+                    .distinct()
+                    .toList();
+            if (!isOutdated(written) && gate.holdBack(refusals, changes, () -> changes(from, events, gate, tables))) {
+                refusals.keySet().removeIf(gate::isHeld);
+                gate.reject(sql, refusals);
+                session.ledger().record(sql, gate.withoutHeld(changes));
+                commit(gate, events.size());
+            } else {
                 end = from.confirmed().sequence();
                 sql.rollback();
-            } else {
-                gate.reject(sql, refusals);
-                session.ledger().record(sql, changes);
-                commit(gate, events.size());
             }
         } else {
             // An earlier connection or leader has pushed these events, and their confirmation is still to come.

@@ -113,6 +113,11 @@ record Refusal(
         };
     }
 
+    /** Whether the change has waited in vain for a lock. */
+    boolean isOfLock() {
+        return "55P03".equals(sqlState);
+    }
+
     /** Whether other changes could lift this refusal. They cannot for a bad value, NOT NULL, CHECK or a missing row. */
     boolean mayDependOnOtherRows() {
         return sqlState == null

@@ -26,9 +26,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which events of a push are attempted, and which are held back to become {@link WaitingWrite}s. If PostgreSQL
- * refuses an event that may pass later, the transaction is rolled back and repeated without it. So neither the ledger
- * nor a later write of its document ever gets ahead of it. One instance for the attempts from one position; confined to
- * the push's thread.
+ * refuses an event that may pass later, the transaction is rolled back and repeated without it, unless a lock has kept
+ * out the rest of its document too. So neither the ledger nor a later write of its document ever gets ahead of it. One
+ * instance for the attempts from one position; confined to the push's thread.
  */
 final class WaitGate {
     /** The decisions of one SQL transaction. */
@@ -197,7 +197,7 @@ final class WaitGate {
         if (isLast) {
             decisions.last.add(sequence);
         }
-        if (write != null && "55P03".equals(write.refusal().sqlState())) {
+        if (write != null && write.refusal().isOfLock()) {
             decisions.locked.add(sequence);
         }
         decisions.hasMarkers |= write != null;
@@ -282,6 +282,43 @@ final class WaitGate {
         return List.copyOf(all.values());
     }
 
+    boolean isHeld(PendingChange change) {
+        return decisions.held.containsKey(change.sequence());
+    }
+
+    List<PendingChange> withoutHeld(List<PendingChange> changes) {
+        return decisions.held.isEmpty()
+                ? changes
+                : changes.stream().filter(change -> !isHeld(change)).toList();
+    }
+
+    /**
+     * Holds back the refused events that have to wait, and returns whether the transaction may commit without them. It
+     * may if locks have kept all of them out. A repetition would only meet the backend's next locks.
+     *
+     * @param readmission begins anew, and admits the same events
+     */
+    boolean holdBack(Map<PendingChange, Refusal> refusals, List<PendingChange> attempted, Runnable readmission) {
+        Set<Long> lockedOut = new HashSet<>();
+        refusals.forEach((change, refusal) -> {
+            if (refusal.isOfLock() && refusal.part() == null) {
+                lockedOut.add(change.sequence());
+            }
+        });
+        Map<PendingChange, Refusal> left = new HashMap<>(refusals);
+        while (mustRepeat(left, attempted)) {
+            if (lockedOut.isEmpty() || !combining.isEmpty()) {
+                return false;
+            }
+            readmission.run();
+            if (attempted.stream().anyMatch(change -> isHeld(change) && !lockedOut.contains(change.sequence()))) {
+                return false;
+            }
+            left.keySet().removeIf(this::isHeld);
+        }
+        return true;
+    }
+
     /**
      * Returns whether the transaction must be repeated, because one of its refused events has to wait.
      *
@@ -293,6 +330,13 @@ final class WaitGate {
         }
         Map<DocumentKey, List<PendingChange>> byDocument =
                 attempted.stream().collect(Collectors.groupingBy(PendingChange::key));
+        // No later write can correct one whose row is locked for that write too.
+        refusals.forEach((change, refusal) -> {
+            List<PendingChange> ofDocument = byDocument.get(change.key());
+            if (refusal.isOfLock() && ofDocument != null && ofDocument.getLast().sequence() == change.sequence()) {
+                byDocument.remove(change.key());
+            }
+        });
         Set<Long> blocked = HeldValues.findBlocked(refusals, waiting(session.tables()));
         Set<DocumentKey> waiting = new HashSet<>();
         for (PendingChange change : refusals.keySet().stream()

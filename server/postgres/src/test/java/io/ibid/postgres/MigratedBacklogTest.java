@@ -2,10 +2,13 @@ package io.ibid.postgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.core.threshold.Tuning;
 import io.ibid.server.feed.Connector;
 import io.ibid.server.feed.Connectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Offline writes that meet a migration. {@link ConnectorModelTest} mixes the two at random. */
 class MigratedBacklogTest extends BacklogFixture {
@@ -45,18 +48,23 @@ class MigratedBacklogTest extends BacklogFixture {
         awaitListed();
     }
 
-    @Test
-    void only_the_write_to_a_rewritten_column_is_stale() throws Exception {
+    @ParameterizedTest(name = "in batches of {0} bytes")
+    @ValueSource(ints = {1, 1 << 20})
+    void only_the_write_to_a_rewritten_column_is_stale(int batchBytes) throws Exception {
         sql("CREATE TABLE t (id int PRIMARY KEY, n int, note text); INSERT INTO t VALUES (1, 5, 'a')");
         connectTables("{'t':{}}");
         connectors.close();
         sql("ALTER TABLE t ALTER n TYPE int USING n * 100");
-        offline("UPDATE t SET note = 'kept'", "UPDATE t SET n = n + 1");
+        offline("UPDATE t SET note = 'kept'", "UPDATE t SET n = n + 1", "INSERT INTO t DOCUMENTS ({'_id': 2})");
         deliver();
-        connectors = new Connectors(database, () -> allowed);
+        try (Tuning.Scope scope = Tuning.production()
+                .with(ConnectorThreshold.CONNECTOR_PUSH_BYTES, batchBytes)
+                .install()) {
+            connectors = new Connectors(database, () -> allowed);
 
-        awaitListed("{'id':1,'s':'40001','v':{'n':6}}");
-        awaitState(Connector.State.STREAMING);
-        assertThat(rows("t")).containsExactly("(1,500,kept)");
+            awaitListed("{'id':1,'s':'40001','v':{'n':6}}");
+            awaitState(Connector.State.STREAMING);
+        }
+        assertThat(rows("t")).containsExactly("(1,500,kept)", "(2,,)");
     }
 }

@@ -17,6 +17,8 @@ import io.ibid.server.feed.UnappliedWrites;
 import io.ibid.server.routing.Role;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.Statement;
 import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -39,6 +41,28 @@ class WaitingTest extends ConnectorFixture {
     private static final String LISTED =
             "SELECT _id.id AS id, state, sqlState FROM connector_rejections ORDER BY _id.sequence";
     private static final String ROWS = "SELECT concat_ws(' ', id, client, shelf, note) FROM stock ORDER BY id";
+
+    @Test
+    void a_push_that_meets_a_locked_row_commits_its_other_writes_without_being_repeated() throws Exception {
+        // A sequence keeps its value at a rollback, so this one has the first transaction that has seen the insert.
+        sql(SHOP + "CREATE SEQUENCE first_push;" + trigger("stock", """
+                PERFORM setval('first_push', txid_current()) FROM first_push WHERE NOT is_called;
+                NEW.note = (SELECT last_value = txid_current() FROM first_push)"""));
+        connect("stock");
+        connectors.close();
+        dql("UPDATE stock APPLY shelf INCREMENT BY -1");
+        dql("INSERT INTO stock DOCUMENTS ({'_id': 2})");
+        dql("UPDATE stock APPLY shelf INCREMENT BY -2 WHERE _id = 1");
+        try (Connection other = session();
+                Statement lock = other.createStatement()) {
+            lock.execute("BEGIN; SELECT FROM stock FOR UPDATE");
+            connectors = new Connectors(database, () -> allowed);
+            awaitWaiting(2);
+            awaitDocuments(LISTED, "{'id':1,'state':'waiting','sqlState':'55P03'}");
+        }
+        awaitWaiting(0);
+        assertThat(sql(ROWS)).containsExactly("1 1 7 a", "2 0 true");
+    }
 
     @Test
     void a_write_waits_for_its_parent_while_its_document_keeps_its_values_and_others_pass() throws Exception {
