@@ -24,7 +24,8 @@ import org.slf4j.LoggerFactory;
  * the rows, both in pages. A page waits until the stream has passed the time of its reading, and loses each row that
  * the stream brings meanwhile, so its other rows are then up to date.
  *
- * <p>The reread is removed last, so an interrupted backfill starts again. Confined to the pull's thread.
+ * <p>The progress is stored after each page, and the stream keeps the rows before it current, so an interrupted backfill
+ * resumes there. Confined to the pull's thread.
  */
 final class Backfill {
     private static final Logger LOG = LoggerFactory.getLogger(Backfill.class);
@@ -39,19 +40,24 @@ final class Backfill {
 
     private record Complete() implements Phase {}
 
-    private record Page(List<RowImage> rows, Phase next) {}
+    private record Page(List<RowImage> rows, Reread.Progress end, Phase next) {}
 
     private final Session session;
     private final Connection sql;
     private final Table table;
-    private final Reread reread;
     private final Comparison comparison;
-    private Phase phase = new FindingAbsent(null);
+
+    /** As it is stored. */
+    private Reread reread;
+
+    /** What follows the waiting page. */
+    private Phase phase;
 
     /** The waiting rows by id. The first page is empty: the stream must pass the rows of the table's old shape. */
     private final Map<Value, RowImage> page = new LinkedHashMap<>();
 
     private long pageLsn;
+    private Reread.Progress pageEnd;
 
     /** The transactions that the stream has shown for this table since the last page, which readers may not see yet. */
     private final Set<Long> streamedXids = new HashSet<>();
@@ -62,7 +68,9 @@ final class Backfill {
         this.sql = sql;
         this.table = table;
         this.reread = reread;
+        this.phase = new FindingAbsent(reread.progress().lastId());
         this.comparison = new Comparison(session, sql, unconfirmed, reread);
+        this.pageEnd = reread.progress();
         this.pageLsn = session.positions().markStream(sql);
     }
 
@@ -113,6 +121,7 @@ final class Backfill {
             after = comparison.settle(stored, stored, table, List.copyOf(page.values()));
             page.clear();
         }
+        storeProgress(configuration);
         // Without a page, the table is locked or has changed again, and the next heartbeat brings another attempt.
         Page next = BriefRead.after(sql, streamedXids, this::nextPage);
         if (next == null) {
@@ -120,6 +129,7 @@ final class Backfill {
         }
         streamedXids.clear();
         phase = next.next;
+        pageEnd = next.end;
         next.rows.forEach(row -> page.put(row.id(), row));
         if (isComplete()) {
             finish(configuration);
@@ -129,24 +139,35 @@ final class Backfill {
         return after;
     }
 
+    private void storeProgress(StoredConfiguration configuration) throws InterruptedException {
+        Reread running = reread;
+        Reread.Progress progress = pageEnd;
+        configuration.updateTables(records -> records.withProgress(table.collection(), running, progress));
+        reread = running.with(progress);
+    }
+
     private Page nextPage() throws SQLException {
         if (phase instanceof ReadingRows(Pages pages)) {
             List<RowImage> rows = pages.next();
-            return new Page(rows, rows.isEmpty() ? new Complete() : phase);
+            return new Page(rows, new Reread.Progress(null, pages.position()), rows.isEmpty() ? new Complete() : phase);
         }
         Value after = ((FindingAbsent) phase).after;
-        List<Value> ids = reread.isStale()
+        List<String> lastKey = reread.progress().lastKey();
+        List<Value> ids = reread.isStale() && lastKey.isEmpty()
                 ? StoredDocuments.ids(session.store().database(), table.collection(), after, IDS_PER_PAGE)
                 : List.of();
         if (!ids.isEmpty()) {
-            return new Page(TableReader.findAbsent(sql, table, ids), new FindingAbsent(ids.getLast()));
+            return new Page(
+                    TableReader.findAbsent(sql, table, ids),
+                    new Reread.Progress(ids.getLast(), List.of()),
+                    new FindingAbsent(ids.getLast()));
         }
         List<String> files = reread.partitions();
         String condition = files == null
                 ? "true"
                 : Catalog.partitionCondition(
                         sql, files.stream().map(Long::valueOf).toList());
-        return new Page(List.of(), new ReadingRows(new Pages(sql, table, condition)));
+        return new Page(List.of(), pageEnd, new ReadingRows(new Pages(sql, table, condition, lastKey)));
     }
 
     private void finish(StoredConfiguration configuration) throws InterruptedException {

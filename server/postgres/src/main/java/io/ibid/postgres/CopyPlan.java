@@ -12,11 +12,19 @@ import java.util.List;
  *
  * @param uploads in a first copy, the collections whose documents become rows
  * @param startedMs tells the rejections of this resync from those of others
- * @param lastKeys in a first copy, the last copied key of each table that has one, with the version of its order, by
- *     collection
+ * @param lastKeys by collection, the last copied key of each table that has one, with the version of its order, or true
+ *     once the table is complete
  * @param hasAllEvents whether the feed has lost no event, as it does in a restore
+ * @param isLossless whether PostgreSQL or the feed has every write to Ibid. Then the stream may overwrite a document
+ *     before it is compared, so the copy only replaces the slot, and leaves the tables to {@link Backfill}s
  */
-record CopyPlan(Kind kind, List<String> uploads, long startedMs, Value.Struct lastKeys, boolean hasAllEvents) {
+record CopyPlan(
+        Kind kind,
+        List<String> uploads,
+        long startedMs,
+        Value.Struct lastKeys,
+        boolean hasAllEvents,
+        boolean isLossless) {
 
     enum Kind {
         FIRST,
@@ -29,11 +37,15 @@ record CopyPlan(Kind kind, List<String> uploads, long startedMs, Value.Struct la
     }
 
     static CopyPlan of(Kind kind, List<String> uploads) {
-        return new CopyPlan(kind, uploads, System.currentTimeMillis(), Value.Struct.EMPTY, true);
+        return new CopyPlan(kind, uploads, System.currentTimeMillis(), Value.Struct.EMPTY, true, false);
     }
 
     CopyPlan afterLostEvents() {
-        return new CopyPlan(kind, uploads, startedMs, lastKeys, false);
+        return new CopyPlan(kind, uploads, startedMs, lastKeys, false, false);
+    }
+
+    CopyPlan withLossless(boolean lossless) {
+        return new CopyPlan(kind, uploads, startedMs, lastKeys, hasAllEvents, lossless);
     }
 
     boolean documentWins(Table table, boolean hasRow) {
@@ -54,18 +66,24 @@ record CopyPlan(Kind kind, List<String> uploads, long startedMs, Value.Struct la
         return new Fields(lastKeys).texts(table.collection());
     }
 
-    /**
-     * Records the progress of a first copy. A resync starts over, because it must compare all rows at the slot's start:
-     * the stream would overwrite a document without asking which side wins, and without listing the loss.
-     */
+    boolean isComplete(Table table) {
+        return lastKeys.get(table.collection()).equals(Value.TRUE);
+    }
+
     CopyPlan copiedUpTo(Table table, List<String> key) {
-        return kind != Kind.FIRST || key.isEmpty()
-                ? this
-                : new CopyPlan(kind, uploads, startedMs, lastKeys.with(table.collection(), texts(key)), hasAllEvents);
+        return key.isEmpty() ? this : withProgress(lastKeys.with(table.collection(), texts(key)));
+    }
+
+    CopyPlan completed(Table table) {
+        return withProgress(lastKeys.with(table.collection(), Value.TRUE));
     }
 
     CopyPlan withoutProgress() {
-        return new CopyPlan(kind, uploads, startedMs, Value.Struct.EMPTY, hasAllEvents);
+        return withProgress(Value.Struct.EMPTY);
+    }
+
+    private CopyPlan withProgress(Value.Struct keys) {
+        return new CopyPlan(kind, uploads, startedMs, keys, hasAllEvents, isLossless);
     }
 
     static Value texts(List<String> texts) {
@@ -79,6 +97,7 @@ record CopyPlan(Kind kind, List<String> uploads, long startedMs, Value.Struct la
                 .put("startedMs", Value.of(startedMs))
                 .put("lastKeys", lastKeys)
                 .put("hasAllEvents", Value.of(hasAllEvents))
+                .put("isLossless", Value.of(isLossless))
                 .build();
     }
 
@@ -88,6 +107,7 @@ record CopyPlan(Kind kind, List<String> uploads, long startedMs, Value.Struct la
                 fields.texts("uploads"),
                 fields.number("startedMs", 0, Long.MAX_VALUE, 0),
                 fields.has("lastKeys") ? fields.object("lastKeys") : Value.Struct.EMPTY,
-                fields.get("hasAllEvents").equals(Value.TRUE));
+                fields.get("hasAllEvents").equals(Value.TRUE),
+                fields.get("isLossless").equals(Value.TRUE));
     }
 }

@@ -70,12 +70,20 @@ record Positions(String slot) {
         return applied(sql, planned);
     }
 
+    /** Halts the connector unless PostgreSQL has all that the checkpoint includes. */
+    void requireContinued(Connection sql, Checkpoint stored) throws SQLException {
+        applied(sql, stored);
+        if (currentLsn(sql) < stored.lsn()) {
+            throw new Halt("PostgreSQL lacks transactions that this server has, so it was restored", "");
+        }
+    }
+
     /**
      * Checks that the slot continues at the checkpoint, and ends the stream of a former leader, which may be frozen or
      * cut off.
      */
     void takeOver(Connection sql, Checkpoint stored) throws SQLException {
-        applied(sql, stored);
+        requireContinued(sql, stored);
         Slots.State state = Slots.state(sql, slot);
         if (state == null || state.isLost()) {
             throw new Halt(
@@ -84,9 +92,6 @@ record Positions(String slot) {
         }
         if (state.confirmedLsn() > stored.lsn()) {
             throw new Halt("the replication slot " + slot + " has passed transactions that this server lacks", "");
-        }
-        if (currentLsn(sql) < stored.lsn()) {
-            throw new Halt("PostgreSQL lacks transactions that this server has, so it was restored", "");
         }
         number(
                 sql,

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param partitions the files of the partitions whose rows are read; null for the whole table
  * @param addedColumns the new columns, which get the values that documents have for them already
  * @param resetFields the fields that are removed first: those of omitted columns, and those that change their type
+ * @param progress what the backfill has stored so far. A new reason resets it
  */
 record Reread(
         String reason,
@@ -26,7 +27,15 @@ record Reread(
         boolean isStale,
         @Nullable List<String> partitions,
         List<String> addedColumns,
-        List<String> resetFields) {
+        List<String> resetFields,
+        Progress progress) {
+    /**
+     * @param lastId the last document whose row was looked up; null before the first
+     * @param lastKey empty until all documents are looked up, and then the position among the rows
+     */
+    record Progress(@Nullable Value lastId, List<String> lastKey) {
+        static final Progress NONE = new Progress(null, List.of());
+    }
 
     /** Returns the reading of a whole table whose rows win. */
     static Reread whole(String reason) {
@@ -34,7 +43,11 @@ record Reread(
     }
 
     static Reread whole(String reason, CopyPlan plan, List<String> resetFields) {
-        return new Reread(reason, 1, plan, true, null, List.of(), resetFields);
+        return new Reread(reason, 1, plan, true, null, List.of(), resetFields, Progress.NONE);
+    }
+
+    Reread with(Progress newer) {
+        return new Reread(reason, requests, plan, isStale, partitions, addedColumns, resetFields, newer);
     }
 
     /** Returns null if the change is harmless. */
@@ -55,7 +68,8 @@ record Reread(
                         ? null
                         : change.addedPartitions().stream().map(String::valueOf).toList(),
                 change.addedColumns(),
-                List.of());
+                List.of(),
+                Progress.NONE);
     }
 
     /** Returns the reading that serves both this reason and a later one. The side that an operator has chosen stays. */
@@ -68,7 +82,8 @@ record Reread(
                 isEitherStale,
                 partitions == null || later.partitions == null ? null : union(partitions, later.partitions),
                 later.isStale ? later.addedColumns : union(addedColumns, later.addedColumns),
-                union(resetFields, later.resetFields));
+                union(resetFields, later.resetFields),
+                Progress.NONE);
     }
 
     private static List<String> union(Collection<String> some, Collection<String> others) {
@@ -84,11 +99,17 @@ record Reread(
                 .put("partitions", partitions == null ? Value.NULL : CopyPlan.texts(partitions))
                 .put("addedColumns", CopyPlan.texts(addedColumns))
                 .put("resetFields", CopyPlan.texts(resetFields))
+                .put(
+                        "lastId",
+                        new Value.Array(Stream.ofNullable(progress.lastId).toList()))
+                .put("lastKey", CopyPlan.texts(progress.lastKey))
                 .build();
     }
 
     static Reread decode(Value stored) {
         Fields fields = new Fields((Value.Struct) stored);
+        Value lastId =
+                fields.get("lastId") instanceof Value.Array(List<Value> ids) && !ids.isEmpty() ? ids.getFirst() : null;
         return new Reread(
                 fields.text("reason"),
                 fields.number("requests", 0, Long.MAX_VALUE, 0),
@@ -96,6 +117,7 @@ record Reread(
                 fields.get("isStale").equals(Value.TRUE),
                 fields.has("partitions") ? fields.texts("partitions") : null,
                 fields.texts("addedColumns"),
-                fields.texts("resetFields"));
+                fields.texts("resetFields"),
+                new Progress(lastId, fields.texts("lastKey")));
     }
 }

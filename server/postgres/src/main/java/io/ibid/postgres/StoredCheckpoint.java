@@ -52,7 +52,9 @@ final class StoredCheckpoint {
             if (old != null
                     && plan.kind() == CopyPlan.Kind.KEEP_POSTGRES
                     && !events.hasLostEvents(image, old.confirmed())) {
-                planned = old.withCopy(plan);
+                // An unfinished copy may have left documents with values that no event has.
+                CopyPlan unfinished = old.copy();
+                planned = old.withCopy(plan.withLossless(unfinished == null || unfinished.isLossless()));
             } else {
                 Outbox.Position start = plan.kind() == CopyPlan.Kind.FIRST
                         ? outbox.first()

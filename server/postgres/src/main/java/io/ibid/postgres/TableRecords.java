@@ -38,6 +38,13 @@ record TableRecords(Value.Struct configuration) {
         return with(REREADS, collection, (earlier == null ? added : earlier.and(added)).encode());
     }
 
+    /** Records the progress of a backfill, unless its table has got another reason since. */
+    TableRecords withProgress(String collection, Reread running, Reread.Progress progress) {
+        return running.equals(rereads().get(collection))
+                ? with(REREADS, collection, running.with(progress).encode())
+                : this;
+    }
+
     TableRecords withoutReread(String collection) {
         return with(REREADS, collection, Value.MISSING);
     }

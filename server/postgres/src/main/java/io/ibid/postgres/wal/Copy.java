@@ -45,6 +45,12 @@ public final class Copy {
         /** Returns the last key that an earlier attempt has reconciled, or no texts if there is none. */
         List<String> lastKey(Table table);
 
+        /** Whether the documents without a row must be looked for, also if an earlier attempt has done that. */
+        boolean needsAbsentRows(Table table);
+
+        /** Records that all rows of a table are reconciled. */
+        void complete(Table table) throws InterruptedException;
+
         /**
          * Settles the differences between these rows and their documents, durably.
          *
@@ -94,10 +100,11 @@ public final class Copy {
             lock(sql, table);
         }
         for (Table table : tables) {
-            if (documents.lastKey(table).isEmpty()) {
+            if (documents.needsAbsentRows(table)) {
                 reportAbsentRows(sql, table, documents);
             }
             reportRows(sql, table, documents);
+            documents.complete(table);
         }
         sql.setAutoCommit(true);
     }
@@ -124,10 +131,7 @@ public final class Copy {
     private static void reportRows(Connection sql, Table table, Documents documents)
             throws SQLException, InterruptedException {
         String version = Catalog.keyVersion(sql, table);
-        List<String> earlier = documents.lastKey(table);
-        // In another order, the rows before the last key are not those that were copied.
-        boolean resumes = !earlier.isEmpty() && earlier.getLast().equals(version);
-        List<String> after = resumes ? earlier.subList(0, earlier.size() - 1) : List.of();
+        List<String> after = keyToResumeAfter(documents.lastKey(table), version);
         CopyReader lines = lines(sql, table, table.selectAfter("true", table.uniqueColumns(), after));
         List<String> lastKey = List.of();
         List<RowImage> batch = new ArrayList<>();
@@ -145,6 +149,13 @@ public final class Copy {
             }
         }
         report(table, batch, lastKey, documents);
+    }
+
+    /** Returns the texts of a stored key, or none if the order has changed, so that other rows may precede it now. */
+    static List<String> keyToResumeAfter(List<String> lastKey, String keyVersion) {
+        return !lastKey.isEmpty() && lastKey.getLast().equals(keyVersion)
+                ? lastKey.subList(0, lastKey.size() - 1)
+                : List.of();
     }
 
     static CopyReader lines(Connection sql, Table table, String query) throws SQLException {

@@ -8,6 +8,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads rows in the order of their key. Each page has its own snapshot, and the limits of a {@link Copy}'s batch. */
@@ -17,18 +18,27 @@ public final class Pages {
     private final String condition;
     private final List<Column> order;
     private String keyVersion;
-    private List<String> lastKey = List.of();
+    private List<String> lastKey;
 
     /** Follows the size of the last page, since rows beyond the limit of bytes are transferred in vain. */
     private int rowsMax = 16;
 
-    /** @param condition the SQL that selects the rows */
-    public Pages(Connection sql, Table table, String condition) throws SQLException {
+    /**
+     * @param condition the SQL that selects the rows
+     * @param position an earlier {@link #position}, or none for all rows
+     */
+    public Pages(Connection sql, Table table, String condition, List<String> position) throws SQLException {
         this.sql = sql;
         this.table = table;
         this.condition = condition;
         this.order = table.uniqueColumns();
         this.keyVersion = Catalog.keyVersion(sql, table);
+        this.lastKey = Copy.keyToResumeAfter(position, keyVersion);
+    }
+
+    /** Returns the last key that was read, and then the version of its order. */
+    public List<String> position() {
+        return Stream.concat(lastKey.stream(), Stream.of(keyVersion)).toList();
     }
 
     /** Returns the next rows, or none at the end. The rows begin again if the order of the keys may have changed. */

@@ -73,6 +73,14 @@ public class Follower implements Copy.Documents {
     }
 
     @Override
+    public boolean needsAbsentRows(Table table) {
+        return true;
+    }
+
+    @Override
+    public void complete(Table table) {}
+
+    @Override
     public void reconcile(Table table, List<RowImage> rows, List<String> lastKey) {
         batches.add(rows);
     }

@@ -24,7 +24,7 @@ class PagesTest {
                 CREATE TABLE t (id text COLLATE "C" PRIMARY KEY);
                 INSERT INTO t SELECT letter || n FROM unnest(ARRAY['a', 'B']) letter, generate_series(1, 20) n""");
         Table table = database.setUp("t").getFirst();
-        Pages pages = new Pages(database.connect(), table, "true");
+        Pages pages = new Pages(database.connect(), table, "true", List.of());
         Set<Value> ids = new HashSet<>();
         pages.next().forEach(row -> ids.add(row.id()));
         database.execute("ALTER TABLE t ALTER id TYPE text COLLATE \"und-x-icu\"");
