@@ -10,6 +10,7 @@ import io.ibid.postgres.wal.TableReader;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -33,8 +34,11 @@ final class Backfill {
 
     private sealed interface Phase {}
 
-    /** @param after the last id that was looked up; null before the first */
-    private record FindingAbsent(@Nullable Value after) implements Phase {}
+    /**
+     * @param after the last id that was looked up; null before the first
+     * @param isLast whether this follows the rows. Until they are read, {@link RowIds} may miss a deletion
+     */
+    private record FindingAbsent(@Nullable Value after, boolean isLast) implements Phase {}
 
     private record ReadingRows(Pages pages) implements Phase {}
 
@@ -56,6 +60,9 @@ final class Backfill {
     /** The waiting rows by id. The first page is empty: the stream must pass the rows of the table's old shape. */
     private final Map<Value, RowImage> page = new LinkedHashMap<>();
 
+    /** The ids of the waiting rows by their locators. */
+    private final Map<Value, Value> pageIds = new HashMap<>();
+
     private long pageLsn;
     private Reread.Progress pageEnd;
 
@@ -68,7 +75,7 @@ final class Backfill {
         this.sql = sql;
         this.table = table;
         this.reread = reread;
-        this.phase = new FindingAbsent(reread.progress().lastId());
+        this.phase = new FindingAbsent(reread.progress().lastId(), false);
         this.comparison = new Comparison(session, sql, unconfirmed, reread);
         this.pageEnd = reread.progress();
         this.pageLsn = session.positions().markStream(sql);
@@ -96,11 +103,25 @@ final class Backfill {
         }
     }
 
+    void onReplaced(Table changed, Value locator, long xid) {
+        if (changed.collection().equals(table.collection())) {
+            page.remove(pageIds.remove(locator));
+            streamedXids.add(xid);
+        }
+    }
+
     /** Whether the table has changed again, so that the backfill must start over. */
     boolean isOutdated() {
         return !table.equals(session.tables().get(table.collection()))
                 || !reread.equals(
                         session.store().configuration().tables().rereads().get(table.collection()));
+    }
+
+    boolean hasReadRowsOf(Table changed) {
+        return phase instanceof FindingAbsent finding
+                && finding.isLast
+                && changed.collection().equals(table.collection())
+                && !isOutdated();
     }
 
     boolean isComplete() {
@@ -130,7 +151,13 @@ final class Backfill {
         streamedXids.clear();
         phase = next.next;
         pageEnd = next.end;
-        next.rows.forEach(row -> page.put(row.id(), row));
+        pageIds.clear();
+        for (RowImage row : next.rows) {
+            page.put(row.id(), row);
+            if (row.locator() != null) {
+                pageIds.put(row.locator(), row.id());
+            }
+        }
         if (isComplete()) {
             finish(configuration);
         } else {
@@ -149,18 +176,22 @@ final class Backfill {
     private Page nextPage() throws SQLException {
         if (phase instanceof ReadingRows(Pages pages)) {
             List<RowImage> rows = pages.next();
-            return new Page(rows, new Reread.Progress(null, pages.position()), rows.isEmpty() ? new Complete() : phase);
+            Phase last = table.locator().isEmpty() ? new Complete() : new FindingAbsent(null, true);
+            return new Page(rows, new Reread.Progress(null, pages.position()), rows.isEmpty() ? last : phase);
         }
-        Value after = ((FindingAbsent) phase).after;
+        FindingAbsent finding = (FindingAbsent) phase;
         List<String> lastKey = reread.progress().lastKey();
-        List<Value> ids = reread.isStale() && lastKey.isEmpty()
-                ? StoredDocuments.ids(session.store().database(), table.collection(), after, IDS_PER_PAGE)
+        List<Value> ids = reread.isStale() && (lastKey.isEmpty() || finding.isLast)
+                ? StoredDocuments.ids(session.store().database(), table.collection(), finding.after, IDS_PER_PAGE)
                 : List.of();
         if (!ids.isEmpty()) {
             return new Page(
                     TableReader.findAbsent(sql, table, ids),
-                    new Reread.Progress(ids.getLast(), List.of()),
-                    new FindingAbsent(ids.getLast()));
+                    finding.isLast ? pageEnd : new Reread.Progress(ids.getLast(), List.of()),
+                    new FindingAbsent(ids.getLast(), finding.isLast));
+        }
+        if (finding.isLast) {
+            return new Page(List.of(), pageEnd, new Complete());
         }
         List<String> files = reread.partitions();
         String condition = files == null

@@ -56,6 +56,9 @@ final class Comparison {
         AtomicLong eventBytes = new AtomicLong();
         Checkpoint written = store.writer().commit(stored, next, (head, documents) -> {
             unconfirmed.catchUp(head);
+            RowIds rowIds = new RowIds(session.feed().entries());
+            rows.forEach(row -> rowIds.record(head, table, row));
+            documents.changeRowIds(rowIds);
             for (RowImage row : rows) {
                 DocumentKey key = documents.keyOf(table, row);
                 ConnectorEvent event = key == null ? null : settle(head, documents, table, key, row);

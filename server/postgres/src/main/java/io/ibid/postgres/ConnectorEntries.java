@@ -25,7 +25,13 @@ record ConnectorEntries(int feed) {
         ENDED,
 
         /** A {@link RejectedWrite}, by the id of its rejection. */
-        REJECTED
+        REJECTED,
+
+        /** The id of a document, by its collection and the locator of its row; see {@link RowIds}. */
+        ID_BY_LOCATOR,
+
+        /** The inverse of {@link #ID_BY_LOCATOR}. */
+        LOCATOR_BY_ID
     }
 
     ByteWriter key(Kind kind) {

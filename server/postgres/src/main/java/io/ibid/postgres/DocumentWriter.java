@@ -172,6 +172,10 @@ final class DocumentWriter {
         list(new Rejection(table.collection(), id, 0, "pull", Value.Struct.EMPTY, refusal));
     }
 
+    void changeRowIds(RowIds changed) {
+        changed.toSidePuts().forEach(transaction::put);
+    }
+
     void changeWaits(Collection<WaitingWrite> stored, Collection<WaitingWrite> removed) {
         new WaitingWrites(keys, head).changing(stored, removed).forEach(transaction::put);
     }

@@ -10,6 +10,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Turns PostgreSQL's transactions into commits. One instance for each connection, confined to the pull's thread. */
@@ -23,6 +24,7 @@ final class Puller implements AutoCloseable {
 
     // What the next commit will store.
     private PulledRows rows;
+    private RowIds rowIds;
     private Settlement settlement = new Settlement();
     private Outbox.Position confirmed;
     private long lsn;
@@ -39,6 +41,7 @@ final class Puller implements AutoCloseable {
         this.stored = stored;
         this.unconfirmed = new Unconfirmed(session.feed(), stored.confirmed());
         this.rows = new PulledRows(store.database());
+        this.rowIds = new RowIds(session.feed().entries());
         this.confirmed = stored.confirmed();
         this.lsn = stored.lsn();
     }
@@ -110,15 +113,8 @@ final class Puller implements AutoCloseable {
                     xid = begin.xid();
                 }
                 case WalMessage.Gap(String collection, String reason) -> gaps.put(collection, reason);
-                case WalMessage.Row(Table table, RowImage image) -> {
-                    rows.add(table, image);
-                    if (backfill != null) {
-                        backfill.onStreamed(table, image, xid);
-                    }
-                    if (confirmation != null) {
-                        confirmation.onRow(table, image);
-                    }
-                }
+                case WalMessage.Row(Table table, RowImage image) -> onRow(table, image, xid, confirmation);
+                case WalMessage.Replaced replaced -> onReplaced(replaced, xid, confirmation);
                 case WalMessage.Position position -> {
                     if (position.connector().equals(session.slot())) {
                         confirmation = onOwnPosition(position);
@@ -144,6 +140,45 @@ final class Puller implements AutoCloseable {
         }
     }
 
+    private void onRow(Table table, RowImage row, long xid, @Nullable Confirmation confirmation) {
+        rows.add(table, row);
+        if (!table.locator().isEmpty()) {
+            session.feed().read(image -> {
+                rowIds.record(image, table, row);
+                return row;
+            });
+        }
+        if (backfill != null) {
+            backfill.onStreamed(table, row, xid);
+        }
+        if (confirmation != null) {
+            confirmation.onRow(table, row);
+        }
+    }
+
+    private void onReplaced(WalMessage.Replaced replaced, long xid, @Nullable Confirmation confirmation) {
+        Table table = replaced.table();
+        if (backfill != null) {
+            backfill.onReplaced(table, replaced.locator(), xid);
+        }
+        if (mayBeRenumbered(table)) {
+            return;
+        }
+        session.feed()
+                .read(image -> Optional.ofNullable(rowIds.find(image, table, replaced.locator())))
+                .filter(oldId -> !oldId.equals(replaced.newId()))
+                .ifPresent(oldId -> onRow(table, new RowImage(oldId, null), xid, confirmation));
+    }
+
+    /** Whether a stored locator may belong to another row by now. The backfill then finds the deletions at its end. */
+    private boolean mayBeRenumbered(Table table) {
+        if (table.key().containsAll(table.locator())) {
+            return false;
+        }
+        Reread due = store.configuration().tables().rereads().get(table.collection());
+        return due != null && due.isStale() && (backfill == null || !backfill.hasReadRowsOf(table));
+    }
+
     /** A push moves the position before it writes any row. Returns null for a heartbeat. */
     private @Nullable Confirmation onOwnPosition(WalMessage.Position position) {
         Positions.requireOwn(position.generation(), position.sequence(), stored.advanced(lsn, confirmed));
@@ -164,6 +199,7 @@ final class Puller implements AutoCloseable {
         unconfirmed.confirm(confirmed, settlement);
         unconfirmed.catchUp(session.tables());
         PulledRows pulled = rows;
+        RowIds located = rowIds;
         Settlement settled = settlement;
         stored = store.writer().commit(stored, stored.advanced(lsn, confirmed), (head, documents) -> {
             unconfirmed.catchUp(head);
@@ -173,12 +209,14 @@ final class Puller implements AutoCloseable {
                     documents.write(table, key, unconfirmed.replay(head, table, key, row.fields()));
                 }
             });
+            documents.changeRowIds(located);
             settled.write(documents);
         });
         session.activity().onPulled(pulled.count(), commitTimeMs);
         session.onStreaming(stored);
         pulled.close();
         rows = new PulledRows(store.database());
+        rowIds = new RowIds(session.feed().entries());
         settlement = new Settlement();
         hasOwnPosition = false;
     }

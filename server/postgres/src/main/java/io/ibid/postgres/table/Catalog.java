@@ -117,7 +117,7 @@ public final class Catalog {
             }
             columns.add(column);
         }
-        if (!columns.containsAll(table.key())) {
+        if (!columns.containsAll(table.key()) || !columns.containsAll(table.locator())) {
             throw new Halt("it had another key", "");
         }
         return table.withColumns(columns);

@@ -37,6 +37,11 @@ final class Prerequisites {
             WHERE pubname = ? AND relreplident = 'f' AND schemaname <> 'ibid' AND (current_setting('server_version_num')::int >= 180000
               OR EXISTS (SELECT FROM pg_attribute WHERE attrelid = c.oid AND attgenerated <> '')) ORDER BY 1""";
 
+    private static final String PARTITIONED_WITHOUT_KEY = """
+            SELECT c.oid::regclass FROM pg_publication p JOIN pg_publication_rel ON prpubid = p.oid JOIN pg_class c ON c.oid = prrelid
+            WHERE pubname = ? AND relkind = 'p'
+              AND NOT EXISTS (SELECT FROM pg_index WHERE indrelid = c.oid AND indisprimary AND indimmediate) ORDER BY 1""";
+
     private final Connection connection;
     private final ConnectorSettings settings;
     private final String role;
@@ -71,8 +76,12 @@ final class Prerequisites {
         for (String table : Sql.strings(connection, FULL_WITH_GENERATED, settings.publication())) {
             warnings.add("the table " + table
                     + " has REPLICA IDENTITY FULL, so PostgreSQL 18 rejects its updates once it"
-                    + " has a generated column that is virtual or from before an upgrade; give it a unique index on the"
-                    + " columns of its id, and run ALTER TABLE " + table + " REPLICA IDENTITY USING INDEX with it");
+                    + " has a generated column that is virtual or from before an upgrade; if it has a primary key,"
+                    + " run ALTER TABLE " + table + " REPLICA IDENTITY DEFAULT");
+        }
+        for (String table : Sql.strings(connection, PARTITIONED_WITHOUT_KEY, settings.publication())) {
+            warnings.add("the table " + table + " has no primary key, so PostgreSQL rejects the updates of each new"
+                    + " partition until you give it one, or run the setup again");
         }
         Sql.execute(connection, "SET jit = off"); // compiling the large queries would take longer than running them
         warnings.addAll(TriggerNeeds.warnings(connection, settings));

@@ -8,5 +8,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param id the primary key, which may be too long for a document
  * @param fields every column outside the key; null if there is no such row
+ * @param locator the row's values of its table's {@link Table#locator}; null if the table has none
  */
-public record RowImage(Value id, Value.@Nullable Struct fields) {}
+public record RowImage(
+        Value id, Value.@Nullable Struct fields, @Nullable Value locator) {
+    public RowImage(Value id, Value.@Nullable Struct fields) {
+        this(id, fields, null);
+    }
+}

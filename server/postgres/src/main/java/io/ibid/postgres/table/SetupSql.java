@@ -123,34 +123,64 @@ public final class SetupSql {
             END LOOP;
             """;
 
-    /** From version 18 on, FULL makes updates fail while the table has a generated column that is not published. */
+    /**
+     * PostgreSQL rejects the updates of a published table under each identity in some state: under DEFAULT while it has no
+     * primary key, under USING INDEX once that index is dropped, and under FULL with a list of columns or, from version 18
+     * on, with a generated column that is not published. A missing key fails only the migration that drops it, while the
+     * others fail the application afterwards.
+     */
     private static final String IDENTITIES = """
-            -- A deletion must log the columns of _id. The primary key does that as a rule, and FULL is the last resort.
+            -- Choose the replica identity under which migrations and updates keep working.
             FOREACH t IN ARRAY writable || read_only LOOP
-              FOR found_row IN SELECT c.oid::regclass AS name, relreplident AS present, k.*,
-                  ARRAY(SELECT attgenerated::text FROM pg_attribute WHERE attrelid = c.oid AND attgenerated <> '') AS generated
+              FOR found_row IN SELECT c.oid::regclass AS name, relreplident AS present, k.index, p.*,
+                  ARRAY(SELECT attgenerated::text FROM pg_attribute WHERE attrelid = c.oid AND attgenerated <> '') AS generated,
+                  EXISTS (SELECT FROM pg_index WHERE indrelid = c.oid AND indisreplident) AS has_chosen_index,
+                  EXISTS (SELECT FROM pg_index WHERE indrelid = c.oid AND indisprimary AND indimmediate AND NOT EXISTS (
+                    SELECT FROM pg_attribute WHERE attrelid = c.oid AND attnum = ANY (indkey) AND attgenerated <> '' AND ids -> t::text IS NOT NULL)) AS has_key
                 FROM pg_class c LEFT JOIN LATERAL (
-                  SELECT indisprimary, indisreplident, (SELECT relname FROM pg_class WHERE oid = indexrelid) AS index
-                  FROM pg_index, LATERAL (SELECT array_agg(attname::text), bool_and(attnotnull) FROM pg_attribute
+                  SELECT (SELECT relname FROM pg_class WHERE oid = indexrelid) AS index
+                  FROM pg_index, LATERAL (SELECT array_agg(attname::text), bool_and(attnotnull AND attgenerated = '') FROM pg_attribute
                     WHERE attrelid = indrelid AND attnum = ANY (indkey[0:indnkeyatts - 1])) a (names, are_required)
                   WHERE indrelid = c.oid AND indisunique AND indisvalid AND indimmediate AND indpred IS NULL AND indexprs IS NULL
-                    AND are_required AND coalesce(to_jsonb(names) @> (ids -> t::text), indisprimary)
-                  ORDER BY indisreplident DESC, indisprimary DESC, indexrelid LIMIT 1) k ON true
+                    AND are_required AND to_jsonb(names) @> (ids -> t::text) ORDER BY indexrelid LIMIT 1) k ON true,
+                  LATERAL (SELECT
+                    EXISTS (SELECT FROM pg_publication_rel r
+                      WHERE prrelid IN (t, c.oid) AND to_jsonb(r) ->> 'prattrs' IS NOT NULL) AS has_list,
+                    EXISTS (SELECT FROM pg_publication u WHERE pubname !~ '^ibid_' AND (puballtables
+                      OR EXISTS (SELECT FROM pg_publication_rel WHERE prpubid = u.oid AND prrelid IN (t, c.oid)))) AS is_shared) p
                 WHERE c.oid = t OR c.oid IN (SELECT relid FROM pg_partition_tree(t))
               LOOP
-                CONTINUE WHEN found_row.present = 'd' AND found_row.indisprimary OR found_row.present = 'i' AND found_row.indisreplident
-                  OR found_row.present = 'f' AND found_row.generated = '{}';
-                command := CASE WHEN found_row.indisprimary THEN 'DEFAULT'
-                  WHEN found_row.index IS NOT NULL AND found_row.generated <> '{}' THEN format('USING INDEX %I', found_row.index) ELSE 'FULL' END;
-                IF command = 'FULL' AND 'v' = ANY (found_row.generated) THEN
-                  RAISE 'publishing % would make its updates fail, because it has a virtual generated column', found_row.name
-                    USING HINT = 'Give it a unique index on all columns of its id, which must be NOT NULL, and run this script again.';
+                -- An identity that the owner has chosen, or that another subscriber may need, stays if it works.
+                CONTINUE WHEN found_row.present = 'i' AND found_row.has_chosen_index OR found_row.present = 'f' AND found_row.is_shared
+                  AND NOT found_row.has_list AND NOT 'v' = ANY (found_row.generated);
+                command := CASE
+                  WHEN found_row.generated = '{}' AND NOT found_row.has_list
+                    AND (current_setting('server_version_num')::int < 180000 OR NOT found_row.has_key) THEN 'FULL'
+                  WHEN found_row.has_key THEN 'DEFAULT'
+                  WHEN found_row.index IS NOT NULL THEN format('USING INDEX %I', found_row.index)
+                  ELSE 'FULL' END;
+                IF command = 'FULL' AND (found_row.has_list OR 'v' = ANY (found_row.generated)) THEN
+                  RAISE 'publishing % would make its updates fail, because it has a virtual generated column, or a publication lists its columns',
+                    found_row.name USING HINT = 'Give it a primary key that is not deferrable, and run this script again.';
                 END IF;
-                IF command <> 'FULL' OR found_row.present <> 'f' THEN
+                IF command = 'DEFAULT' AND found_row.name = t THEN
+                  keyed := keyed || t;
+                END IF;
+                IF found_row.present <> (CASE command WHEN 'FULL' THEN 'f' WHEN 'DEFAULT' THEN 'd' ELSE '-' END)::"char" THEN
                   exclusive := exclusive || format('ALTER TABLE %s REPLICA IDENTITY %s', found_row.name, command);
+                  IF found_row.present = 'f' THEN
+                    RAISE NOTICE '% gets REPLICA IDENTITY % in place of FULL, under which its updates could fail', found_row.name, command;
+                  END IF;
                 END IF;
               END LOOP;
             END LOOP;
+            IF keyed <> '{}' THEN
+              RAISE NOTICE 'PostgreSQL rejects UPDATE and DELETE while one of these tables has no primary key: %', array_to_string(keyed, ', ')
+                USING HINT = 'A migration that changes rows between dropping and adding a key must set REPLICA IDENTITY FULL for that time.';
+            END IF;
+            IF current_setting('server_version_num')::int < 180000 THEN
+              RAISE NOTICE 'run this script again right after an upgrade to PostgreSQL 18, which needs other replica identities';
+            END IF;
             """;
 
     private static final String TRIGGERS =
@@ -187,7 +217,7 @@ public final class SetupSql {
               HINT = 'Nothing was changed. End that transaction, which pg_stat_activity lists, and run this script again.';
             """;
 
-    private static final String STEPS = String.join("\n", CHECKS, ROLE, SCHEMA, TABLES, IDENTITIES, TRIGGERS, EXCLUSIVE)
+    private static final String STEPS = String.join("\n", CHECKS, ROLE, IDENTITIES, SCHEMA, TABLES, TRIGGERS, EXCLUSIVE)
             .replaceAll("(?m)^(?=.)", "  ")
             .stripTrailing();
 
@@ -244,6 +274,7 @@ public final class SetupSql {
               writable regclass[] := ARRAY[%4$s]::regclass[];
               read_only regclass[] := ARRAY[%5$s]::regclass[];
               ids jsonb := '{}'::jsonb%7$s;  -- the columns of _id, where they are not the primary key
+              keyed regclass[] := '{}';  -- the tables whose updates need their primary key
               t regclass;
               part regclass;
               found_row record;

@@ -31,8 +31,9 @@ public final class Table {
      *
      * @param uniqueKey the index that makes {@code _id} unique
      * @param omitted the columns that the user or the publication leaves out
+     * @param locator see {@link #locator}
      */
-    record Selection(UniqueKey uniqueKey, @Nullable TableFilter filter, Set<String> omitted) {}
+    record Selection(UniqueKey uniqueKey, @Nullable TableFilter filter, Set<String> omitted, List<String> locator) {}
 
     private final TableName name;
     private final Selection selection;
@@ -44,6 +45,7 @@ public final class Table {
 
     private final List<Column> key;
     private final List<Column> scope;
+    private final List<Column> locator;
     private final boolean hasSequenceKey;
     private final List<Column> columns;
     private final List<Column> readOnlyColumns;
@@ -72,6 +74,10 @@ public final class Table {
         this.scope = key.stream()
                 .filter(column -> !selection.uniqueKey.columns().contains(column.name()))
                 .toList();
+        List<Column> located = all.stream()
+                .filter(column -> selection.locator.contains(column.name()))
+                .toList();
+        this.locator = located.size() == selection.locator.size() ? located : List.of();
         this.hasSequenceKey = key.stream().anyMatch(column -> column.sequence() != 0 && !scope.contains(column));
         this.columns = all.stream()
                 .filter(column -> !column.isKey() && !column.isOmitted())
@@ -123,6 +129,30 @@ public final class Table {
     /** Returns the key's other columns, such as the tenant. A row with other values in them is another document's. */
     public List<Column> scope() {
         return scope;
+    }
+
+    /**
+     * Returns the columns of the replica identity if that lacks a column of the key, and otherwise none. The stream names
+     * an old row by these alone, as it does by the primary key {@code id} if {@code _id} also has the tenant.
+     */
+    public List<Column> locator() {
+        return locator;
+    }
+
+    /** Returns the columns whose old values the stream must have. */
+    public List<Column> loggedColumns() {
+        return locator.isEmpty() ? key : locator;
+    }
+
+    /** Returns a row's values of the {@link #locator}, with the columns' numbers, so that no other key has the same. */
+    public Value locatorOf(List<@Nullable String> row) {
+        List<Value> parts = new ArrayList<>();
+        for (Column column : locator) {
+            String text = row.get(all.indexOf(column));
+            parts.add(Value.of(column.number()));
+            parts.add(text == null ? Value.NULL : Value.of(text));
+        }
+        return new Value.Array(parts);
     }
 
     UniqueKey uniqueKey() {
@@ -206,7 +236,7 @@ public final class Table {
 
     /** Whether {@link #image} needs the value at this place of a row. */
     public boolean reads(int place) {
-        return !all.get(place).isOmitted() || isFilteredBy(all.get(place));
+        return !all.get(place).isOmitted() || isFilteredBy(all.get(place)) || locator.contains(all.get(place));
     }
 
     /** Returns the table for a FROM clause, without tables that inherit from it, whose changes are not published. */
@@ -324,7 +354,8 @@ public final class Table {
     /** Converts a row, given PostgreSQL's output for all its columns. A row outside the filter counts as absent. */
     public RowImage image(List<@Nullable String> row) {
         Value id = id(row);
-        return new RowImage(id, isSelected(id, row) ? convert(row, false) : null);
+        return new RowImage(
+                id, isSelected(id, row) ? convert(row, false) : null, locator.isEmpty() ? null : locatorOf(row));
     }
 
     private boolean isSelected(Value id, List<@Nullable String> row) {

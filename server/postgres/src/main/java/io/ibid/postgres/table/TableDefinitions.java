@@ -12,6 +12,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Reads tables from PostgreSQL's catalog, and rejects those whose changes the connector could not follow. */
 final class TableDefinitions {
@@ -64,13 +66,22 @@ final class TableDefinitions {
             SELECT c.oid::regclass FROM pg_class c
             WHERE (c.oid = ?::oid OR c.oid IN (SELECT relid FROM pg_partition_tree(?::oid::regclass) WHERE isleaf))
               AND relreplident <> 'f' AND NOT EXISTS (SELECT FROM pg_index WHERE indrelid = c.oid
-                AND (relreplident = 'd' AND indisprimary OR relreplident = 'i' AND indisreplident)
+                AND indimmediate AND (relreplident = 'd' AND indisprimary OR relreplident = 'i' AND indisreplident)
                 AND ?::text[] <@ ARRAY(SELECT attname::text FROM pg_attribute
                                        WHERE attrelid = c.oid AND attnum = ANY (indkey[0:indnkeyatts - 1])))""";
 
-    private static final String HAS_UNPUBLISHED_GENERATED = """
-            SELECT FROM pg_attribute, pg_publication p WHERE attrelid = ?::oid AND pubname = ?
-              AND (attgenerated = 'v' OR attgenerated = 's' AND to_jsonb(p) ->> 'pubgencols' = 'n')""";
+    /** The table itself and its partitions, if they have the identity FULL. */
+    private static final String FULL_PARTS = """
+            SELECT c.oid::regclass FROM pg_class c WHERE relreplident = 'f'
+              AND (c.oid = ?::oid OR c.oid IN (SELECT relid FROM pg_partition_tree(?::oid::regclass))) ORDER BY c.oid""";
+
+    /** Has a row for each generated column: whether PostgreSQL rejects updates for it under the identity FULL. */
+    private static final String GENERATED = """
+            SELECT attgenerated = 'v' OR to_jsonb(p) @> '{"pubgencols": "n"}' FROM pg_attribute, pg_publication p
+            WHERE attrelid = ?::oid AND pubname = ? AND attgenerated <> '' AND NOT attisdropped""";
+
+    private static final String HAS_COLUMN_LIST =
+            "SELECT FROM pg_publication_rel r WHERE oid = ?::oid AND to_jsonb(r) ->> 'prattrs' IS NOT NULL";
 
     /** What the catalog says about a table. */
     private record Relation(
@@ -99,6 +110,8 @@ final class TableDefinitions {
             boolean ignoresDifferences,
             long sequence) {}
 
+    private static final Logger LOG = LoggerFactory.getLogger(TableDefinitions.class);
+
     private final Connection connection;
     private final String publication;
     private final String user;
@@ -125,7 +138,8 @@ final class TableDefinitions {
                             + " and no restrictive one, or an exemption by the server's administrator",
                     "run ALTER ROLE " + Sql.identifier(user) + " BYPASSRLS");
         }
-        requireLoggedIds(table, relation);
+        requireLoggedIds(table);
+        requireUpdatable(table);
         requirePublished(choice.name(), relation);
         return table;
     }
@@ -135,21 +149,14 @@ final class TableDefinitions {
         return table(choice, relation(choice.name()));
     }
 
-    /** @throws Halt for a fault of the options or of the publication that does not stop a running connector */
+    /** @throws Halt for a fault of the options that does not stop a running connector */
     void requireNewConnectable(Table table) throws SQLException {
-        Relation relation = relation(table.name());
-        List<Attribute> attributes = attributes(relation);
-        List<String> names = attributes.stream().map(Attribute::name).toList();
+        List<String> names =
+                attributes(relation(table.name())).stream().map(Attribute::name).toList();
         requireColumns(table.choice(), "columns", table.choice().listed(), names);
         List<String> decimals =
                 table.all().stream().filter(Column::isDecimal).map(Column::name).toList();
         requireColumns(table.choice(), "decimals", table.choice().decimals().keySet(), decimals);
-        if (relation.hasFullIdentity && attributes.stream().anyMatch(Attribute::isUnlisted)) {
-            throw new Halt(
-                    "PostgreSQL rejects updates of the table " + table.name() + ", because the publication lists"
-                            + " columns and the replica identity is FULL; leave columns out with the option omit",
-                    republish(table.name()));
-        }
     }
 
     private Relation relation(TableName name) throws SQLException {
@@ -197,26 +204,58 @@ final class TableDefinitions {
         return new Table.Storage(oid, row.getLong("membership"), isPartitioned, partitions);
     }
 
-    /** A deletion must log the whole {@code _id}, and so must an update that changes it. */
-    private void requireLoggedIds(Table table, Relation relation) throws SQLException {
-        String[] id = table.key().stream().map(Column::name).toArray(String[]::new);
-        List<String> unlogged = Sql.strings(connection, UNLOGGED_IDS, table.oid(), table.oid(), id);
+    /** A deletion must log which document it concerns, and so must an update that changes the {@code _id}. */
+    private void requireLoggedIds(Table table) throws SQLException {
+        String[] logged = table.loggedColumns().stream().map(Column::name).toArray(String[]::new);
+        List<String> unlogged = Sql.strings(connection, UNLOGGED_IDS, table.oid(), table.oid(), logged);
         if (!unlogged.isEmpty()) {
-            String identity = table.uniqueKey().isPrimary() && table.scope().isEmpty() ? "DEFAULT" : "FULL";
             throw new Halt(
                     "the table " + table.sqlName() + " does not log the ids of its old rows",
-                    unlogged.stream()
-                            .map(part -> "ALTER TABLE " + part + " REPLICA IDENTITY " + identity)
-                            .collect(Collectors.joining("; ", "run ", "")));
+                    setIdentity(unlogged, hasLoggablePrimaryKey(table) ? "DEFAULT" : "FULL"));
         }
-        if (relation.hasFullIdentity && Sql.exists(connection, HAS_UNPUBLISHED_GENERATED, table.oid(), publication)) {
+    }
+
+    /** Finds the states in which the identity FULL makes the backend's own statements fail, now or after an upgrade. */
+    private void requireUpdatable(Table table) throws SQLException {
+        List<String> full = Sql.strings(connection, FULL_PARTS, table.oid(), table.oid());
+        if (full.isEmpty()) {
+            return;
+        }
+        List<Boolean> generated = Sql.query(connection, GENERATED, row -> row.getBoolean(1), table.oid(), publication);
+        boolean hasList =
+                Sql.exists(connection, HAS_COLUMN_LIST, table.storage().membership());
+        if (generated.isEmpty() && !hasList) {
+            return;
+        }
+        String remedy = hasLoggablePrimaryKey(table)
+                ? setIdentity(full, "DEFAULT")
+                : "give it a primary key, and " + setIdentity(full, "DEFAULT");
+        if (hasList || generated.contains(true)) {
             throw new Halt(
                     "PostgreSQL rejects every UPDATE and DELETE of the table " + table.sqlName()
-                            + ", also the backend's,"
-                            + " because it has REPLICA IDENTITY FULL and a generated column that is not published",
-                    (table.scope().isEmpty() ? "" : "give it a unique index on all columns of its id, and ")
-                            + "run the SQL of `ibid connectors setup` again");
+                            + ", also the backend's, because it has REPLICA IDENTITY FULL and "
+                            + (hasList
+                                    ? "the publication lists its columns"
+                                    : "a generated column that is not published"),
+                    remedy);
         }
+        if (connection.getMetaData().getDatabaseMajorVersion() < 18) {
+            LOG.warn(
+                    "The table {} has REPLICA IDENTITY FULL and a generated column, so its updates will fail after an"
+                            + " upgrade to PostgreSQL 18. Before that, {}",
+                    table.sqlName(),
+                    remedy);
+        }
+    }
+
+    private boolean hasLoggablePrimaryKey(Table table) throws SQLException {
+        return UniqueKey.of(connection, table.oid()).stream().anyMatch(key -> key.isPrimary() && key.isImmediate());
+    }
+
+    private static String setIdentity(List<String> tables, String identity) {
+        return tables.stream()
+                .map(table -> "ALTER TABLE " + table + " REPLICA IDENTITY " + identity)
+                .collect(Collectors.joining("; ", "run ", ""));
     }
 
     private void requirePublished(TableName name, Relation relation) {
@@ -285,6 +324,7 @@ final class TableDefinitions {
         if (uniqueKey == null) {
             throw lacksKey(choice, relation);
         }
+        List<String> locator = locator(relation, keys, id, attributes);
         List<Column> columns = new ArrayList<>();
         Set<String> omitted = new HashSet<>();
         for (Attribute attribute : attributes) {
@@ -292,7 +332,7 @@ final class TableDefinitions {
                 columns.add(keyColumn(choice, attribute));
             } else if (choice.omits(attribute.name) || attribute.isUnlisted) {
                 omitted.add(attribute.name);
-                if (filtered.contains(attribute.name)) {
+                if (filtered.contains(attribute.name) || locator.contains(attribute.name)) {
                     columns.add(column(choice, attribute, Column.Role.OMITTED));
                 }
             } else if (attribute.isPublished) {
@@ -300,7 +340,26 @@ final class TableDefinitions {
             }
         }
         return new Table(
-                choice, relation.storage, new Table.Selection(uniqueKey, filter, Set.copyOf(omitted)), columns);
+                choice,
+                relation.storage,
+                new Table.Selection(uniqueKey, filter, Set.copyOf(omitted), locator),
+                columns);
+    }
+
+    /** See {@link Table#locator}. A new partition logs its primary key, whatever the identity of its parent. */
+    private static List<String> locator(
+            Relation relation, List<UniqueKey> keys, Set<String> id, List<Attribute> attributes) {
+        List<String> published = attributes.stream()
+                .filter(attribute -> attribute.isPublished && !attribute.isUnlisted)
+                .map(Attribute::name)
+                .toList();
+        return keys.stream()
+                .filter(key -> key.isImmediate()
+                        && (relation.storage.isPartitioned() ? key.isPrimary() : key.isReplicaIdentity()))
+                .map(UniqueKey::columns)
+                .filter(logged -> !logged.containsAll(id) && published.containsAll(logged))
+                .findAny()
+                .orElse(List.of());
     }
 
     private static void requireColumns(
@@ -332,7 +391,7 @@ final class TableDefinitions {
             return new Halt(
                     table + " has no primary key, and no option id"
                             + (relation.isPublished && !relation.hasFullIdentity
-                                    ? ", so PostgreSQL rejects its updates while it is published"
+                                    ? ", so PostgreSQL rejects its updates unless you give it REPLICA IDENTITY FULL meanwhile"
                                     : ""),
                     alter + " ADD PRIMARY KEY (...)");
         }

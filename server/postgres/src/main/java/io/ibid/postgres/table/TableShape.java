@@ -173,6 +173,7 @@ public final class TableShape {
                 .put("membership", Value.of(table.storage().membership()))
                 .put("partitions", integers(table.storage().partitions()))
                 .put("key", Value.of(table.keyNames()))
+                .put("locator", locator())
                 .put("columns", definitions)
                 .put("names", names)
                 .put("formerNames", TableOptions.texts(formerNames))
@@ -180,6 +181,11 @@ public final class TableShape {
                 .put("columnsVersion", Value.of(columnsVersion))
                 .put("labels", digests.build())
                 .build();
+    }
+
+    private Value locator() {
+        return integers(
+                table.locator().stream().map(column -> (long) column.number()).toList());
     }
 
     /** Hashes the labels up to an oid, since an added label changes no value. */
@@ -219,6 +225,9 @@ public final class TableShape {
         }
         if (!before.get("key").equals(Value.of(table.keyNames()))) {
             return "its primary key is now " + table.keyNames();
+        }
+        if (!table.locator().isEmpty() && !before.get("locator").equals(locator())) {
+            return "it has another replica identity";
         }
         for (Column column : table.all()) {
             String how = redefinition(column);

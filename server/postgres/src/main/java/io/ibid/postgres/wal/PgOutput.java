@@ -145,7 +145,7 @@ final class PgOutput implements AutoCloseable {
         for (Table table : current.values()) {
             if (table.oid() == relation.oid) {
                 try {
-                    if (!table.key().stream().map(Column::name).allMatch(relation.logged::contains)) {
+                    if (!table.loggedColumns().stream().map(Column::name).allMatch(relation.logged::contains)) {
                         throw new Halt("it has not logged the ids of its rows for a time", "");
                     }
                     return new Mapping(current, TableShape.asPublished(sql, table, relation.types), null);
@@ -174,10 +174,7 @@ final class PgOutput implements AutoCloseable {
         if (in.get() != 'N') {
             old = tuple(in, table, null);
             if (kind == 'D') {
-                Table deletedFrom = Objects.requireNonNull(table);
-                if (deletedFrom.hasId(old)) {
-                    out.add(new WalMessage.Row(deletedFrom, new RowImage(deletedFrom.id(old), null)));
-                }
+                replace(Objects.requireNonNull(table), old, null, out);
                 return;
             }
             in.get(); // the mark of the new tuple
@@ -188,12 +185,21 @@ final class PgOutput implements AutoCloseable {
             return;
         }
         RowImage image = table.hasId(row) ? table.image(row) : null;
-        Value oldId = old != null && table.hasId(old) ? table.id(old) : null;
-        if (oldId != null && (image == null || !oldId.equals(image.id()))) {
-            out.add(new WalMessage.Row(table, new RowImage(oldId, null)));
+        if (old != null || (kind == 'U' && !table.locator().isEmpty())) {
+            // An update has no old tuple if it leaves the replica identity alone.
+            replace(table, old == null ? row : old, image == null ? null : image.id(), out);
         }
         if (image != null) {
             out.add(new WalMessage.Row(table, image));
+        }
+    }
+
+    /** Deletes the document of an old row, unless the row keeps its id. */
+    private static void replace(Table table, List<@Nullable String> old, @Nullable Value newId, Queue<WalMessage> out) {
+        if (!table.locator().isEmpty()) {
+            out.add(new WalMessage.Replaced(table, table.locatorOf(old), newId));
+        } else if (table.hasId(old) && !table.id(old).equals(newId)) {
+            out.add(new WalMessage.Row(table, new RowImage(table.id(old), null)));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.ibid.postgres.wal;
 
+import io.ibid.core.value.Value;
 import io.ibid.postgres.table.RowImage;
 import io.ibid.postgres.table.Table;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +18,13 @@ public sealed interface WalMessage {
      * @param table has the columns of that time
      */
     record Row(Table table, RowImage image) implements WalMessage {}
+
+    /**
+     * The row that had these values of the {@link Table#locator} was updated or deleted. Its new state follows.
+     *
+     * @param newId null if the row is gone, or has no id now
+     */
+    record Replaced(Table table, Value locator, @Nullable Value newId) implements WalMessage {}
 
     /** Rows of a table have changed in a way that the stream cannot show, so the table must be read again. */
     record Gap(String collection, String reason) implements WalMessage {}
