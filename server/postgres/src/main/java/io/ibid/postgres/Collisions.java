@@ -1,6 +1,7 @@
 package io.ibid.postgres;
 
 import io.ibid.core.store.image.ConnectorEvent;
+import io.ibid.core.store.image.Image;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.value.Value;
 import io.ibid.postgres.table.RowImage;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Finds the inserts whose sequence key belongs to another row, and the later events of their documents. Those mean the
@@ -29,6 +31,41 @@ final class Collisions {
     /** Has only the collisions whose span reaches beyond the confirmed events. */
     private final Map<DocumentKey, Span> spans = new HashMap<>();
 
+    /** The sequence numbers of the inserts for which the present batch was repeated. */
+    private final Set<Long> raced = new HashSet<>();
+
+    private final ConnectorFeed feed;
+
+    Collisions(ConnectorFeed feed) {
+        this.feed = feed;
+    }
+
+    /** Whether this is the rejection of a colliding insert itself, and not of an event that has followed it. */
+    static boolean isFirst(RowChange change, Refusal refusal) {
+        return refusal.message().equals(RowWriter.COLLISION)
+                && (change.isCollision() || (change.isInsert() && change.table().hasSequenceKey()));
+    }
+
+    /**
+     * Whether the backend has taken the key of a refused insert since {@link #mark}. The push must then be repeated,
+     * because it may have applied that document's later events to the backend's row.
+     */
+    boolean hasRaced(Connection sql, Map<PendingChange, Refusal> refusals) throws SQLException {
+        List<PendingChange> refused = refusals.entrySet().stream()
+                .filter(entry ->
+                        RowWriter.UNIQUE_VIOLATION.equals(entry.getValue().sqlState()))
+                .map(Map.Entry::getKey)
+                .filter(pending -> pending.change().table().hasSequenceKey() && isUnmarkedInsert(pending))
+                .toList();
+        return raced.addAll(
+                findTaken(sql, refused).stream().map(PendingChange::sequence).toList());
+    }
+
+    private static boolean isUnmarkedInsert(PendingChange pending) {
+        RowChange change = pending.change();
+        return change.isInsert() && !change.isCollision() && !change.event().isHusk();
+    }
+
     /** Returns the changes, of which those that collide are {@link RowChange#isCollision marked}. */
     List<PendingChange> mark(Connection sql, List<PendingChange> changes, long lastSequence) throws SQLException {
         List<PendingChange> keyed = changes.stream()
@@ -40,51 +77,60 @@ final class Collisions {
         }
         long first = changes.stream().mapToLong(PendingChange::sequence).min().orElseThrow();
         spans.values().removeIf(span -> span.last < first || span.insert >= first);
+        raced.removeIf(sequence -> sequence < first);
         Set<DocumentKey> seen = new HashSet<>();
-        Map<Table, List<PendingChange>> inserts = new HashMap<>();
+        List<PendingChange> inserts = new ArrayList<>();
         for (PendingChange pending : keyed) {
             boolean isFirstOfDocument = seen.add(pending.key());
             if (pending.change().isCollision()) {
                 spans.putIfAbsent(pending.key(), new Span(pending.sequence(), lastSequence));
-            } else if (isFirstOfDocument
-                    && pending.change().isInsert()
-                    && !pending.change().event().isHusk()) {
-                inserts.computeIfAbsent(pending.change().table(), any -> new ArrayList<>())
-                        .add(pending);
+            } else if (isFirstOfDocument && isUnmarkedInsert(pending)) {
+                inserts.add(pending);
             }
         }
-        for (Map.Entry<Table, List<PendingChange>> entry : inserts.entrySet()) {
-            findTaken(sql, entry.getKey(), entry.getValue(), lastSequence);
-        }
-        return changes.stream().map(this::marked).toList();
+        findTaken(sql, inserts).forEach(insert -> spans.put(insert.key(), new Span(insert.sequence(), lastSequence)));
+        return feed.read(image -> changes.stream()
+                .map(pending -> meansOtherRow(pending, image) ? marked(pending) : pending)
+                .toList());
     }
 
-    private void findTaken(Connection sql, Table table, List<PendingChange> inserts, long lastSequence)
-            throws SQLException {
-        Table keys = table.narrowedTo(List.of());
-        for (int at = 0; at < inserts.size(); ) {
-            List<Value> ids = inserts.subList(at, Math.min(inserts.size(), at + ROWS_PER_QUERY)).stream()
-                    .map(insert -> insert.key().id().value())
-                    .toList();
-            for (RowImage row : TableReader.find(sql, keys, ids)) {
-                PendingChange insert = inserts.get(at++);
-                if (row.fields() != null) {
-                    spans.put(insert.key(), new Span(insert.sequence(), lastSequence));
+    /** Returns the inserts whose rows exist. */
+    private static List<PendingChange> findTaken(Connection sql, List<PendingChange> inserts) throws SQLException {
+        List<PendingChange> taken = new ArrayList<>();
+        for (List<PendingChange> ofTable : inserts.stream()
+                .collect(Collectors.groupingBy(insert -> insert.change().table()))
+                .values()) {
+            Table keys = ofTable.getFirst().change().table().narrowedTo(List.of());
+            for (int at = 0; at < ofTable.size(); ) {
+                List<Value> ids = ofTable.subList(at, Math.min(ofTable.size(), at + ROWS_PER_QUERY)).stream()
+                        .map(insert -> insert.key().id().value())
+                        .toList();
+                for (RowImage row : TableReader.find(sql, keys, ids)) {
+                    PendingChange insert = ofTable.get(at++);
+                    if (row.fields() != null) {
+                        taken.add(insert);
+                    }
                 }
             }
         }
+        return taken;
     }
 
-    private PendingChange marked(PendingChange pending) {
-        Span span = spans.get(pending.key());
+    private boolean meansOtherRow(PendingChange pending, Image image) {
         RowChange change = pending.change();
-        if (span == null
-                || pending.sequence() < span.insert
-                || pending.sequence() > span.last
-                || change.isCollision()
-                || !change.concernsRow()) {
-            return pending;
+        if (!change.table().hasSequenceKey() || change.isCollision() || change.isLoss() || !change.concernsRow()) {
+            return false;
         }
+        Span span = spans.get(pending.key());
+        if (span != null && pending.sequence() >= span.insert && pending.sequence() <= span.last) {
+            return true;
+        }
+        StoredCollision stored = change.isInsert() ? null : StoredCollision.find(feed.entries(), image, pending.key());
+        return stored != null && stored.isUnknownTo(pending, image);
+    }
+
+    private static PendingChange marked(PendingChange pending) {
+        RowChange change = pending.change();
         ConnectorEvent event = change.event();
         Value.Struct values = Objects.requireNonNullElse(event.after(), Value.Struct.EMPTY);
         return new PendingChange(pending.sequence(), new RowChange(change.table(), event.withConcurrentInsert(values)));

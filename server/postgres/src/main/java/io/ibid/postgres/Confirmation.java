@@ -154,6 +154,11 @@ final class Confirmation {
                     settlement.reject(
                             rejectionOf(write == null ? sequence : write.sequence(), table, event, outcome.refusal()));
                 }
+                if (outcome != null
+                        && table != null
+                        && Collisions.isFirst(new RowChange(table, event), outcome.refusal())) {
+                    settlement.collide(event);
+                }
                 onSettled.accept(event, outcome != null);
             } else if (write == null) {
                 List<UUID> queues = WaitingWrite.queuesOf(event, session.settings());

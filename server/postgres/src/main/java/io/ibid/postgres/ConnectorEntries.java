@@ -31,7 +31,10 @@ record ConnectorEntries(int feed) {
         ID_BY_LOCATOR,
 
         /** The inverse of {@link #ID_BY_LOCATOR}. */
-        LOCATOR_BY_ID
+        LOCATOR_BY_ID,
+
+        /** A {@link StoredCollision}, by its document. */
+        COLLISION
     }
 
     ByteWriter key(Kind kind) {

@@ -172,6 +172,16 @@ final class DocumentWriter {
         list(new Rejection(table.collection(), id, 0, "pull", Value.Struct.EMPTY, refusal));
     }
 
+    /** Must follow the writes of the insert's document and of its rejection, whose time it stores. */
+    void storeCollision(ConnectorEvent insert) {
+        List<Actor> inserters = insert.writes().stream()
+                .map(write -> write.dot().actor())
+                .distinct()
+                .toList();
+        long lastSequence = head.feeds().outbox(keys.feed()).next().sequence();
+        transaction.put(new StoredCollision(lastSequence, transaction.hlc(), inserters).toSidePut(keys, insert.key()));
+    }
+
     void changeRowIds(RowIds changed) {
         changed.toSidePuts().forEach(transaction::put);
     }

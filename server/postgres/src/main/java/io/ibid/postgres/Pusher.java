@@ -34,7 +34,7 @@ final class Pusher {
     private final Worker worker;
     private final ConnectorFeed feed;
     private final Connection sql;
-    private final Collisions collisions = new Collisions();
+    private final Collisions collisions;
 
     private final RetryRounds rounds;
     private final RetryRequests requests;
@@ -52,6 +52,7 @@ final class Pusher {
         this.worker = worker;
         this.feed = session.feed();
         this.sql = sql;
+        this.collisions = new Collisions(feed);
         this.rounds = new RetryRounds(session);
         this.requests = new RetryRequests(session);
     }
@@ -198,7 +199,9 @@ final class Pusher {
                     .map(each -> each.change().table())
                     .distinct()
                     .toList();
-            if (!isOutdated(written) && gate.holdBack(refusals, changes, () -> changes(from, events, gate, tables))) {
+            if (!collisions.hasRaced(sql, refusals)
+                    && !isOutdated(written)
+                    && gate.holdBack(refusals, changes, () -> changes(from, events, gate, tables))) {
                 refusals.keySet().removeIf(gate::isHeld);
                 gate.reject(sql, refusals);
                 session.ledger().record(sql, gate.withoutHeld(changes));

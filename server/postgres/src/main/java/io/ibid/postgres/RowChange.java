@@ -16,6 +16,10 @@ import org.jspecify.annotations.Nullable;
  * Immutable.
  */
 record RowChange(Table table, ConnectorEvent event) {
+    /** Inserts of one sequence key mean different rows, even if devices have merged them. */
+    RowChange {
+        event = table.hasSequenceKey() ? event.withoutLosingInserts() : event;
+    }
 
     /** Whether the event changes the row. Otherwise it changes only fields that have no column. */
     boolean concernsRow() {

@@ -1,5 +1,6 @@
 package io.ibid.postgres;
 
+import io.ibid.core.store.image.ConnectorEvent;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.value.DocumentId;
 import io.ibid.postgres.table.Table;
@@ -28,6 +29,13 @@ final class Settlement {
 
     /** The rejections that have listed a write as waiting, and no longer hold. */
     private final List<DocumentId> outdated = new ArrayList<>();
+
+    private final List<ConnectorEvent> collisions = new ArrayList<>();
+
+    /** Notes a rejected insert whose sequence key belongs to another row. */
+    void collide(ConnectorEvent insert) {
+        collisions.add(insert);
+    }
 
     void reject(Rejection rejection) {
         rejections.add(rejection);
@@ -89,5 +97,6 @@ final class Settlement {
         outdated.forEach(documents::unlist);
         listed.values().forEach(documents::list);
         rejections.forEach(documents::list);
+        collisions.forEach(documents::storeCollision);
     }
 }

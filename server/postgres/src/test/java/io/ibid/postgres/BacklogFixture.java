@@ -24,7 +24,7 @@ abstract class BacklogFixture extends ConnectorFixture {
     @TempDir
     private Path folders;
 
-    private OpenDatabase device;
+    OpenDatabase device;
     private List<String> collections;
     private int syncs;
 

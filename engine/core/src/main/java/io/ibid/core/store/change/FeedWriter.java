@@ -97,7 +97,13 @@ final class FeedWriter {
                         record(feed, entry.getValue(), loss);
                     }
                 }
-                record(feed, entry.getValue(), ConnectorEvent.of(commit, old, now, isLocal));
+                ConnectorEvent event = ConnectorEvent.of(commit, old, now, isLocal);
+                record(feed, entry.getValue(), event);
+                if (event != null && !isLocal) {
+                    for (ConnectorEvent insert : event.losingInserts(old, now)) {
+                        record(feed, entry.getValue(), insert);
+                    }
+                }
                 continue;
             }
             boolean wasSelected = old != null && source.selects(old);

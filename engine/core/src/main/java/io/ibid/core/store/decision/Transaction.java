@@ -523,6 +523,11 @@ public final class Transaction implements Target {
         return (isOfConnector ? writing.connector() : writing).actorFor(vv, opening);
     }
 
+    /** Returns the time of this transaction's writes, or 0 before the first. */
+    public long hlc() {
+        return hlc;
+    }
+
     /** Returns the actor of the event that was begun last. Before the first, it is the actor for a new document. */
     public Actor lastActor() {
         return lastEvent == null ? actorFor(epochAuthor, VersionVector.EMPTY) : lastEvent.actor();

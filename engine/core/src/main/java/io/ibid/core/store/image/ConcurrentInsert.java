@@ -1,5 +1,6 @@
 package io.ibid.core.store.image;
 
+import io.ibid.core.crdt.Author;
 import io.ibid.core.crdt.Cell;
 import io.ibid.core.crdt.Document;
 import io.ibid.core.crdt.Dot;
@@ -7,12 +8,14 @@ import io.ibid.core.crdt.Edit;
 import io.ibid.core.crdt.Slot;
 import io.ibid.core.crdt.SlotKey;
 import io.ibid.core.crdt.VersionVector;
+import io.ibid.core.store.record.Record;
 import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,7 +44,39 @@ record ConcurrentInsert(Dot dot, Value.Struct values) {
                 brought = dot;
             }
         }
-        return brought == null || !keepsFirst ? null : new ConcurrentInsert(brought, newValues(old.vv(), now));
+        return brought == null || !keepsFirst
+                ? null
+                : new ConcurrentInsert(brought, values(now, dot -> !old.vv().covers(dot)));
+    }
+
+    /** Returns the inserts that a merge brings together with a later, concurrent one. Each was its author's first. */
+    static List<Dot> losers(@Nullable Record old, Document now) {
+        Slot inserts = now.slots().get(SlotKey.EXIST);
+        if (inserts == null || inserts.size() < 2) {
+            return List.of();
+        }
+        List<Dot> brought = new ArrayList<>();
+        for (int i = 0; i < inserts.size(); i++) {
+            Dot dot = inserts.dot(i);
+            if (inserts.cell(i) instanceof Cell.Exists
+                    && dot.hlc() != Edit.INITIAL_HLC
+                    && (old == null || !old.vv().covers(dot))) {
+                brought.add(dot);
+            }
+        }
+        return brought.size() < 2 || (old == null && !isEarliest(brought.getFirst(), now.vv()))
+                ? List.of()
+                : brought.subList(0, brought.size() - 1);
+    }
+
+    /** Returns all that the author of an insert has written. */
+    static Value.Struct valuesOf(Dot insert, Document now) {
+        return values(now, dot -> Author.isSame(insert.actor(), dot.actor()));
+    }
+
+    /** Returns the fields of a document without all that the authors of these inserts have written. */
+    static Value.Struct without(List<Dot> inserts, Document now) {
+        return values(now, dot -> inserts.stream().noneMatch(insert -> Author.isSame(insert.actor(), dot.actor())));
     }
 
     /** Tells the first insert from a later upsert, with which another upsert may be concurrent. */
@@ -54,28 +89,35 @@ record ConcurrentInsert(Dot dot, Value.Struct values) {
         return true;
     }
 
-    private static Value.Struct newValues(VersionVector known, Document now) {
+    private static Value.Struct values(Document now, Predicate<Dot> isMeant) {
         Map<Path, Value> values = new TreeMap<>();
         for (int i = 0; i < now.slots().size(); i++) {
-            Slot slot = now.slots().slot(i);
-            for (int cell = 0; cell < slot.size(); cell++) {
-                Value value = known.covers(slot.dot(cell)) ? null : valueOf(slot.cell(cell));
-                if (value != null) {
-                    values.put(now.slots().key(i).path(), value);
-                }
+            Value value = valueOf(now.slots().slot(i), isMeant);
+            if (value != null) {
+                values.put(now.slots().key(i).path(), value);
             }
         }
         return Path.setAll(Value.Struct.EMPTY, values);
     }
 
-    private static @Nullable Value valueOf(Cell cell) {
-        return switch (cell) {
-            case Cell.Register(Value value) -> value;
-            case Cell.Attachment(Value.Struct token) -> token;
-            case Cell.Counter counter -> Value.of(counter.base() + counter.increment());
-            case Cell.PnCounter counter -> counter.increment();
-            default -> null;
-        };
+    /** Returns the newest of these cells that has a value, or the sum of these shares. */
+    private static @Nullable Value valueOf(Slot slot, Predicate<Dot> isMeant) {
+        Value value = null;
+        long increments = 0;
+        for (int i = 0; i < slot.size(); i++) {
+            if (isMeant.test(slot.dot(i))) {
+                increments += slot.cell(i) instanceof Cell.Counter counter ? counter.increment() : 0;
+                value = switch (slot.cell(i)) {
+                    case Cell.Register(Value assigned) -> assigned;
+                    case Cell.Attachment(Value.Struct token) -> token;
+                    case Cell.Counter counter -> Value.of(counter.base() + increments);
+                    case Cell.PnCounter counter -> counter.increment();
+                    case Cell.MapMarker marker -> Value.Struct.EMPTY;
+                    default -> value;
+                };
+            }
+        }
+        return value;
     }
 
     /** Adds the insert itself if it has lost, so that a connector can tell whether it was pushed before. */

@@ -33,6 +33,8 @@ import org.jspecify.annotations.Nullable;
  * @param isHusk whether {@code after} holds only updates that have reached a deleted document
  * @param writes the writes that the event brings
  * @param concurrentInsert the values of a merged insert whose author did not know that the document existed, or null
+ * @param winningInsert null unless a new document is a merge of concurrent inserts. It is {@code after} without the
+ *     writes of those that have lost
  */
 public record ConnectorEvent(
         long commit,
@@ -42,9 +44,10 @@ public record ConnectorEvent(
         boolean isHusk,
         Origin origin,
         List<FieldWrite> writes,
-        Value.@Nullable Struct concurrentInsert) {
+        Value.@Nullable Struct concurrentInsert,
+        Value.@Nullable Struct winningInsert) {
 
-    /** The member of the stored {@code before} that holds the concurrent insert. No column has this name. */
+    /** The member of the stored {@code before} that holds the concurrent insert, and of {@code after} for the winning one. */
     private static final String CONCURRENT_INSERT = "\0insert";
 
     /** What has caused an event. The ordinal is stored. */
@@ -75,7 +78,7 @@ public record ConnectorEvent(
             boolean isHusk,
             Origin origin,
             List<FieldWrite> writes) {
-        this(commit, key, before, after, isHusk, origin, writes, null);
+        this(commit, key, before, after, isHusk, origin, writes, null, null);
     }
 
     /** Returns the event of a write or a merge, or null if a connector sees no change. */
@@ -91,7 +94,21 @@ public record ConnectorEvent(
                 : ConcurrentInsert.find(old.document(), now.document());
         if (insert != null) {
             return new ConnectorEvent(
-                    commit, now.key(), before, after, false, Origin.MERGE, insert.withWrite(writes), insert.values());
+                    commit,
+                    now.key(),
+                    before,
+                    after,
+                    false,
+                    Origin.MERGE,
+                    insert.withWrite(writes),
+                    insert.values(),
+                    null);
+        }
+        List<Dot> losers = isLocal || before != null ? List.of() : ConcurrentInsert.losers(old, now.document());
+        if (after != null && !losers.isEmpty()) {
+            Value.Struct winner = ConcurrentInsert.without(losers, now.document())
+                    .with("_id", now.key().id().value());
+            return new ConnectorEvent(commit, now.key(), null, after, false, Origin.MERGE, writes, null, winner);
         }
         // Writes that change no value still make an event, because they may change one if a device brings them back.
         if (after != null && after.equals(before) && writes.isEmpty()) {
@@ -101,6 +118,34 @@ public record ConnectorEvent(
         return isLocal
                 ? new ConnectorEvent(commit, now.key(), before, after, isHusk, Origin.STORE, withoutSameDot(writes))
                 : new ConnectorEvent(commit, now.key(), before, after, isHusk, Origin.MERGE, writes);
+    }
+
+    /**
+     * Returns an event that changes nothing for each insert which has lost against a concurrent one before this merge
+     * has brought both. It has no writes, since this event has them.
+     */
+    public List<ConnectorEvent> losingInserts(@Nullable Record old, Record now) {
+        if (concurrentInsert == null && winningInsert == null) {
+            return List.of();
+        }
+        return ConcurrentInsert.losers(old, now.document()).stream()
+                .map(dot -> new ConnectorEvent(commit, key, after, after, false)
+                        .withConcurrentInsert(ConcurrentInsert.valuesOf(dot, now.document())))
+                .toList();
+    }
+
+    /** Returns this event with only its {@link #winningInsert}, and the writes whose values that has. */
+    public ConnectorEvent withoutLosingInserts() {
+        if (winningInsert == null || after == null) {
+            return this;
+        }
+        List<FieldWrite> own = writes.stream()
+                .filter(write -> write.path().depth() == 0
+                        || write.path()
+                                .valueIn(winningInsert)
+                                .equals(write.path().valueIn(after)))
+                .toList();
+        return new ConnectorEvent(commit, key, null, winningInsert, false, origin, own);
     }
 
     /** Returns an event for each dot of which a merge has brought values that readers do not see. */
@@ -167,7 +212,7 @@ public record ConnectorEvent(
     }
 
     public ConnectorEvent withConcurrentInsert(Value.Struct values) {
-        return new ConnectorEvent(commit, key, before, after, isHusk, origin, writes, values);
+        return new ConnectorEvent(commit, key, before, after, isHusk, origin, writes, values, null);
     }
 
     public FeedEvent encode(long timeMs) {
@@ -179,7 +224,11 @@ public record ConnectorEvent(
                 before == null
                         ? Value.NULL
                         : concurrentInsert == null ? before : before.with(CONCURRENT_INSERT, concurrentInsert));
-        Cbor.write(out, after == null ? Value.NULL : after);
+        Cbor.write(
+                out,
+                after == null
+                        ? Value.NULL
+                        : winningInsert == null ? after : after.with(CONCURRENT_INSERT, winningInsert));
         for (FieldWrite write : writes) {
             write.write(out);
         }
@@ -201,7 +250,27 @@ public record ConnectorEvent(
         Origin origin = Origin.values()[kind / 2];
         if (before != null && before.get(CONCURRENT_INSERT) instanceof Value.Struct insert) {
             return new ConnectorEvent(
-                    commit, key, before.with(CONCURRENT_INSERT, Value.MISSING), after, false, origin, writes, insert);
+                    commit,
+                    key,
+                    before.with(CONCURRENT_INSERT, Value.MISSING),
+                    after,
+                    false,
+                    origin,
+                    writes,
+                    insert,
+                    null);
+        }
+        if (after != null && after.get(CONCURRENT_INSERT) instanceof Value.Struct winner && before == null) {
+            return new ConnectorEvent(
+                    commit,
+                    key,
+                    null,
+                    after.with(CONCURRENT_INSERT, Value.MISSING),
+                    false,
+                    origin,
+                    writes,
+                    null,
+                    winner);
         }
         return new ConnectorEvent(commit, key, before, after, kind % 2 == 1, origin, writes);
     }

@@ -36,6 +36,31 @@ class ConcurrentInsertTest {
         assertThat(merge(server, upserted(30)).concurrentInsert()).isNull();
     }
 
+    @Test
+    void inserts_that_have_met_before_the_server_are_told_apart() {
+        Document merged = inserted(new Document(), 10, "till");
+        merged.merge(inserted(new Document(), 20, "tablet").extract(Known.NOTHING), 1);
+        Record now = Record.of(TestStore.key("a"), merged);
+        ConnectorEvent event = Objects.requireNonNull(ConnectorEvent.of(2, null, now, false));
+
+        assertThat(ConnectorEvent.decode(event.encode(0))).isEqualTo(event);
+        assertThat(event.withoutLosingInserts().after()).isEqualTo(now.row().document());
+        assertThat(event.losingInserts(null, now))
+                .extracting(ConnectorEvent::concurrentInsert)
+                .containsExactly(Value.Struct.EMPTY.with("name", Value.of("till")));
+    }
+
+    @Test
+    void concurrent_upserts_of_a_document_that_the_server_lacks_are_one_insert() {
+        Document merged = upserted(20);
+        merged.merge(upserted(30).extract(Known.NOTHING), 1);
+        Record now = Record.of(TestStore.key("a"), merged);
+
+        assertThat(Objects.requireNonNull(ConnectorEvent.of(2, null, now, false))
+                        .losingInserts(null, now))
+                .isEmpty();
+    }
+
     private static Document upserted(long hlc) {
         return inserted(inserted(new Document(), 10, "office"), hlc, "device " + hlc);
     }
