@@ -1,6 +1,7 @@
 package io.ibid.postgres;
 
 import io.ibid.server.feed.Connector;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -48,7 +49,8 @@ final class Activity {
         retainedWalBytes = walBytes;
     }
 
-    Connector.Progress progress(Connector.State state, Connector.@Nullable Problem problem, long rejections) {
+    Connector.Progress progress(
+            Connector.State state, Connector.@Nullable Problem problem, long rejections, List<String> missingTables) {
         return new Connector.Progress(
                 state,
                 problem == null && state == Connector.State.COPYING ? copyObstacle : problem,
@@ -57,6 +59,7 @@ final class Activity {
                 copiedRows.get(),
                 pulledRows.get(),
                 pushedEvents.get(),
-                rejections);
+                rejections,
+                missingTables);
     }
 }

@@ -7,9 +7,11 @@ import io.ibid.postgres.table.Catalog;
 import io.ibid.postgres.table.CatalogVersions;
 import io.ibid.postgres.table.ConnectorSettings;
 import io.ibid.postgres.table.Halt;
+import io.ibid.postgres.table.Replacements;
 import io.ibid.postgres.table.Table;
 import io.ibid.postgres.table.TableChoice;
 import io.ibid.postgres.table.TableShape;
+import io.ibid.postgres.wal.BriefRead;
 import io.ibid.postgres.wal.ChangeStream;
 import io.ibid.server.feed.Connector;
 import java.sql.Connection;
@@ -26,19 +28,23 @@ import org.slf4j.LoggerFactory;
 /**
  * A connector's tables as the catalog last showed them. A table that has changed gets a {@link Reread}, which is stored
  * before anyone sees the new definition. A table that cannot be followed is paused, until the catalog allows it again.
+ * One that does not exist is missing, which may be final.
  * Thread-safe.
  */
 final class FollowedTables implements ChangeStream.Tables {
     private static final Logger LOG = LoggerFactory.getLogger(FollowedTables.class);
 
-    /** Each map is by collection. Once the catalog is read, a collection has either a table or a pause. */
+    /** Each map is by collection. Once the catalog is read, a collection has a table, a pause or a missing table's name. */
     private record View(
-            Map<String, Table> tables, Map<String, Connector.Problem> pauses, Map<String, String> versions) {}
+            Map<String, Table> tables,
+            Map<String, Connector.Problem> pauses,
+            Map<String, String> missing,
+            Map<String, String> versions) {}
 
     private final ConnectorSettings settings;
     private final StoredConfiguration configuration;
     private final ReentrantLock reloading = new ReentrantLock();
-    private volatile View view = new View(Map.of(), Map.of(), Map.of());
+    private volatile View view = new View(Map.of(), Map.of(), Map.of(), Map.of());
 
     FollowedTables(ConnectorSettings settings, StoredConfiguration configuration) {
         this.settings = settings;
@@ -50,15 +56,66 @@ final class FollowedTables implements ChangeStream.Tables {
         session.awaitStreaming();
         Connection sql = worker.own(session.connect());
         FollowedTables tables = session.followed();
+        Map<String, String> declined = new HashMap<>();
         while (!worker.isStopping()) {
             session.requireAllowed();
-            Map<String, Table> current = tables.reload(sql);
+            Map<String, Table> current;
+            try {
+                current = tables.reload(sql);
+            } catch (PublicationOutage outage) {
+                session.restartPull(); // from version 18 on, the stream only falls silent
+                throw outage;
+            }
+            tables.publishReplacements(sql, declined);
             if (tables.configuration.tables().rereads().keySet().stream().anyMatch(current::containsKey)) {
                 session.positions().heartbeat(sql); // wakes the pull, which runs the backfill
             }
             worker.onSuccess();
             Thread.sleep(CONNECTOR_HEARTBEAT_MS.cap(CONNECTOR_CATALOG_POLL_MS.value()));
         }
+    }
+
+    /** @param declined by collection, the catalog's version at the last attempt, which need not be repeated */
+    private void publishReplacements(Connection sql, Map<String, String> declined) throws SQLException {
+        View known = view;
+        for (TableChoice choice : settings.tables()) {
+            String collection = choice.collection();
+            String version = known.versions.getOrDefault(collection, "");
+            if (!known.pauses.containsKey(collection)
+                    || version.equals(declined.get(collection))
+                    || !Replacements.mayPublish(sql, settings, choice.name())) {
+                continue;
+            }
+            try {
+                if (Replacements.publish(
+                        sql, settings, choice, configuration.tables().shape(collection))) {
+                    LOG.info("The connector {} has published the new table {}", settings.name(), choice.name());
+                }
+                declined.put(collection, version);
+            } catch (SQLException e) {
+                if (!BriefRead.isOfMigration(e)) {
+                    throw e;
+                }
+                LOG.debug("The table {} is still being migrated", choice.name(), e);
+            }
+        }
+    }
+
+    /** Returns the oid of the publication, or stores that the slot lacks changes, and throws. */
+    long requirePublication(Connection sql) throws SQLException, InterruptedException {
+        try {
+            return Catalog.publicationOid(sql, settings);
+        } catch (Halt incomplete) {
+            configuration.storePublication(0);
+            throw new PublicationOutage(
+                    String.valueOf(incomplete.getMessage()),
+                    "All tables are read again once you " + incomplete.remedy() + ".");
+        }
+    }
+
+    /** Returns the names of the tables that do not exist, by collection. */
+    Map<String, String> missing() {
+        return view.missing;
     }
 
     @Override
@@ -110,10 +167,15 @@ final class FollowedTables implements ChangeStream.Tables {
 
     private boolean tryReload(Connection sql) throws SQLException, InterruptedException {
         Map<String, String> versions = versions(sql);
-        Catalog.requirePublication(sql, settings);
+        if (!configuration.continuesPublication(requirePublication(sql))) {
+            throw new PublicationOutage(
+                    "the publication " + settings.publication() + " has lacked changes for a time",
+                    "Wait until all tables are read again.");
+        }
         TableRecords stored = configuration.tables();
         Map<String, TableShape> shapes = new HashMap<>();
         Map<String, Halt> obstacles = new HashMap<>();
+        Map<String, String> absent = new HashMap<>();
         for (TableChoice choice : settings.tables()) {
             String collection = choice.collection();
             if (!view.versions.getOrDefault(collection, "").equals(versions.get(collection))) {
@@ -121,6 +183,9 @@ final class FollowedTables implements ChangeStream.Tables {
                     shapes.put(collection, TableShape.read(sql, settings, choice, stored.shape(collection)));
                 } catch (Halt obstacle) {
                     obstacles.put(collection, obstacle);
+                    if (!Catalog.exists(sql, choice.name())) {
+                        absent.put(collection, choice.name().toString());
+                    }
                 }
             }
         }
@@ -132,7 +197,7 @@ final class FollowedTables implements ChangeStream.Tables {
                 .keySet()
                 .removeIf(collection -> !later.getOrDefault(collection, "").equals(versions.get(collection)));
         configuration.updateTables(records -> recorded(records, shapes, obstacles));
-        publish(shapes, obstacles, versions);
+        publish(shapes, obstacles, absent, versions);
         return later.equals(view.versions);
     }
 
@@ -151,17 +216,36 @@ final class FollowedTables implements ChangeStream.Tables {
         return records;
     }
 
-    private void publish(Map<String, TableShape> shapes, Map<String, Halt> obstacles, Map<String, String> read) {
+    private void publish(
+            Map<String, TableShape> shapes,
+            Map<String, Halt> obstacles,
+            Map<String, String> absent,
+            Map<String, String> read) {
         Map<String, Table> tables = new HashMap<>(view.tables);
         Map<String, Connector.Problem> pauses = new HashMap<>(view.pauses);
+        Map<String, String> missing = new HashMap<>(view.missing);
         Map<String, String> versions = new HashMap<>(view.versions);
         shapes.forEach((collection, shape) -> {
             tables.put(collection, shape.table());
             pauses.remove(collection);
+            missing.remove(collection);
             versions.put(collection, read.get(collection));
         });
         obstacles.forEach((collection, obstacle) -> {
             tables.remove(collection);
+            versions.put(collection, read.get(collection));
+            String name = absent.get(collection);
+            if (name != null) {
+                pauses.remove(collection);
+                if (missing.put(collection, name) == null) {
+                    LOG.warn(
+                            "The table {} of the connector {} no longer exists. Its documents stay",
+                            name,
+                            settings.name());
+                }
+                return;
+            }
+            missing.remove(collection);
             pauses.compute(collection, (any, earlier) -> {
                 String error = String.valueOf(obstacle.getMessage());
                 if (earlier == null || !earlier.error().equals(error)) {
@@ -171,9 +255,8 @@ final class FollowedTables implements ChangeStream.Tables {
                 return new Connector.Problem(
                         error, remedy(obstacle), earlier == null ? Instant.now() : earlier.since());
             });
-            versions.put(collection, read.get(collection));
         });
-        view = new View(Map.copyOf(tables), Map.copyOf(pauses), Map.copyOf(versions));
+        view = new View(Map.copyOf(tables), Map.copyOf(pauses), Map.copyOf(missing), Map.copyOf(versions));
     }
 
     private String remedy(Halt obstacle) {

@@ -57,12 +57,19 @@ final class PulledRows implements AutoCloseable {
 
     void add(Table table, RowImage row) {
         tables.put(table.collection(), table);
-        inMemory.put(new Key(table.collection(), row.id()), row);
+        inMemory.merge(new Key(table.collection(), row.id()), row, PulledRows::combined);
         added++;
         memoryBytes += ENTRY_OVERHEAD_BYTES + (row.fields() == null ? 0 : Cbor.length(row.fields()));
         if (CONNECTOR_PULL_MEMORY_BYTES.isExceededBy(memoryBytes)) {
             spill();
         }
+    }
+
+    /** Returns the later version of a row, with the earlier one's values for the columns that it lacks. */
+    private static RowImage combined(RowImage earlier, RowImage later) {
+        Value.Struct old = earlier.fields();
+        Value.Struct fields = later.fields();
+        return old == null || fields == null ? later : new RowImage(later.id(), Values.withAll(old, fields));
     }
 
     /**

@@ -2,6 +2,8 @@ package io.ibid.postgres;
 
 import io.ibid.core.store.image.Outbox;
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.value.Value;
+import io.ibid.postgres.table.Column;
 import io.ibid.postgres.table.RowImage;
 import io.ibid.postgres.table.Table;
 import io.ibid.postgres.wal.ChangeStream;
@@ -9,6 +11,7 @@ import io.ibid.postgres.wal.WalMessage;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -52,6 +55,7 @@ final class Puller implements AutoCloseable {
         session.feed().events(stored.confirmed()); // a restored server must halt before it touches the slot
         try (Connection brief = worker.own(session.connect())) {
             session.ledger().open(brief);
+            stored = followPublication(session, brief, stored);
         }
         if (stored.copy() != null) {
             stored = Reconciler.copy(session, worker, stored);
@@ -72,6 +76,25 @@ final class Puller implements AutoCloseable {
                 worker.onSuccess();
             }
         }
+    }
+
+    /** Plans a new slot if the publication has had an outage. The old one lacks changes, or fails there for ever. */
+    private static Checkpoint followPublication(Session session, Connection sql, Checkpoint stored)
+            throws SQLException, InterruptedException {
+        long publication = session.followed().requirePublication(sql);
+        StoredConfiguration configuration = session.store().configuration();
+        if (configuration.continuesPublication(publication)) {
+            return stored;
+        }
+        session.suspendPush();
+        CopyPlan due = stored.copy();
+        if (due == null) {
+            session.positions().takeOver(sql, stored); // any other loss needs an operator's choice
+            due = CopyPlan.of(CopyPlan.Kind.FIRST, List.of()).withLossless(true);
+        }
+        Checkpoint planned = session.store().writer().commit(stored, stored.withCopy(due.withoutProgress()));
+        configuration.storePublication(publication);
+        return planned;
     }
 
     /** Waits for a transaction, and stores it together with those that have arrived behind it. */
@@ -206,7 +229,8 @@ final class Puller implements AutoCloseable {
             pulled.forEach((table, row) -> {
                 DocumentKey key = documents.keyOf(table, row);
                 if (key != null) {
-                    documents.write(table, key, unconfirmed.replay(head, table, key, row.fields()));
+                    documents.write(
+                            table, key, withoutUnsent(table, row, unconfirmed.replay(head, table, key, row.fields())));
                 }
             });
             documents.changeRowIds(located);
@@ -219,6 +243,19 @@ final class Puller implements AutoCloseable {
         rowIds = new RowIds(session.feed().entries());
         settlement = new Settlement();
         hasOwnPosition = false;
+    }
+
+    /** Leaves out the columns that the row lacks, so that their fields keep their values, whatever patches are pending. */
+    private static Value.@Nullable Struct withoutUnsent(Table table, RowImage row, Value.@Nullable Struct replayed) {
+        Value.Struct sent = row.fields();
+        if (sent == null || replayed == null || sent.equals(replayed)) {
+            return replayed;
+        }
+        Value.Struct wanted = replayed;
+        for (Column column : table.columns()) {
+            wanted = sent.indexOf(column.name()) < 0 ? wanted.with(column.name(), Value.MISSING) : wanted;
+        }
+        return wanted;
     }
 
     @Override

@@ -26,7 +26,7 @@ final class RetryRounds {
      *
      * @param endings how often the operator has ended waits
      */
-    private record Circumstances(long writes, Set<String> paused, long endings) {}
+    private record Circumstances(long writes, Set<String> followed, long endings) {}
 
     private final Session session;
 
@@ -63,9 +63,7 @@ final class RetryRounds {
                 return Long.MAX_VALUE;
             }
             Circumstances now = new Circumstances(
-                    writes,
-                    Set.copyOf(session.pausedCollections()),
-                    session.activity().endings());
+                    writes, session.tables().keySet(), session.activity().endings());
             long nowMs = monotonicMs();
             changedAtMs = now.equals(atStart) ? changedAtMs : nowMs;
             long backoffMs = Math.clamp((nowMs - changedAtMs) / 8, PAUSE_MS_MIN, PAUSE_MS_MAX);

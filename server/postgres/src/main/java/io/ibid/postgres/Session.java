@@ -13,8 +13,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -114,7 +116,7 @@ final class Session {
         return followed.current();
     }
 
-    /** Returns the collections whose writes must wait. {@link #tables} lacks them. */
+    /** Returns the collections whose writes must wait without a limit. {@link #tables} lacks them, as it does the missing ones. */
     Set<String> pausedCollections() {
         return pauses().keySet();
     }
@@ -134,6 +136,18 @@ final class Session {
     synchronized void onStreaming(Checkpoint stored) {
         streamed = stored;
         notifyAll();
+    }
+
+    /** Ends the push's transaction, and keeps it from beginning another until the stream has opened again. */
+    void suspendPush() {
+        synchronized (this) {
+            streamed = null;
+        }
+        push.abortConnections();
+    }
+
+    void restartPull() {
+        pull.abortConnections();
     }
 
     synchronized boolean isStreaming() {
@@ -203,24 +217,31 @@ final class Session {
         Checkpoint stored = store.checkpoint().find();
         long rejections = stored == null ? 0 : stored.rejections();
         Connector.Problem halted = halt;
-        if (halted != null) {
-            return activity.progress(Connector.State.HALTED, halted, rejections);
-        }
-        for (Worker worker : workers) {
-            Connector.Problem problem = worker.problem();
-            if (problem != null) {
-                return activity.progress(Connector.State.FAILING, problem, rejections);
-            }
-        }
+        Connector.Problem failure = workers.stream()
+                .map(Worker::problem)
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null);
         // The rereads come first: a table that pauses gets one before its pause is shown, and keeps it afterwards.
-        Set<String> unread = store.configuration().tables().rereads().keySet();
+        Set<String> unread =
+                new HashSet<>(store.configuration().tables().rereads().keySet());
         Map<String, Connector.Problem> pauses = new TreeMap<>(pauses());
-        boolean isCopying =
-                stored == null || stored.copy() != null || !pauses.keySet().containsAll(unread);
-        if (!isCopying && !pauses.isEmpty()) {
-            return activity.progress(Connector.State.PAUSED, combined(pauses.values()), rejections);
+        Map<String, String> missing = followed.missing();
+        unread.removeAll(pauses.keySet());
+        unread.removeAll(missing.keySet());
+        List<String> names = missing.values().stream().sorted().toList();
+        if (halted != null) {
+            return activity.progress(Connector.State.HALTED, halted, rejections, names);
         }
-        return activity.progress(isCopying ? Connector.State.COPYING : Connector.State.STREAMING, null, rejections);
+        if (failure != null) {
+            return activity.progress(Connector.State.FAILING, failure, rejections, names);
+        }
+        if (stored == null || stored.copy() != null || !unread.isEmpty()) {
+            return activity.progress(Connector.State.COPYING, null, rejections, names);
+        }
+        return pauses.isEmpty()
+                ? activity.progress(Connector.State.STREAMING, null, rejections, names)
+                : activity.progress(Connector.State.PAUSED, combined(pauses.values()), rejections, names);
     }
 
     private static Connector.Problem combined(Collection<Connector.Problem> problems) {

@@ -12,6 +12,7 @@ import java.util.function.UnaryOperator;
 /** A connector's settings in the definition of its feed, with what it has learned about PostgreSQL. Thread-safe. */
 final class StoredConfiguration {
     private static final String HAS_LEDGER = "hasLedger";
+    private static final String PUBLICATION_OID = "publicationOid";
     private static final String RESYNCED_MS = "resyncedMs";
     private static final long RESYNCED_PRECISION_MS = 1_000;
 
@@ -56,6 +57,21 @@ final class StoredConfiguration {
     void storeHasLedger(boolean hasLedger) throws InterruptedException {
         if (hasLedger != hasLedger()) {
             store(HAS_LEDGER, Value.of(hasLedger));
+        }
+    }
+
+    /** Whether the slot has seen only this publication, and only complete. The first one that is asked for is stored. */
+    boolean continuesPublication(long oid) throws InterruptedException {
+        if (!fields().has(PUBLICATION_OID)) {
+            storePublication(oid);
+        }
+        return fields().get(PUBLICATION_OID).equals(Value.of(oid));
+    }
+
+    /** @param oid 0 if the publication is missing or incomplete */
+    void storePublication(long oid) throws InterruptedException {
+        if (!fields().get(PUBLICATION_OID).equals(Value.of(oid))) {
+            store(PUBLICATION_OID, Value.of(oid));
         }
     }
 

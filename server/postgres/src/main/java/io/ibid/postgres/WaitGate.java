@@ -168,6 +168,8 @@ final class WaitGate {
             obstacle = decisions.heldWrites.get(write.sequence()); // a restart has added a second marker
         } else if (isBehind(queues, write, event.commit())) {
             obstacle = WaitingWrite.BEHIND;
+        } else if (isPaused && session.followed().missing().containsKey(collection)) {
+            obstacle = WaitingWrite.MISSING;
         } else {
             obstacle = isPaused ? WaitingWrite.PAUSED : refused.get(sequence);
         }

@@ -113,6 +113,8 @@ final class Worker {
             } else if (!isStopping) {
                 session.halt(halt);
             }
+        } catch (PublicationOutage outage) {
+            report(String.valueOf(outage.getMessage()), outage.remedy(), null);
         } catch (IbidException e) {
             report(String.valueOf(e.getMessage()), "Remove that cause.", null);
         } catch (RuntimeException | Error e) { // a dead thread would look like a healthy connector
@@ -137,8 +139,8 @@ final class Worker {
         }
     }
 
-    /** Aborting a connection ends a blocked read, which an interrupt does not. */
-    private void abortConnections() {
+    /** Aborting a connection ends a blocked read, which an interrupt does not. The task then starts again. */
+    void abortConnections() {
         for (Connection connection = connections.poll(); connection != null; connection = connections.poll()) {
             try {
                 connection.abort(Runnable::run);

@@ -32,6 +32,10 @@ class MigrationTest extends ConnectorFixture {
         waiting().untilValue(() -> sql(query), List.of(expected)::equals);
     }
 
+    private void awaitMissing(String table) {
+        waiting().untilValue(() -> progress().missingTables(), List.of("\"public\".\"" + table + "\"")::equals);
+    }
+
     private void setUp(String... tables) throws SQLException {
         sql(SetupSql.of("shop", LocalPostgres.USER, List.of(tables), List.of()));
     }
@@ -133,17 +137,121 @@ class MigrationTest extends ConnectorFixture {
     void a_table_that_cannot_be_followed_pauses_alone_and_resumes() throws Exception {
         sql(TABLES);
         connect("t", "other");
-        sql("ALTER TABLE t RENAME TO away; UPDATE away SET n = 0");
+        sql("ALTER PUBLICATION ibid_shop DROP TABLE t; UPDATE t SET n = 0");
         awaitState(Connector.State.PAUSED);
-        assertThat(progress().problem().error()).contains("\"t\" does not exist");
+        assertThat(progress().problem().error()).contains("lacks the table");
         dql("UPDATE t SET note = 'waited' WHERE _id = 1");
         dql("INSERT INTO other DOCUMENTS ({'_id': 1})");
         awaitRows("SELECT id FROM other", "1");
 
-        sql("ALTER TABLE away RENAME TO t");
+        assertThat(progress().state()).isEqualTo(Connector.State.PAUSED);
+        sql("ALTER PUBLICATION ibid_shop ADD TABLE t");
         awaitRows("SELECT note FROM t WHERE id = 1", "waited");
         awaitDocuments("SELECT sum(n) AS n FROM t", "{'n':0}");
         awaitState(Connector.State.STREAMING);
+    }
+
+    @Test
+    void a_table_that_is_gone_needs_no_operator_and_its_replacement_is_followed() throws Exception {
+        sql(TABLES);
+        connect("t", "other");
+        sql("CREATE TABLE copy AS TABLE t; DROP TABLE t");
+        awaitMissing("t");
+        assertThat(progress().state()).isEqualTo(Connector.State.STREAMING);
+        dql("UPDATE t SET note = 'waited' WHERE _id = 1");
+        awaitDocuments("SELECT state, sqlState FROM connector_rejections", "{'state':'waiting','sqlState':'IB006'}");
+        assertThat(dql("SELECT * FROM t")).hasSize(2);
+
+        sql("ALTER TABLE copy RENAME TO t");
+        awaitState(Connector.State.PAUSED);
+        sql("UPDATE t SET n = 0"); // PostgreSQL would reject this if the table were published without a key
+        sql("ALTER TABLE t ADD PRIMARY KEY (id)");
+        awaitRows("SELECT note FROM t WHERE id = 1", "waited");
+        awaitDocuments("SELECT sum(n) AS n FROM t", "{'n':0}");
+        awaitState(Connector.State.STREAMING);
+        assertThat(progress().missingTables()).isEmpty();
+    }
+
+    @Test
+    @Tag("long")
+    void the_writes_to_a_table_that_stays_away_are_rejected_with_their_values() throws Exception {
+        sql(TABLES);
+        connect("t");
+        update("{'waitSeconds':1}");
+        sql("ALTER TABLE t RENAME TO away");
+        awaitMissing("t");
+        dql("UPDATE t SET note = 'first' WHERE _id = 1");
+        dql("UPDATE t SET n = 9 WHERE _id = 1");
+
+        awaitDocuments(
+                "SELECT sqlState, `values` FROM connector_rejections WHERE state = 'rejected' ORDER BY _id.sequence",
+                "{'sqlState':'IB006','values':{'note':'first'}}",
+                "{'sqlState':'IB006','values':{'n':9}}");
+        assertThat(progress().state()).isEqualTo(Connector.State.STREAMING);
+    }
+
+    @Test
+    @Tag("long")
+    void a_replacement_is_not_published_with_a_column_that_the_publication_had_left_out() throws Exception {
+        sql(TABLES);
+        setUp("other");
+        sql("CREATE TABLE users (id int PRIMARY KEY, password text); ALTER PUBLICATION ibid_shop ADD TABLE users (id)");
+        connect("users", "other");
+        sql("DROP TABLE users, other; CREATE TABLE users (id int PRIMARY KEY, password text)");
+        awaitState(Connector.State.PAUSED);
+        sql("CREATE TABLE other (id int PRIMARY KEY); INSERT INTO other VALUES (1)");
+
+        awaitDocuments("SELECT * FROM other", "{'_id':1}");
+        assertThat(sql("SELECT pubname FROM pg_publication_tables WHERE tablename = 'users'"))
+                .isEmpty();
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            DROP PUBLICATION ibid_shop                             | true
+            DROP PUBLICATION ibid_shop                             | false
+            ALTER PUBLICATION ibid_shop SET (publish = 'insert')   | true
+            """)
+    void the_setup_ends_an_outage_of_the_publication(String outage, boolean isRunning) throws Exception {
+        sql(TABLES);
+        connect("t");
+        if (!isRunning) {
+            connectors.close();
+        }
+        sql(outage);
+        sql("UPDATE t SET n = 1");
+        if (isRunning) {
+            awaitState(Connector.State.FAILING);
+            assertThat(progress().problem().remedy()).contains("ibid connectors setup shop");
+        }
+        dql("UPDATE t SET note = 'waited' WHERE _id = 1");
+        setUp("t");
+        if (!isRunning) {
+            restart();
+        }
+
+        awaitRows("SELECT note FROM t WHERE id = 1", "waited");
+        awaitDocuments("SELECT sum(n) AS n FROM t", "{'n':2}");
+        awaitState(Connector.State.STREAMING);
+        assertThat(progress().rejections()).isZero();
+    }
+
+    @Test
+    void a_large_value_stays_if_it_is_gone_before_the_pull_reads_it() throws Exception {
+        sql("""
+                CREATE TABLE t (id int PRIMARY KEY, n int, body text); ALTER TABLE t ALTER body SET STORAGE EXTERNAL;
+                INSERT INTO t VALUES (1, 1, repeat('x', 9000)), (2, 1, repeat('x', 9000))""");
+        connect("t");
+        connectors.close();
+        sql("UPDATE t SET body = repeat('y', 8000) WHERE id = 2; UPDATE t SET n = 2");
+        sql("ALTER TABLE t DROP body");
+        restart();
+
+        awaitDocuments(
+                "SELECT n, char_length(body) AS size FROM t ORDER BY _id",
+                "{'n':2,'size':9000}",
+                "{'n':2,'size':8000}");
     }
 
     @Test
@@ -190,7 +298,7 @@ class MigrationTest extends ConnectorFixture {
         sql(TABLES + STOCK + "INSERT INTO stock VALUES (1, 10); INSERT INTO other VALUES (1)");
         connect("t", "other");
         sql("DROP TABLE other");
-        awaitState(Connector.State.PAUSED);
+        awaitMissing("other");
         dql("INSERT INTO other DOCUMENTS ({'_id': 2})");
         dql("INSERT INTO stock DOCUMENTS ({'_id': 2, 'shelf': 1})");
         setUp("t", "stock");

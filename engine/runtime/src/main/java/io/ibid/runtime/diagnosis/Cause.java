@@ -70,6 +70,7 @@ public enum Cause {
     CONNECTOR_HALTED("Run ibid connectors show for the cause, and then ibid connectors resync."),
     CONNECTOR_FAILING("Run ibid connectors show for the cause."),
     CONNECTOR_BEHIND("Look for locks and large transactions in PostgreSQL."),
+    TABLE_MISSING("If a table is gone for good, remove it with ibid connectors update."),
     WRITES_WAITING("Run ibid connectors show for the cause and its remedy."),
     WAL_RETAINED("Let the connector catch up, resync it, or delete it."),
     OBJECT_STORE(

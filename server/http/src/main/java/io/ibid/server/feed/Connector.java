@@ -2,6 +2,7 @@ package io.ibid.server.feed;
 
 import io.ibid.server.http.Fields;
 import java.time.Instant;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,6 +53,7 @@ public interface Connector {
      *
      * @param retainedWalBytes the log that PostgreSQL keeps for the connector, or -1 if that is unknown
      * @param pullLagSeconds how long after its commit the newest transaction of PostgreSQL was stored here
+     * @param missingTables the tables that no longer exist. They leave the state as it is, since a migration may drop one
      */
     record Progress(
             State state,
@@ -61,7 +63,8 @@ public interface Connector {
             long copiedRows,
             long pulledRows,
             long pushedEvents,
-            long rejections) {}
+            long rejections,
+            List<String> missingTables) {}
 
     /** Stores that the first copy is due. Called once, after the feed's creation. */
     void requestFirstCopy() throws InterruptedException;

@@ -63,6 +63,16 @@ final class ConnectorDiagnosis {
         } else if (progress.state() == Connector.State.STREAMING && lagSeconds >= LAG_SECONDS_MAX) {
             findings.add(finding(Cause.CONNECTOR_BEHIND, connector, subject + " is " + lagSeconds + " s behind."));
         }
+        if (!progress.missingTables().isEmpty()) {
+            findings.add(new Finding(
+                    Cause.TABLE_MISSING,
+                    subject + " has tables that no longer exist. Their documents stay, and writes to them are listed.",
+                    null,
+                    connector.name(),
+                    null,
+                    null,
+                    showsErrors ? String.join(", ", progress.missingTables()) : null));
+        }
         Connector.Problem refusal = connector.waiting().problem();
         if (refusal != null) {
             findings.add(new Finding(

@@ -139,6 +139,11 @@ public final class ConnectorsHandler {
                 .put("error", problem == null ? Value.NULL : Value.of(problem.error()))
                 .put("remedy", problem == null ? Value.NULL : Value.of(problem.remedy()))
                 .put("failingSince", problem == null ? Value.NULL : time(problem.since()))
+                .put(
+                        "missingTables",
+                        new Value.Array(progress.missingTables().stream()
+                                .<Value>map(Value::of)
+                                .toList()))
                 .put("pendingEvents", Value.of(connector.pendingEvents()))
                 .put("pendingBytes", Value.of(connector.pendingBytes()))
                 .put("waitingWrites", Value.of(waiting.writes()))

@@ -1788,6 +1788,7 @@ components:
         waitingWrites: {<<: *int64, description: 'Writes that are set aside until they can pass. They do not count as pending.'}
         waitingBytes: *int64
         waitingSince: {<<: *time, nullable: true}
+        missingTables: {type: array, items: {type: string}, description: The tables that no longer exist. The others stream.}
         waitingCause: {type: string, nullable: true, description: Why PostgreSQL refuses the oldest one that it refuses.}
         waitingRemedy: {type: string, nullable: true}
         pullLagSeconds: {type: number, description: How long after its commit the newest transaction of PostgreSQL was stored.}

@@ -19,7 +19,7 @@ final class ConnectorDiagnosisTest {
         Connector.Problem problem = state == FAILING || state == HALTED
                 ? new Connector.Problem("db.internal refuses", "Ask db.internal.", Instant.EPOCH)
                 : null;
-        Connector.Progress progress = new Connector.Progress(state, problem, walBytes, pullLag, 0, 0, 0, 0);
+        Connector.Progress progress = new Connector.Progress(state, problem, walBytes, pullLag, 0, 0, 0, 0, List.of());
         return new ConnectorStatus(
                 "shop", Instant.EPOCH, Value.Struct.EMPTY, progress, UnappliedWrites.Waiting.NONE, 3, 300, pushLag);
     }
@@ -49,9 +49,20 @@ final class ConnectorDiagnosisTest {
     }
 
     @Test
+    void a_missing_table_is_named() {
+        Connector.Progress progress = new Connector.Progress(STREAMING, null, 0, 0, 0, 0, 0, 0, List.of("teams"));
+        ConnectorStatus status = new ConnectorStatus(
+                "shop", Instant.EPOCH, Value.Struct.EMPTY, progress, UnappliedWrites.Waiting.NONE, 0, 0, 0);
+
+        assertThat(causes(status)).containsExactly("table_missing");
+        assertThat(Json.write(ConnectorDiagnosis.of(List.of(status), true).getFirst()))
+                .contains("teams");
+    }
+
+    @Test
     void a_copy_that_waits_for_a_transaction_names_it() {
         Connector.Problem obstacle = new Connector.Problem("the process 42", "End it.", Instant.EPOCH);
-        Connector.Progress progress = new Connector.Progress(COPYING, obstacle, 0, 0, 0, 0, 0, 0);
+        Connector.Progress progress = new Connector.Progress(COPYING, obstacle, 0, 0, 0, 0, 0, 0, List.of());
         ConnectorStatus waiting = new ConnectorStatus(
                 "shop", Instant.EPOCH, Value.Struct.EMPTY, progress, UnappliedWrites.Waiting.NONE, 0, 0, 0);
 

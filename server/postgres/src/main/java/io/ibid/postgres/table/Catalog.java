@@ -16,8 +16,11 @@ public final class Catalog {
     private static final String PUBLICATION = """
             SELECT pubinsert AND pubupdate AND pubdelete AND pubtruncate AND pubviaroot
               AND (SELECT count(*) FROM pg_catalog.pg_publication_tables t WHERE t.pubname = p.pubname
-                   AND schemaname = 'ibid' AND tablename IN ('positions', 'rejections')) = 2
+                   AND schemaname = 'ibid' AND tablename IN ('positions', 'rejections')) = 2, oid
             FROM pg_catalog.pg_publication p WHERE pubname = ?""";
+
+    private static final String RELATION =
+            "SELECT FROM pg_class JOIN pg_namespace n ON n.oid = relnamespace WHERE nspname = ? AND relname = ?";
 
     private static final String REFERENCED =
             "SELECT confrelid FROM pg_catalog.pg_constraint WHERE contype = 'f' AND conrelid = ?::oid ORDER BY 1";
@@ -147,13 +150,24 @@ public final class Catalog {
         return !Sql.exists(connection, "SELECT FROM " + table.source() + " LIMIT 1");
     }
 
-    public static void requirePublication(Connection connection, ConnectorSettings settings) throws SQLException {
-        List<Boolean> isComplete = Sql.query(connection, PUBLICATION, row -> row.getBoolean(1), settings.publication());
-        if (!isComplete.contains(true)) {
+    public static boolean exists(Connection connection, TableName name) throws SQLException {
+        return Sql.exists(connection, RELATION, name.schema(), name.table());
+    }
+
+    static void requirePublication(Connection connection, ConnectorSettings settings) throws SQLException {
+        publicationOid(connection, settings);
+    }
+
+    /** @throws Halt if the publication is missing or incomplete */
+    public static long publicationOid(Connection connection, ConnectorSettings settings) throws SQLException {
+        List<Long> oids = Sql.query(
+                connection, PUBLICATION, row -> row.getBoolean(1) ? row.getLong(2) : 0, settings.publication());
+        if (oids.isEmpty() || oids.getFirst() == 0) {
             throw new Halt(
                     "the publication " + settings.publication()
-                            + (isComplete.isEmpty() ? " does not exist" : " omits changes that the connector needs"),
+                            + (oids.isEmpty() ? " does not exist" : " omits changes that the connector needs"),
                     "run the SQL that `ibid connectors setup " + settings.name() + "` prints");
         }
+        return oids.getFirst();
     }
 }

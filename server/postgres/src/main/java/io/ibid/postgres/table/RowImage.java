@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
  * The state of one row, in a document's values.
  *
  * @param id the primary key, which may be too long for a document
- * @param fields every column outside the key; null if there is no such row
+ * @param fields every column outside the key, except a large value that the stream has not sent and that can no longer
+ *     be read; null if there is no such row
  * @param locator the row's values of its table's {@link Table#locator}; null if the table has none
  */
 public record RowImage(

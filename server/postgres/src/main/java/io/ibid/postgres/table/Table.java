@@ -3,6 +3,7 @@ package io.ibid.postgres.table;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -356,6 +357,23 @@ public final class Table {
         Value id = id(row);
         return new RowImage(
                 id, isSelected(id, row) ? convert(row, false) : null, locator.isEmpty() ? null : locatorOf(row));
+    }
+
+    /** Like {@link #image}, but leaves out the values at these places. Returns null if the filter needs one of them. */
+    public @Nullable RowImage imageWithout(List<@Nullable String> row, BitSet unknown) {
+        if (unknown.isEmpty()) {
+            return image(row);
+        }
+        List<Column> lacking = unknown.stream().mapToObj(all::get).toList();
+        if (lacking.stream().anyMatch(this::isFilteredBy)) {
+            return null;
+        }
+        RowImage image = image(row);
+        Value.Struct fields = image.fields();
+        for (int i = 0; fields != null && i < lacking.size(); i++) {
+            fields = fields.with(lacking.get(i).name(), Value.MISSING);
+        }
+        return new RowImage(image.id(), fields, image.locator());
     }
 
     private boolean isSelected(Value id, List<@Nullable String> row) {

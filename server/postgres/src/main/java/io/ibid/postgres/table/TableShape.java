@@ -142,6 +142,16 @@ public final class TableShape {
         return table;
     }
 
+    /** Whether the table has taken the place of another, and syncs no column that was left out of that one. */
+    boolean isFaithfulReplacement() {
+        return before.has("oid")
+                && !before.get("oid").equals(Value.of(table.oid()))
+                && table.columns().stream()
+                        .map(Column::name)
+                        .noneMatch(name -> stored("names").indexOf(name) >= 0
+                                && stored("columns").indexOf(name) < 0);
+    }
+
     private Value.Struct stored(String part) {
         return before.get(part) instanceof Value.Struct members ? members : Value.Struct.EMPTY;
     }

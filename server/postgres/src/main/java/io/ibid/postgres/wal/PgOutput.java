@@ -65,6 +65,9 @@ final class PgOutput implements AutoCloseable {
     private record Mapping(
             Map<String, Table> tables, @Nullable Table table, WalMessage.@Nullable Gap gap) {}
 
+    /** @param unknown the places of the unchanged large values that the table no longer has */
+    private record Tuple(List<@Nullable String> values, BitSet unknown) {}
+
     private final ChangeStream.Tables tables;
     private final Connection sql;
     private final Map<Long, Mapping> mappings = new HashMap<>();
@@ -172,22 +175,23 @@ final class PgOutput implements AutoCloseable {
         }
         List<@Nullable String> old = null;
         if (in.get() != 'N') {
-            old = tuple(in, table, null);
+            old = tuple(in, table, null).values;
             if (kind == 'D') {
                 replace(Objects.requireNonNull(table), old, null, out);
                 return;
             }
             in.get(); // the mark of the new tuple
         }
-        List<@Nullable String> row = tuple(in, table, old);
+        Tuple tuple = tuple(in, table, old);
+        List<@Nullable String> row = tuple.values;
         if (table == null) {
             out.add(isPosition ? position(relation, row) : rejected(relation, row));
             return;
         }
-        RowImage image = table.hasId(row) ? table.image(row) : null;
+        RowImage image = table.hasId(row) ? table.imageWithout(row, tuple.unknown) : null;
         if (old != null || (kind == 'U' && !table.locator().isEmpty())) {
             // An update has no old tuple if it leaves the replica identity alone.
-            replace(table, old == null ? row : old, image == null ? null : image.id(), out);
+            replace(table, old == null ? row : old, table.hasId(row) ? table.id(row) : null, out);
         }
         if (image != null) {
             out.add(new WalMessage.Row(table, image));
@@ -220,7 +224,7 @@ final class PgOutput implements AutoCloseable {
     }
 
     /** An update omits a large (TOAST) value that it has not changed, so that comes from the old tuple or the table. */
-    private List<@Nullable String> tuple(ByteBuffer in, @Nullable Table table, @Nullable List<@Nullable String> old)
+    private Tuple tuple(ByteBuffer in, @Nullable Table table, @Nullable List<@Nullable String> old)
             throws SQLException {
         int count = in.getShort();
         List<@Nullable String> values = new ArrayList<>(count);
@@ -239,8 +243,9 @@ final class PgOutput implements AutoCloseable {
         }
         for (int i = unsent.nextSetBit(0); i >= 0; i = unsent.nextSetBit(i + 1)) {
             values.set(i, unsentValues.read(Objects.requireNonNull(table), values, i, xid));
+            unsent.set(i, values.get(i) == null);
         }
-        return values;
+        return new Tuple(values, unsent);
     }
 
     private void truncate(ByteBuffer in, Queue<WalMessage> out) throws SQLException {

@@ -29,7 +29,7 @@ final class UnsentValues implements AutoCloseable {
         this.settings = settings;
     }
 
-    /** Returns the value at a place of the row, or null if the row or the column is gone, as the stream will show. */
+    /** Returns the value at a place of the row, or null if the value, its row or its column is gone by now. */
     @Nullable
     String read(Table table, List<@Nullable String> row, int place, long xid) throws SQLException {
         if (!table.reads(place) || !table.hasId(row)) {

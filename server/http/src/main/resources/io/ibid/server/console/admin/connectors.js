@@ -63,6 +63,14 @@ function Problem({ connector: { state, error, remedy, failingSince } }) {
   `;
 }
 
+function Missing({ tables }) {
+  return html`
+    <${Notice} tone="warning" title="${plural(tables.length, 'table')} missing">
+      <p>PostgreSQL no longer has ${tables.join(', ')}. The documents stay, and writes to them are listed as rejections.</p>
+    <//>
+  `;
+}
+
 function Waiting({ connector, onChanged }) {
   const { waitingWrites, waitingSince, waitingCause, waitingRemedy } = connector;
   async function giveUp() {
@@ -178,6 +186,7 @@ function Connector({ connector, onChanged }) {
     <${Card} title=${name} description=${connector.postgres} actions=${actions}>
       <div class="stack">
         ${connector.error && html`<${Problem} connector=${connector} />`}
+        ${connector.missingTables?.length > 0 && html`<${Missing} tables=${connector.missingTables} />`}
         ${Number(connector.waitingWrites) > 0 && html`<${Waiting} connector=${connector} onChanged=${onChanged} />`}
         <${Figures} connector=${connector} />
         <${Properties} entries=${settings} />
