@@ -153,6 +153,8 @@ final class Confirmation {
                 if (outcome != null) {
                     settlement.reject(
                             rejectionOf(write == null ? sequence : write.sequence(), table, event, outcome.refusal()));
+                } else if (event.origin() == ConnectorEvent.Origin.LOSS) {
+                    settlement.mayStandFor(event);
                 }
                 if (outcome != null
                         && table != null

@@ -34,7 +34,10 @@ record ConnectorEntries(int feed) {
         LOCATOR_BY_ID,
 
         /** A {@link StoredCollision}, by its document. */
-        COLLISION
+        COLLISION,
+
+        /** The {@link UndoneFields} of a document, by its collection and its id. */
+        UNDONE
     }
 
     ByteWriter key(Kind kind) {

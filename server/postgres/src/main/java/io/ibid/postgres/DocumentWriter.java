@@ -1,6 +1,7 @@
 package io.ibid.postgres;
 
 import io.ibid.core.crdt.Actor;
+import io.ibid.core.crdt.Dot;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.data.Modification;
@@ -29,6 +30,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -109,13 +111,42 @@ final class DocumentWriter {
         return attempt(() -> {
             Row present = wanted == null ? null : find(key);
             if (wanted == null) {
-                transaction.delete(key.collection(), key.id());
+                delete(key);
             } else if (present == null) {
                 insert(table, key, wanted);
             } else {
                 update(key, new Difference(table, present, wanted));
             }
         });
+    }
+
+    private void delete(DocumentKey key) {
+        transaction.delete(key.collection(), key.id());
+        UndoneFields undone = new UndoneFields(keys, head, key);
+        if (!undone.isEmpty()) {
+            transaction.put(undone.toRemoval());
+        }
+    }
+
+    /**
+     * Notes that this transaction's write of a document stands for earlier ones; see {@link UndoneFields}.
+     *
+     * @param events the document's rejected updates and deletions, and its losses, in their order
+     */
+    void noteUndone(DocumentKey key, List<ConnectorEvent> events) {
+        Dot written = transaction.dotOf(key);
+        if (written == null || transaction.source().find(key.collection(), key.id(), Typing.FLEXIBLE) == null) {
+            return;
+        }
+        UndoneFields undone = new UndoneFields(keys, head, key);
+        events.stream()
+                .flatMap(event -> Stream.ofNullable(
+                        event.origin() == ConnectorEvent.Origin.LOSS ? undone.correctionIn(event, head) : event))
+                .toList()
+                .forEach(event -> undone.add(event, written));
+        if (!undone.isEmpty()) {
+            transaction.put(undone.toSidePut());
+        }
     }
 
     /** Removes those of these fields that a document has. */

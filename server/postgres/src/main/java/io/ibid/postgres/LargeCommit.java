@@ -316,8 +316,8 @@ final class LargeCommit {
             }
         }
         long resyncedMs = session.store().configuration().resyncedMs();
-        PushBatch.Context context =
-                new PushBatch.Context(tables, resyncedMs, gate.waiting(tables), moves.values(), blockedDevices);
+        PushBatch.Context context = new PushBatch.Context(
+                tables, resyncedMs, session.feed()::correctionIn, gate.waiting(tables), moves.values(), blockedDevices);
         Map<PendingChange, Refusal> refused =
                 new PushBatch(sql, collisions.mark(sql, changes, end), context).apply(null);
         refused.replaceAll((change, refusal) -> {

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +33,7 @@ final class PushBatch {
      *
      * @param tables by collection
      * @param resyncedMs see {@link StoredConfiguration#resyncedMs}
+     * @param corrections see {@link ConnectorFeed#correctionIn}
      * @param waiting the writes that wait, and are not in the batch
      * @param moving the documents whose move to another parent is in another part of the commit, and not applied
      * @param blockedDevices those with a log entry that an earlier part of the commit could not apply yet
@@ -39,6 +41,7 @@ final class PushBatch {
     record Context(
             Map<String, Table> tables,
             long resyncedMs,
+            UnaryOperator<ConnectorEvent> corrections,
             Iterable<RowChange> waiting,
             Collection<DocumentKey> moving,
             Set<Actor> blockedDevices) {}
@@ -59,7 +62,8 @@ final class PushBatch {
         this.attempts = new Attempts(sql, constraints);
         Map<List<Column>, String> upserts = new HashMap<>();
         PendingChange commitStart = null;
-        for (PendingChange change : changes) {
+        for (PendingChange given : changes) {
+            PendingChange change = given.change().isLoss() ? correctionIn(given) : given;
             commitStart = commitStart == null || commitStart.commit() != change.commit() ? change : commitStart;
             if (change.change().concernsRow() && admits(change)) {
                 Step step = new Step(change, commitStart.sequence(), upserts);
@@ -69,6 +73,16 @@ final class PushBatch {
             }
         }
         steps.sort(Step.IN_ORDER);
+    }
+
+    /** A loss that precedes a resync stays one, so that all its values are listed. */
+    private PendingChange correctionIn(PendingChange loss) {
+        RowChange change = loss.change();
+        return precedesResync(change.event())
+                ? loss
+                : new PendingChange(
+                        loss.sequence(),
+                        new RowChange(change.table(), context.corrections().apply(change.event())));
     }
 
     private boolean admits(PendingChange pending) {

@@ -180,7 +180,10 @@ final class Pusher {
         Map<String, Table> tables = session.tables();
         long resyncedMs = session.store().configuration().resyncedMs();
         PushBatch batch = new PushBatch(
-                sql, attempted, new PushBatch.Context(tables, resyncedMs, gate.waiting(tables), List.of(), Set.of()));
+                sql,
+                attempted,
+                new PushBatch.Context(
+                        tables, resyncedMs, feed::correctionIn, gate.waiting(tables), List.of(), Set.of()));
         sql.setAutoCommit(false);
         long end = from.confirmed().sequence() + events.size();
         if (session.positions().advance(sql, from, end)) {

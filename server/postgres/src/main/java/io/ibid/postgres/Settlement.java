@@ -37,8 +37,19 @@ final class Settlement {
         collisions.add(insert);
     }
 
+    /** By document, the events for which the pull's write may stand; see {@link UndoneFields}. */
+    private final Map<DocumentKey, List<ConnectorEvent>> undone = new HashMap<>();
+
     void reject(Rejection rejection) {
         rejections.add(rejection);
+        ConnectorEvent write = rejection.write();
+        if (write != null && write.before() != null) {
+            mayStandFor(write);
+        }
+    }
+
+    void mayStandFor(ConnectorEvent event) {
+        undone.computeIfAbsent(event.key(), any -> new ArrayList<>()).add(event);
     }
 
     /**
@@ -94,6 +105,7 @@ final class Settlement {
         if (changesWaits()) {
             documents.changeWaits(stored.values(), removed.values());
         }
+        undone.forEach(documents::noteUndone);
         outdated.forEach(documents::unlist);
         listed.values().forEach(documents::list);
         rejections.forEach(documents::list);

@@ -126,6 +126,9 @@ final class Verdicts {
         Map<PendingChange, Refusal> refusals = new LinkedHashMap<>();
         for (List<Step> steps : byEvent(failures.keySet())) {
             Step first = steps.getFirst();
+            if (isOvertakenByDeletion(first)) {
+                continue;
+            }
             Refusal refusal = steps.stream()
                     .filter(step -> !first.isInsert() || step.isInsert())
                     .map(step -> Objects.requireNonNull(ofSteps.get(step)))
@@ -136,6 +139,14 @@ final class Verdicts {
                     first.whole(), appliedOfEvent(first).isEmpty() ? refusal : refusal.ofPart(Step.describe(steps)));
         }
         return refusals;
+    }
+
+    /** Whether an update has found no row, which a later write deletes anyway. Nothing of it is then undone. */
+    private boolean isOvertakenByDeletion(Step step) {
+        return failureOf(step).refusal().equals(Refusal.NO_ROW)
+                && !step.isInsert()
+                && appliedOf(step.key()).stream()
+                        .anyMatch(later -> later.isDeletion() && later.sequence() > step.sequence());
     }
 
     /** Groups steps by their event, each group in the order of writing. */

@@ -79,6 +79,10 @@ abstract class BacklogFixture extends ConnectorFixture {
         Wait.until(() -> dql("SELECT * FROM syncs").size() == syncs);
     }
 
+    void disconnect() {
+        device.sync().stop();
+    }
+
     /** Brings the device online until PostgreSQL has judged its writes, and it has the result. */
     void sync() {
         deliver();

@@ -4,6 +4,7 @@ import static io.ibid.postgres.ConnectorThreshold.CONNECTOR_PUSH_BYTES;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.threshold.Tuning;
+import io.ibid.server.feed.Connectors;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -22,6 +23,37 @@ class BacklogTest extends BacklogFixture {
             CREATE TABLE lists (id int PRIMARY KEY, name text NOT NULL UNIQUE CHECK (name <> 'bad'));
             CREATE TABLE items (id int PRIMARY KEY, list int REFERENCES lists ON DELETE %s, n int CHECK (n > 0));
             INSERT INTO lists VALUES (1, 'todo'); INSERT INTO items VALUES (1, 1, 1), (2, 1, 1)""";
+
+    @Test
+    void an_offline_correction_beats_the_undo_of_its_rejected_write_but_no_later_write_of_the_backend()
+            throws Exception {
+        sql("""
+                CREATE TABLE t (id int PRIMARY KEY, price int CHECK (price > 0));
+                INSERT INTO t VALUES (1, 5), (2, 5), (3, 5), (4, NULL)""");
+        connectTables("{'t':{}}");
+        pushAfterNextWrite("UPDATE t SET price = -1", "UPDATE t SET price = CASE WHEN _id = 3 THEN -2 ELSE 6 END");
+        sql("UPDATE t SET price = 9 WHERE id = 2");
+        awaitDocuments("SELECT price FROM t WHERE _id = 2", "{'price':9}");
+
+        // The correction's own echo must not beat the next one either.
+        pushAfterNextWrite("UPDATE t SET tick = 1", "UPDATE t SET price = 7 WHERE _id = 1");
+        assertThat(rows("t")).containsExactly("(1,6)", "(2,9)", "(3,5)", "(4,6)");
+        sync();
+
+        assertThat(rows("t")).containsExactly("(1,7)", "(2,9)", "(3,5)", "(4,6)");
+        awaitDocuments("SELECT _id.id AS id FROM connector_rejections WHERE `values`.price = -2", "{'id':3}");
+    }
+
+    /** The server gets the first write, and pushes it only after the device has made the second one offline. */
+    private void pushAfterNextWrite(String delivered, String next) {
+        connectors.close();
+        offline(delivered);
+        deliver();
+        disconnect();
+        offline(next);
+        connectors = new Connectors(database, () -> allowed);
+        awaitConfirmation();
+    }
 
     @ParameterizedTest
     @ValueSource(ints = {1, 1 << 20})

@@ -178,7 +178,7 @@ final class WriteOracle {
             boolean isBlameless = writesTo(write.row())
                     .filter(other -> other.column() == column && other.value().equals(write.value()))
                     .allMatch(this::isValid);
-            return isBlameless && !isAbandoned(write) ? "is valid, but was rejected" : null;
+            return isBlameless && !isAbandoned(write) && !isStale(write, outcome) ? "is valid, but was rejected" : null;
         }
         if (hasLaterWrite(write)) {
             return null;
@@ -191,6 +191,20 @@ final class WriteOracle {
             return isValid(write) && isOwned(write.row()) ? "has lost its row, which nobody has deleted" : null;
         }
         return row.get(column.name()).equals(write.value()) ? null : "was overwritten by an earlier write";
+    }
+
+    /** After a migration, a write is also rejected if it would overwrite an unseen value of another device. */
+    private boolean isStale(Write write, Outcome outcome) {
+        return !isOwned(write.row())
+                && writesTo(write.row())
+                        .anyMatch(other -> other.step() != write.step() && other.column() == write.column())
+                && isListed(
+                        write,
+                        outcome,
+                        rejection -> rejection.get("message").equals(Value.of(StaleWrites.STALE.message()))
+                                && write.column()
+                                        .valuesIn(rejection.get("values"))
+                                        .contains(write.value()));
     }
 
     /** Whether the device has deleted the row after an invalid write, which is then listed without being divided. */

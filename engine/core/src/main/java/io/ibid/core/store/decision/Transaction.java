@@ -528,6 +528,12 @@ public final class Transaction implements Target {
         return hlc;
     }
 
+    /** Returns the dot under which this transaction has written a document, or null if it has not. */
+    public @Nullable Dot dotOf(DocumentKey key) {
+        Pending pending = pendings.get(key);
+        return pending == null || !pending.isChanged() ? null : pending.dot();
+    }
+
     /** Returns the actor of the event that was begun last. Before the first, it is the actor for a new document. */
     public Actor lastActor() {
         return lastEvent == null ? actorFor(epochAuthor, VersionVector.EMPTY) : lastEvent.actor();
