@@ -116,11 +116,13 @@ final class Pusher {
             if (!SqlErrors.isContention(e)) {
                 throw e;
             }
-            // The lock is not one of a write, which would wait alone, but such as that of the connector's position.
+            // The lock is not one of a write, which would wait alone, but that of a table or of the connector's
+            // position.
             if (!sql.getAutoCommit()) {
                 sql.rollback();
                 sql.setAutoCommit(true);
             }
+            current.onLockedTables(LockedTables.find(sql, session.tables().values()));
             if (CONNECTOR_PATIENCE_MS.isExceededBy(millisSince(progressAtNs))) {
                 worker.onStall(e);
             }

@@ -77,6 +77,9 @@ final class WaitGate {
     /** The documents that are attempted as one write from a refused event on, since a later one may correct it. */
     private final Map<DocumentKey, Positions.Outcome> combining = new HashMap<>();
 
+    /** The collections whose tables have kept an earlier attempt from even reading them. */
+    private final Set<String> lockedCollections = new HashSet<>();
+
     private Decisions decisions = new Decisions(new WaitingWrites.Totals(0, 0));
 
     WaitGate(Session session, Checkpoint from) {
@@ -96,6 +99,11 @@ final class WaitGate {
     /** Returns how many events of the transaction are not attempted. */
     int heldEvents() {
         return decisions.held.size();
+    }
+
+    /** Lets the events of these collections wait, without another attempt. */
+    void onLockedTables(Set<String> collections) {
+        lockedCollections.addAll(collections);
     }
 
     boolean wasLocked(long sequence) {
@@ -156,6 +164,9 @@ final class WaitGate {
             boolean isLast,
             Map<String, Table> tables) {
         String collection = event.key().collection();
+        if (lockedCollections.contains(collection)) {
+            refused.putIfAbsent(sequence, LockedTables.REFUSAL);
+        }
         boolean isPaused = session.pausedCollections().contains(collection) || !tables.containsKey(collection);
         if (!isPaused && !decisions.hasStoredWrites && decisions.held.isEmpty() && !refused.containsKey(sequence)) {
             return;

@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.Value;
 import io.ibid.server.feed.Connector;
+import java.sql.Connection;
+import java.sql.Statement;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -39,6 +42,24 @@ class FailingWriteTest extends ConnectorFixture {
         assertThat(dql("SELECT remedy FROM connector_rejections WHERE _id.id = 2"))
                 .map(Value::toString)
                 .allMatch(remedy -> remedy.contains("ALTER ROLE"));
+    }
+
+    @Test
+    void a_locked_table_with_a_sequence_key_holds_up_only_its_own_writes() throws Exception {
+        sql("CREATE TABLE t (id int PRIMARY KEY); CREATE TABLE counted (id serial PRIMARY KEY)");
+        connect("t", "counted");
+        try (Connection other = session();
+                Statement lock = other.createStatement()) {
+            lock.execute("BEGIN; LOCK counted");
+            dql("INSERT INTO counted DOCUMENTS ({'_id': 1})");
+            dql("INSERT INTO t DOCUMENTS ({'_id': 2})");
+            awaitConfirmation();
+
+            assertThat(sql("TABLE t")).containsExactly("2");
+            awaitDocuments(
+                    "SELECT state, sqlState FROM connector_rejections", "{'state':'waiting','sqlState':'55P03'}");
+        }
+        waiting().untilValue(() -> sql("TABLE counted"), List.of("1")::equals);
     }
 
     @Test
