@@ -149,7 +149,8 @@ public final class ConnectorsCommand extends ResourceCommand {
             names = "--wait",
             paramLabel = "TIME",
             converter = DurationConverter.class,
-            description = "How long a change waits, such as for its parent, before it is rejected. Default: 7d.")
+            description =
+                    "How long a change waits, such as for its parent, before it is rejected: 1s to 90d. Default: 7d.")
     private @Nullable Duration wait;
 
     @Option(

@@ -27,6 +27,7 @@ final class Difference {
         this.present = present;
         Value.Struct document = present.document();
         table.omitted().forEach(name -> remove(Path.of(name), document.get(name)));
+        table.foreignScopeFields(present.id(), document).forEach(name -> remove(Path.of(name), document.get(name)));
         for (Column column : table.columns()) {
             Value want = wanted.get(column.name());
             set(column, column.name(), document.get(column.name()), want);

@@ -40,7 +40,7 @@ record RowChange(Table table, ConnectorEvent event) {
     }
 
     /**
-     * Returns a column that the event writes although it is read-only or left out, or null. The event of a copy has a
+     * Returns a column that the event writes although it is read-only, left out or the tenant, or null. The event of a copy has a
      * whole document, and leaves such columns alone.
      */
     @Nullable
@@ -56,6 +56,11 @@ record RowChange(Table table, ConnectorEvent event) {
         }
         for (String name : table.omitted()) {
             if (isChanged(name) && !Values.isNull(after.get(name))) {
+                return name;
+            }
+        }
+        for (String name : table.foreignScopeFields(event.key().id().value(), after)) {
+            if (isChanged(name)) {
                 return name;
             }
         }
@@ -225,6 +230,7 @@ record RowChange(Table table, ConnectorEvent event) {
         table.columns().stream()
                 .filter(column -> isChanged(field(column)))
                 .forEach(column -> changed.put(column.name(), Values.orNull(newValue(column))));
+        table.foreignScopeFields(event.key().id().value(), after).forEach(name -> changed.put(name, after.get(name)));
         return changed.build();
     }
 

@@ -55,10 +55,12 @@ record RowStatement(PendingChange pending, String text, List<@Nullable String> a
         }
         String column = change.forbiddenColumn();
         if (column != null) {
-            boolean isOmitted = change.table().omitted().contains(column);
-            throw UnfitValue.forbidden(
-                    READ_ONLY,
-                    "the column " + Sql.identifier(column) + (isOmitted ? " does not sync" : " is read-only"));
+            String reason = change.table().omitted().contains(column)
+                    ? " does not sync"
+                    : change.table().column(column) == null
+                            ? " is part of _id, and cannot differ from it"
+                            : " is read-only";
+            throw UnfitValue.forbidden(READ_ONLY, "the column " + Sql.identifier(column) + reason);
         }
     }
 

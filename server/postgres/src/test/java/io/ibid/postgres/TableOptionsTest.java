@@ -45,6 +45,27 @@ class TableOptionsTest extends ConnectorFixture {
     }
 
     @Test
+    @Tag("long")
+    void a_field_cannot_name_another_tenant_and_a_reference_without_the_tenant_is_warned_of() throws Exception {
+        sql("""
+                CREATE TABLE t (id int PRIMARY KEY, shop text, loose int REFERENCES t, tight int, UNIQUE (shop, id),
+                  FOREIGN KEY (shop, tight) REFERENCES t (shop, id));
+                INSERT INTO t VALUES (1, 'a')""");
+        connectWith("{'id':['shop','id']}");
+        dql("UPDATE t SET shop = 'b'");
+        dql(
+                "INSERT INTO t DOCUMENTS ({'_id':{'shop':'a','id':2},'shop':'b'}), ({'_id':{'shop':'a','id':3},'shop':'a'})");
+
+        awaitRejections("{'s':'25006','v':{'shop':'b'}}", "{'s':'25006','v':{'shop':'b'}}");
+        awaitDocuments("SELECT _id.id AS id, shop FROM t ORDER BY _id", "{'id':1}", "{'id':3,'shop':'a'}");
+        assertThat(rows()).containsExactly("(1,a,,)", "(3,a,,)");
+        assertThat(new PostgresConnectorType().warnings(new Fields(request("{'id':['shop','id']}"))))
+                .singleElement()
+                .asString()
+                .contains("t_loose_fkey of public.t lacks shop");
+    }
+
+    @Test
     void a_uuid_is_the_id_and_postgres_fills_the_primary_key() throws Exception {
         sql("CREATE TABLE t (id int GENERATED ALWAYS AS IDENTITY PRIMARY KEY, uid uuid UNIQUE, n int)");
         connectWith("{'id':'uid'}");
@@ -196,10 +217,13 @@ class TableOptionsTest extends ConnectorFixture {
     }
 
     private void createWith(String options) throws Exception {
-        Value.Struct request = json("{'name':'shop','tables':{'t':" + options + "}}")
+        connectors.create(request(options), Role.ADMIN);
+    }
+
+    private Value.Struct request(String options) throws Exception {
+        return json("{'name':'shop','tables':{'t':" + options + "}}")
                 .with("postgres", Value.of(postgres.url(sql.getCatalog())))
                 .with("password", Value.of(postgres.password()));
-        connectors.create(request, Role.ADMIN);
     }
 
     private List<String> rows() throws Exception {

@@ -42,6 +42,15 @@ final class Prerequisites {
             WHERE pubname = ? AND relkind = 'p'
               AND NOT EXISTS (SELECT FROM pg_index WHERE indrelid = c.oid AND indisprimary AND indimmediate) ORDER BY 1""";
 
+    /** The foreign keys from these tables to one table that lack one of these columns of it. */
+    private static final String REFERENCES_WITHOUT = """
+            SELECT format('%I of %s', conname, conrelid::regclass) FROM pg_constraint
+            JOIN pg_class c ON c.oid = conrelid JOIN pg_namespace n ON n.oid = relnamespace
+            WHERE contype = 'f' AND confrelid = ?::oid
+              AND format('"%s"."%s"', replace(nspname, '"', '""'), replace(relname, '"', '""')) = ANY (?::text[])
+              AND NOT ?::text[] <@ ARRAY(SELECT attname::text FROM pg_attribute WHERE attrelid = confrelid AND attnum = ANY (confkey))
+            ORDER BY 1""";
+
     private final Connection connection;
     private final ConnectorSettings settings;
     private final String role;
@@ -83,8 +92,33 @@ final class Prerequisites {
             warnings.add("the table " + table + " has no primary key, so PostgreSQL rejects the updates of each new"
                     + " partition until you give it one, or run the setup again");
         }
+        warnings.addAll(crossTenantReferences(connection, settings));
         Sql.execute(connection, "SET jit = off"); // compiling the large queries would take longer than running them
         warnings.addAll(TriggerNeeds.warnings(connection, settings));
+        return warnings;
+    }
+
+    private static List<String> crossTenantReferences(Connection connection, ConnectorSettings settings)
+            throws SQLException {
+        TableDefinitions definitions = new TableDefinitions(connection, settings);
+        String[] writable = settings.tables().stream()
+                .filter(choice -> !choice.isReadOnly())
+                .map(choice -> choice.name().toString())
+                .toArray(String[]::new);
+        List<String> warnings = new ArrayList<>();
+        for (TableChoice choice : settings.tables()) {
+            try {
+                Table table = definitions.readBeforeSetup(choice);
+                String[] scope = table.scope().stream().map(Column::name).toArray(String[]::new);
+                for (String key : Sql.strings(connection, REFERENCES_WITHOUT, table.oid(), writable, scope)) {
+                    warnings.add("the foreign key " + key + " lacks " + String.join(", ", scope)
+                            + ", so a device can refer to another tenant's row of " + table.sqlName()
+                            + "; add that to the foreign key, or check it in a trigger");
+                }
+            } catch (Halt paused) {
+                // The connector's state reports this table.
+            }
+        }
         return warnings;
     }
 

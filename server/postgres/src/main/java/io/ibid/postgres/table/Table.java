@@ -156,6 +156,17 @@ public final class Table {
         return new Value.Array(parts);
     }
 
+    /** Returns the names of a document's fields that contradict the {@link #scope} in its id. */
+    public List<String> foreignScopeFields(Value id, Value.Struct document) {
+        return scope.stream()
+                .map(Column::name)
+                .filter(name ->
+                        !(document.get(name) instanceof Value.Missing || document.get(name) instanceof Value.Null)
+                                && id instanceof Value.Struct members
+                                && !members.get(name).equals(document.get(name)))
+                .toList();
+    }
+
     UniqueKey uniqueKey() {
         return selection.uniqueKey;
     }

@@ -87,7 +87,7 @@ final class TableDefinitions {
     private record Relation(
             Table.Storage storage,
             @Nullable String keyName,
-            boolean hasFullIdentity,
+            String identity,
             boolean isSecured,
             boolean isPublished,
             boolean hasRowFilter) {}
@@ -168,7 +168,7 @@ final class TableDefinitions {
                     return new Relation(
                             storage(row),
                             row.getString("key_name"),
-                            row.getString("relreplident").equals("f"),
+                            row.getString("relreplident"),
                             row.getBoolean("is_secured"),
                             row.getBoolean("is_published"),
                             row.getBoolean("has_row_filter"));
@@ -229,7 +229,7 @@ final class TableDefinitions {
         }
         String remedy = hasLoggablePrimaryKey(table)
                 ? setIdentity(full, "DEFAULT")
-                : "give it a primary key, and " + setIdentity(full, "DEFAULT");
+                : "give it a primary key or make the columns of its id NOT NULL, and run the SQL of `ibid connectors setup` again";
         if (hasList || generated.contains(true)) {
             throw new Halt(
                     "PostgreSQL rejects every UPDATE and DELETE of the table " + table.sqlName()
@@ -381,7 +381,10 @@ final class TableDefinitions {
     private static Halt lacksKey(TableChoice choice, Relation relation) {
         String table = "the table " + choice.name();
         String alter = "run ALTER TABLE " + choice.name();
-        if (!choice.id().isEmpty()) {
+        String consequence = relation.keyName == null && relation.isPublished && relation.identity.equals("d")
+                ? ", so PostgreSQL rejects its updates unless you give it REPLICA IDENTITY FULL meanwhile"
+                : "";
+        if (!choice.id().isEmpty() && consequence.isEmpty()) {
             return new Halt(
                     "the id of " + table
                             + " includes neither its primary key nor a unique index that is not deferrable",
@@ -389,10 +392,7 @@ final class TableDefinitions {
         }
         if (relation.keyName == null) {
             return new Halt(
-                    table + " has no primary key, and no option id"
-                            + (relation.isPublished && !relation.hasFullIdentity
-                                    ? ", so PostgreSQL rejects its updates unless you give it REPLICA IDENTITY FULL meanwhile"
-                                    : ""),
+                    table + " has no primary key" + (choice.id().isEmpty() ? ", and no option id" : "") + consequence,
                     alter + " ADD PRIMARY KEY (...)");
         }
         return new Halt(
