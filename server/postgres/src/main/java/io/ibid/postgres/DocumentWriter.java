@@ -149,6 +149,11 @@ final class DocumentWriter {
         }
     }
 
+    /** Applies an update whose document is unchanged. Returns false, and writes nothing, if the store refuses its values. */
+    boolean tryApply(PreparedUpdate update) {
+        return attempt(() -> modify(update.key(), update.modifications())) == null;
+    }
+
     /** Removes those of these fields that a document has. */
     void unset(DocumentKey key, List<String> fields) {
         Value.Struct document = fields.isEmpty() ? null : StoredDocuments.document(head, key);

@@ -5,9 +5,12 @@ import static io.ibid.postgres.ConnectorThreshold.CONNECTOR_PULL_ROWS;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.store.image.Image;
+import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.Cbor;
+import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.postgres.table.RowImage;
@@ -16,20 +19,25 @@ import io.ibid.server.http.Spool;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The rows that wait for one commit. Of several versions of a row in memory, only the last is kept. What exceeds the
- * memory goes into a temporary file, so the write lock is never held while PostgreSQL is still sending.
+ * memory goes into a temporary file, so the write lock is never held while PostgreSQL is still sending. A row in
+ * that file may have a {@link PreparedUpdate}, which shortens the time for which its commit holds the lock.
  */
 final class PulledRows implements AutoCloseable {
     private static final int SPOOL_BUFFER_BYTES = 64 << 10;
     private static final int ENTRY_OVERHEAD_BYTES = 64;
+
+    private static final int KEY_HASH_BITS = 24;
 
     private record Key(String collection, Value id) {}
 
@@ -37,6 +45,10 @@ final class PulledRows implements AutoCloseable {
     private final Map<String, Table> tables = new HashMap<>();
     private final Map<Key, RowImage> inMemory = new LinkedHashMap<>();
     private final Map<Key, Value.Struct> deletedDocuments = new HashMap<>();
+
+    /** The hashes of the keys in the file. A document's later versions follow a write that no snapshot has. */
+    private final BitSet spooledKeys = new BitSet(0);
+
     private long memoryBytes;
     private @Nullable Spool spool;
     private long spooled;
@@ -99,24 +111,52 @@ final class PulledRows implements AutoCloseable {
             spool = new Spool(
                     database.directory(), SPOOL_BUFFER_BYTES, database.cipher().encrypts());
         }
-        for (Map.Entry<Key, RowImage> entry : inMemory.entrySet()) {
-            Value.Struct fields = entry.getValue().fields();
-            ByteWriter out = new ByteWriter(256).text(entry.getKey().collection());
-            Cbor.write(out, entry.getKey().id());
-            Cbor.write(out, fields == null ? Value.NULL : fields);
-            spool.write(ByteBuffer.allocate(Integer.BYTES).putInt(out.size()).array());
-            spool.write(out.toByteArray());
-            spooled++;
-        }
+        Spool file = spool;
+        spooled += database.feeds().readPublished(published -> {
+            inMemory.forEach((key, row) -> {
+                PreparedUpdate update = prepare(published.image(), key, row);
+                ByteWriter out = new ByteWriter(256).text(key.collection());
+                Cbor.write(out, key.id());
+                out.u8(update == null ? 0 : 1);
+                if (update != null) {
+                    update.writeTo(out);
+                }
+                Cbor.write(out, Objects.requireNonNullElse(row.fields(), Value.NULL));
+                file.write(ByteBuffer.allocate(Integer.BYTES).putInt(out.size()).array());
+                file.write(out.toByteArray());
+            });
+            return inMemory.size();
+        });
         inMemory.clear();
         memoryBytes = 0;
     }
 
-    /** Passes on the rows, each document's in their order. */
-    void forEach(BiConsumer<Table, RowImage> action) {
+    private @Nullable PreparedUpdate prepare(Image image, Key key, RowImage row) {
+        int hash = (key.hashCode() * 0x9e3779b9) >>> (Integer.SIZE - KEY_HASH_BITS);
+        boolean isFirst = !spooledKeys.get(hash);
+        spooledKeys.set(hash);
+        Value.Struct fields = row.fields();
+        if (!isFirst || fields == null) {
+            return null;
+        }
+        DocumentId id;
+        try {
+            id = DocumentId.of(key.id());
+        } catch (IbidException invalid) {
+            return null; // the commit lists the row
+        }
+        return PreparedUpdate.of(image, table(key.collection()), new DocumentKey(key.collection(), id), fields);
+    }
+
+    /**
+     * Passes on the rows, each document's in their order.
+     *
+     * @param shortcut gets a row's prepared update first, and returns whether that has made the row needless
+     */
+    void forEach(Predicate<PreparedUpdate> shortcut, BiConsumer<Table, RowImage> action) {
         BiConsumer<Table, RowImage> reader = (table, row) -> action.accept(table, withRestoredFields(table, row));
         if (spool != null) {
-            Decoder decoder = new Decoder(reader);
+            Decoder decoder = new Decoder(shortcut, reader);
             try {
                 spool.sendTo(decoder);
             } catch (IOException e) {
@@ -142,12 +182,14 @@ final class PulledRows implements AutoCloseable {
 
     /** Splits the spool's bytes into rows, each of which follows its length. */
     private final class Decoder extends OutputStream {
+        private final Predicate<PreparedUpdate> shortcut;
         private final BiConsumer<Table, RowImage> reader;
         private ByteBuffer part = ByteBuffer.allocate(Integer.BYTES);
         private boolean isLength = true;
         private long rows;
 
-        Decoder(BiConsumer<Table, RowImage> reader) {
+        Decoder(Predicate<PreparedUpdate> shortcut, BiConsumer<Table, RowImage> reader) {
+            this.shortcut = shortcut;
             this.reader = reader;
         }
 
@@ -174,7 +216,13 @@ final class PulledRows implements AutoCloseable {
                 ByteReader in = new ByteReader(part.array());
                 Table table = table(in.text());
                 Value id = Cbor.read(in);
-                reader.accept(table, new RowImage(id, Cbor.read(in) instanceof Value.Struct fields ? fields : null));
+                boolean isApplied = in.u8() == 1
+                        && shortcut.test(
+                                PreparedUpdate.read(new DocumentKey(table.collection(), DocumentId.of(id)), in));
+                if (!isApplied) {
+                    reader.accept(
+                            table, new RowImage(id, Cbor.read(in) instanceof Value.Struct fields ? fields : null));
+                }
                 rows++;
             }
             part = ByteBuffer.allocate(isLength ? part.getInt(0) : Integer.BYTES);

@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Turns PostgreSQL's transactions into commits. One instance for each connection, confined to the pull's thread. */
@@ -226,7 +227,9 @@ final class Puller implements AutoCloseable {
         Settlement settled = settlement;
         stored = store.writer().commit(stored, stored.advanced(lsn, confirmed), (head, documents) -> {
             unconfirmed.catchUp(head);
-            pulled.forEach((table, row) -> {
+            Predicate<PreparedUpdate> shortcut = update ->
+                    unconfirmed.hasNothingFor(head, update.key()) && update.holdsIn(head) && documents.tryApply(update);
+            pulled.forEach(shortcut, (table, row) -> {
                 DocumentKey key = documents.keyOf(table, row);
                 if (key != null) {
                     documents.write(

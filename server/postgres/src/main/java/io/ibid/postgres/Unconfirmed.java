@@ -177,6 +177,16 @@ final class Unconfirmed {
                 .toList();
     }
 
+    /**
+     * Whether {@link #replay} certainly returns a document's row as it is.
+     *
+     * @param image the state of the last {@link #catchUp(Image)}
+     */
+    boolean hasNothingFor(Image image, DocumentKey key) {
+        return sequences(key, confirmed, newest[bucket(hash(key))]).isEmpty()
+                && waiting(image, key).findAny().isEmpty();
+    }
+
     /** Adds each complete run of a document's events to its backlog. Returns null if the document has no backlog. */
     private @Nullable Backlog combine(Image image, Table table, DocumentKey key) {
         Backlog backlog = backlogs.get(key);
