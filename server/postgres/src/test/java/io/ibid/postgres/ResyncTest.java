@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Resyncs and backfills that are interrupted, and the writes of devices meanwhile. */
+@Tag("long")
 class ResyncTest extends ConnectorFixture {
     private static final FeedHosts NONE = new FeedHosts(List.of());
 
@@ -81,7 +82,6 @@ class ResyncTest extends ConnectorFixture {
     }
 
     @Test
-    @Tag("long")
     void an_interrupted_resync_after_a_restore_of_postgres_resumes_and_lists_each_loss() throws Exception {
         connectAndStop();
         sql("TRUNCATE ibid.positions; UPDATE stock SET note = 'new' WHERE id IN (1, 2001)");
@@ -103,7 +103,6 @@ class ResyncTest extends ConnectorFixture {
     }
 
     @Test
-    @Tag("long")
     void an_interrupted_backfill_resumes() throws Exception {
         connectAndStop();
         sql("ALTER TABLE stock ALTER note TYPE text USING 'new'");
@@ -118,7 +117,6 @@ class ResyncTest extends ConnectorFixture {
     }
 
     @Test
-    @Tag("long")
     void a_backfill_starts_over_if_its_table_changes_again() throws Exception {
         connectAndStop();
         sql("ALTER TABLE stock ALTER note TYPE text USING 'new'");
