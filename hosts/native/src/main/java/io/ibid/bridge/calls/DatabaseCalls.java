@@ -2,12 +2,14 @@ package io.ibid.bridge.calls;
 
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.runtime.calls.Calls;
+import io.ibid.runtime.calls.SetterOrder;
 import io.ibid.runtime.link.ServerAddress;
 import org.jspecify.annotations.Nullable;
 
 /** The calls of one open database that only the native library has. */
 final class DatabaseCalls {
     private final OpenDatabase database;
+    private final SetterOrder order = new SetterOrder();
     private final Workers workers;
     private final DeviceCalls device;
     private final SyncCalls sync;
@@ -22,7 +24,7 @@ final class DatabaseCalls {
      */
     DatabaseCalls(OpenDatabase database, @Nullable ServerAddress server) {
         this.database = database;
-        this.workers = new Workers(database.engine());
+        this.workers = new Workers(database.engine(), order);
         this.device = new DeviceCalls(database, workers);
         this.auth = server == null ? null : new AuthCalls(database, server, workers);
         this.sync =

@@ -6,7 +6,10 @@ import io.ibid.core.value.Value;
 import io.ibid.peer.platform.Threads;
 import io.ibid.runtime.Engine;
 import io.ibid.runtime.calls.Call;
+import io.ibid.runtime.calls.SetterOrder;
 import io.ibid.runtime.threshold.SdkThreshold;
+import java.util.Objects;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -27,14 +30,16 @@ final class Workers {
 
     private final Executor loop;
     private final Timers timers;
+    private final SetterOrder order;
     private final ExecutorService settings;
     private final ExecutorService files;
     private final ExecutorService polls;
 
-    Workers(Engine engine) {
+    Workers(Engine engine, SetterOrder order) {
         String name = "ibid-" + engine.database().databaseId();
         this.loop = engine.loop();
         this.timers = engine.env().timers();
+        this.order = order;
         this.settings = newPool(name + "-settings", 1);
         this.files = newPool(name + "-files", FILE_THREADS);
         this.polls = newPool(name + "-watches", 1);
@@ -54,7 +59,8 @@ final class Workers {
 
     /** Runs a getter after all earlier setters, and replies with its value. */
     void get(Call request, Supplier<Value> getter) {
-        run(settings, request, getter, request::reply);
+        AtomicReference<Value> value = new AtomicReference<>(Value.NULL);
+        setThen(request, () -> value.set(getter.get()), () -> request.reply(Objects.requireNonNull(value.get())));
     }
 
     /** Runs a setter after all earlier ones, also if its request is cancelled, and replies with null. */
@@ -64,23 +70,35 @@ final class Workers {
 
     /** Runs a setter after all earlier ones, and then a task on the loop. A failure of the setter fails the call. */
     void setThen(Call call, Runnable setter, Runnable then) {
-        run(
-                settings,
-                call,
-                () -> {
-                    setter.run();
-                    return true;
-                },
-                done -> then.run());
+        order.add(offLoop(setter), failure -> {
+            try {
+                if (failure == null) {
+                    then.run();
+                } else {
+                    call.fail(failure);
+                }
+            } catch (RuntimeException | Error e) {
+                call.fail(e);
+            }
+        });
     }
 
     /** Runs a setter that no call waits for, after all earlier ones. */
     void post(Runnable setter) {
-        settings.execute(() -> {
+        order.add(offLoop(setter), failure -> {
+            if (failure != null) {
+                LOG.error("Applying a changed setting failed", failure);
+            }
+        });
+    }
+
+    private SetterOrder.Setter offLoop(Runnable setter) {
+        return done -> settings.execute(() -> {
             try {
                 setter.run();
-            } catch (RuntimeException e) {
-                LOG.error("Applying a changed setting failed", e);
+                loop.execute(() -> done.accept(null));
+            } catch (RuntimeException | Error e) {
+                loop.execute(() -> done.accept(e));
             }
         });
     }
@@ -136,11 +154,12 @@ final class Workers {
     void close() throws InterruptedException {
         polls.shutdown();
         files.shutdown();
-        settings.shutdown();
-        if (!settings.awaitTermination(SdkThreshold.CLOSE_DRAIN_MS.value(), TimeUnit.MILLISECONDS)) {
+        CountDownLatch idle = new CountDownLatch(1);
+        loop.execute(() -> order.whenIdle(idle::countDown));
+        if (!idle.await(SdkThreshold.CLOSE_DRAIN_MS.value(), TimeUnit.MILLISECONDS)) {
             LOG.warn("Closing the database cancels the changes of settings that are still running");
-            settings.shutdownNow();
         }
+        settings.shutdownNow();
     }
 
     private final class Poll<T> {
