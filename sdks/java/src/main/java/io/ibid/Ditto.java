@@ -111,7 +111,7 @@ public final class Ditto implements DittoResource {
         this.config = config;
         this.database = database;
         this.stages = new Stages(name, () -> Closed.error(database.databaseId()));
-        this.watches = new Watches(name, stages);
+        this.watches = new Watches(name, stages, database.engine().loop());
         this.stagedStore = new DittoStore(database, stages);
         this.presence = new DittoPresence(database, watches, stages, () -> deviceName);
         ServerAddress server =
