@@ -35,6 +35,43 @@ radio       ^hosts/bluez/                     Bluetooth LE on real BlueZ, in a v
 archives    ^dev/distribution/                the archives and the libraries of a fresh clone
 rest        .                                 the server, Keycloak, commands and examples'
 
+# What the parts of --long cover besides their own tests: a pattern for the path of a changed file, and the parts.
+long_coverage='
+^engine/core/.*/(query|live|index|search)/          oracles queries rest
+^engine/core/.*/(sync|crdt|relay|mesh|route)/       storms seeds simulation stack links fuzz
+^engine/core/.*/(store|storage|salvage)/            disk sweep kills processes
+^engine/core/                                       core
+^engine/runtime/                                    web native peer
+^hosts/jvm/.*/(transport|discovery)/                links fuzz
+^hosts/jvm/.*/(disk|folder|encryption|engine)/      disk sweep kills processes
+^hosts/jvm/|^sdks/java/                             peer rocksdb
+^hosts/wasm/|^sdks/js/                              web
+^hosts/native/                                      native languages swift
+^hosts/bluez/|^hosts/jvm/.*/radio/                  radio
+^sdks/(cpp|csharp|dart|go|rust)/                    native languages
+^sdks/swift/                                        swift languages
+^sdks/(android|kotlin)                              android
+^sdks/java-rocksdb/                                 disk rocksdb
+^server/http/.*/console/                            console
+^server/(http|transfer)/|^cli/|^examples/           rest shop
+^server/cluster/                                    cluster
+^server/postgres/                                   postgres
+^dev/bench/                                         bench
+^dev/distribution/|(^|/)pom[.]xml$                  archives'
+
+# Reads the paths of changed files, and prints the parts of --long that cover them, in the order of the parts.
+covering_parts() {
+  PARTS=$long_parts COVERAGE=$long_coverage awk '
+    BEGIN { count = split(ENVIRON["PARTS"], parts, "\n"); rules = split(ENVIRON["COVERAGE"], coverage, "\n") }
+    /\/src\/test\/.*Test[.](java|kt)$/ {
+      for (i = 2; i <= count; i++) { split(parts[i], part, " "); if ($0 ~ part[2]) break }
+      covers[part[1]] = 1
+      next
+    }
+    { for (i = 2; i <= rules; i++) { words = split(coverage[i], rule, " "); if ($0 ~ rule[1]) for (j = 2; j <= words; j++) covers[rule[j]] = 1 } }
+    END { for (i = 2; i <= count; i++) { split(parts[i], part, " "); if (part[1] in covers) print part[1] } }'
+}
+
 # Reads paths, and prints those of the part $1.
 in_part() {
   PARTS=$long_parts awk -v wanted="$1" '
@@ -152,13 +189,26 @@ run_part() {
 # --- Which sources are checked --------------------------------------------------------------------------------------
 
 # All sources of this commit have passed the formatter and Error Prone. Any later commit that has passed the suite may replace it.
-checked_commit=30f69b00428e3ebdd719e2a68fef2d01f8c8c87f
+checked_commit=19c058597c5ec23d746ab6a062ea53ff89a740c4
+
+# Prints the files that differ from the checked commit. Fails if the clone lacks that commit.
+changed_files() {
+  (cd "$root" && git diff --name-only --no-renames "$checked_commit" -- && git ls-files --others --exclude-standard) 2>/dev/null
+}
+
+# Succeeds if the version or an option of a formatter or of Error Prone differs from that of the checked commit.
+checks_have_changed() {
+  (cd "$root" && git diff --unified=0 "$checked_commit" -- pom.xml '*/pom.xml' .editorconfig) | awk '
+    /^[+][+][+] / { is_of_formatter = /[.]editorconfig|[.]mvn\/format\// }
+    /^[-+]/ && !/^([-][-][-]|[+][+][+]) / && (is_of_formatter && !/<version>[0-9]/ || tolower($0) ~ /error_?prone|-xep|palantir|ktlint|spotless/) { found = 1 }
+    END { exit !found }'
+}
 
 # Limits the formatter and Error Prone, but not NullAway, to the sources with the name of one that differs from the checked commit.
-# All sources are checked if the clone lacks that commit, or if the names would not fit into an argument.
+# All sources are checked if the clone lacks that commit, if the checks have changed, or if the names would not fit into an argument.
 check_only_changed_sources() {
   local changed names patterns
-  changed=$(cd "$root" && { git diff --name-only --no-renames "$checked_commit" -- && git ls-files --others --exclude-standard; } 2>/dev/null) || return 0
+  changed=$(changed_files) && ! checks_have_changed || return 0
   names=$(grep -E '\.(java|kts?)$' <<<"$changed" | sed -e 's|.*/||' -e 's/[^A-Za-z0-9]/./g' | sort -u | paste -s -d '|' -)
   [ ${#names} -lt 30000 ] || return 0
   patterns=$(grep '\.java$' <<<"$changed" | sed 's|.*/|**/|' | sort -u | paste -s -d , -)
@@ -294,7 +344,14 @@ print_missing_programs() {
   done
 }
 
-# Prints the times, the failures, the missing programs and the count. Succeeds if tests ran and all is well.
+print_covering_parts() {
+  local parts
+  parts=$(changed_files | covering_parts | paste -s -d ' ' -)
+  [ -z "$parts" ] || echo "These parts of --long cover the files that have changed since ${checked_commit:0:9}: $parts"
+}
+
+# Prints the times, the failures, the missing programs, the parts of --long that are due, and the count.
+# Succeeds if tests ran and all is well.
 report() {
   local passed failed skipped
   read_reports >"$work/results"
@@ -315,6 +372,7 @@ report() {
     echo "error: no test ran; the full output is in $log" >&2
   fi
   print_missing_programs
+  [ -n "$long" ] || print_covering_parts
   echo "$passed passed, $failed failed, $skipped skipped"
   [ -z "$broken" ] && [ "$failed" -eq 0 ] && [ "$passed" -gt 0 ]
 }
@@ -336,7 +394,8 @@ $(sed -n -E 's/^([a-z]+ +)[^ ]+ +/                 \1/p' <<<"$long_parts")
 
 Example: ./ibid test --quick
 
-It prints the times of the modules and of the slowest classes, and the programs for whose lack it skipped tests.
+It prints the times of the modules and of the slowest classes, the programs for whose lack it skipped tests, and the parts of
+--long that cover your changes.
 The last line counts the tests. The exit code is 0 when all passed and 1 otherwise.
 END
 }

@@ -184,11 +184,7 @@ class SuiteScriptTest {
         test("engine/core");
         assertThat(buildProperty("spotlessFiles")).isEmpty();
 
-        git("add", ".");
-        git("-c", "user.name=test", "-c", "user.email=test@example.com", "commit", "--no-gpg-sign", "-m", "Check");
-        String commit = git("rev-parse", "HEAD").strip();
-        String script = Files.readString(root.resolve(".ci/test.sh"));
-        write(".ci/test.sh", script.replaceFirst("checked_commit=\\w+", "checked_commit=" + commit));
+        commitAsChecked();
         Files.writeString(edited, "class Edited {}");
         Path added = write("cli/src/test/java/package-info.java", "");
         test("engine/core");
@@ -205,6 +201,42 @@ class SuiteScriptTest {
         test("engine/core", "--long");
         assertThat(buildProperty("spotlessFiles")).isEmpty();
         assertThat(buildProperty("ibid.changed")).isEmpty();
+    }
+
+    @Test
+    void another_version_or_option_of_a_check_makes_it_read_all_sources() throws Exception {
+        String pom = "<junit>%s</junit>\n<palantir>%s</palantir>\n<errorprone.off>%s</errorprone.off>\n";
+        write("pom.xml", pom.formatted(1, 1, "A"));
+        git("init");
+        commitAsChecked();
+
+        write("pom.xml", pom.formatted(2, 1, "A"));
+        test("engine/core");
+        assertThat(buildProperty("spotlessFiles")).isPresent();
+        for (String changed : List.of(pom.formatted(1, 2, "A"), pom.formatted(1, 1, "B"))) {
+            write("pom.xml", changed);
+            test("engine/core");
+            assertThat(buildProperty("spotlessFiles")).isEmpty();
+        }
+    }
+
+    @Test
+    void the_report_names_the_long_parts_that_cover_the_changed_files() throws Exception {
+        git("init");
+        commitAsChecked();
+        write("server/postgres/src/main/java/Pusher.java", "");
+        write("sdks/js/src/ditto.ts", "");
+        write("dev/acceptance/src/test/java/ShopDayTest.java", "");
+
+        assertThat(test("engine/core").output()).containsPattern("have changed since \\w+: web postgres shop\n");
+    }
+
+    private void commitAsChecked() throws IOException, InterruptedException {
+        git("add", ".");
+        git("-c", "user.name=test", "-c", "user.email=test@example.com", "commit", "--no-gpg-sign", "-m", "Check");
+        String commit = git("rev-parse", "HEAD").strip();
+        String script = Files.readString(root.resolve(".ci/test.sh"));
+        write(".ci/test.sh", script.replaceFirst("checked_commit=\\w+", "checked_commit=" + commit));
     }
 
     private String git(String... arguments) throws IOException, InterruptedException {
