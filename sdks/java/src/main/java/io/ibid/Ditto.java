@@ -17,6 +17,7 @@ import io.ibid.peer.app.TransportConditions;
 import io.ibid.peer.app.Transports;
 import io.ibid.peer.platform.Host;
 import io.ibid.peer.platform.MainThread;
+import io.ibid.peer.platform.Uninterruptibly;
 import io.ibid.peer.runtime.Device;
 import io.ibid.peer.runtime.HttpListener;
 import io.ibid.peer.runtime.OpenDatabase;
@@ -383,7 +384,7 @@ public final class Ditto implements DittoResource {
         } else if (first) {
             MainThread.runOff(this::finish);
         } else if (waits) {
-            Stages.awaitUninterruptibly(finished);
+            Uninterruptibly.await(finished::await);
         }
     }
 

@@ -10,6 +10,7 @@ import io.ibid.core.settings.Catalogue;
 import io.ibid.core.sync.status.SyncFacts;
 import io.ibid.core.value.Value;
 import io.ibid.peer.discovery.Discovery;
+import io.ibid.peer.platform.Uninterruptibly;
 import io.ibid.peer.radio.RadioContext;
 import io.ibid.peer.radio.RadioMode;
 import io.ibid.peer.radio.RadioTransport;
@@ -544,16 +545,6 @@ public final class SyncControl implements SyncState {
                 done.countDown();
             }
         });
-        boolean interrupted = false;
-        while (done.getCount() > 0) {
-            try {
-                done.await();
-            } catch (InterruptedException e) {
-                interrupted = true;
-            }
-        }
-        if (interrupted) {
-            Thread.currentThread().interrupt();
-        }
+        Uninterruptibly.await(done::await);
     }
 }
