@@ -18,12 +18,10 @@ import io.ibid.peer.app.Transports;
 import io.ibid.peer.platform.Host;
 import io.ibid.peer.platform.MainThread;
 import io.ibid.peer.platform.Uninterruptibly;
-import io.ibid.peer.runtime.Device;
 import io.ibid.peer.runtime.HttpListener;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.sdk.Stages;
 import io.ibid.peer.sdk.Watches;
-import io.ibid.runtime.device.DeviceName;
 import io.ibid.runtime.link.ServerAddress;
 import io.ibid.runtime.version.Release;
 import io.ibid.transports.DittoTransportConfig;
@@ -77,7 +75,6 @@ public final class Ditto implements DittoResource {
     private final LegacyStore legacyStore;
     private final TransportConditions conditions;
     private final HostedSync hosted;
-    private volatile String deviceName = Device.name();
     private DittoTransportConfig transportConfig = DittoTransportConfig.standard();
     private final CountDownLatch finished = new CountDownLatch(1);
     private boolean closed;
@@ -114,7 +111,8 @@ public final class Ditto implements DittoResource {
         this.stages = new Stages(name, () -> Closed.error(database.databaseId()));
         this.watches = new Watches(name, stages, database.engine().loop());
         this.stagedStore = new DittoStore(database, stages);
-        this.presence = new DittoPresence(database, watches, stages, () -> deviceName);
+        MainThread.runOff(database.engine().device()::open);
+        this.presence = new DittoPresence(database, watches, stages);
         ServerAddress server =
                 config.getConnect() instanceof DittoConfig.Connect.Server(String url) ? ServerAddress.parse(url) : null;
         this.auth = server == null ? null : new DittoAuthenticator(database, server, stages, watches, () -> this);
@@ -124,7 +122,7 @@ public final class Ditto implements DittoResource {
                 database, server, () -> TransportConfigs.settings(getTransportConfig()), HttpListener::find);
         this.conditions = transports.conditions();
         this.hosted = new HostedSync(database, transports);
-        this.stagedSync = new DittoSync(database, stages, transports, hosted, auth, presence, watches);
+        this.stagedSync = new DittoSync(database, stages, transports, hosted, auth, watches);
         this.legacyStore = new LegacyStore(database, DittoException::of, this::blockingStore);
         this.store = new DittoBlockingStore(stagedStore, new LegacyStoreAdapter(legacyStore));
         this.sync = new DittoBlockingSync(stagedSync);
@@ -203,7 +201,7 @@ public final class Ditto implements DittoResource {
      * Returns the name that other peers see for this device. Defaults to the host name, and on Android to the model.
      */
     public String getDeviceName() {
-        return deviceName;
+        return database.engine().device().name();
     }
 
     /**
@@ -215,7 +213,7 @@ public final class Ditto implements DittoResource {
     public void setDeviceName(String name) {
         Objects.requireNonNull(name, "deviceName");
         Closed.require(database);
-        deviceName = DeviceName.shortened(name);
+        database.engine().device().setName(name);
     }
 
     /**

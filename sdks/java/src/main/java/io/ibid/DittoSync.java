@@ -39,7 +39,6 @@ public final class DittoSync {
     private final Transports transports;
     private final HostedSync hosted;
     private final @Nullable DittoAuthenticator auth;
-    private final DittoPresence presence;
     private final Arrivals arrivals;
     private final Set<DittoSyncSubscription> subscriptions = ConcurrentHashMap.newKeySet();
 
@@ -49,14 +48,12 @@ public final class DittoSync {
             Transports transports,
             HostedSync hosted,
             @Nullable DittoAuthenticator auth,
-            DittoPresence presence,
             Watches watches) {
         this.database = database;
         this.stages = stages;
         this.transports = transports;
         this.hosted = hosted;
         this.auth = auth;
-        this.presence = presence;
         this.arrivals = new Arrivals(database, watches);
     }
 
@@ -85,7 +82,7 @@ public final class DittoSync {
             if (!database.isPartOfTransaction()) {
                 stages.awaitSubmitted();
             }
-            presence.starting();
+            database.engine().device().announceName();
             transports.start();
         } catch (IbidException e) {
             throw DittoException.of(e);

@@ -4,9 +4,11 @@ import io.ibid.core.database.DatabaseConfig;
 import io.ibid.core.env.Env;
 import io.ibid.core.env.Offload;
 import io.ibid.core.query.execution.Procedures;
+import io.ibid.core.store.LocalState;
 import io.ibid.core.store.read.SystemCollection;
 import io.ibid.runtime.device.LogUploads;
 import io.ibid.runtime.device.Machine;
+import io.ibid.runtime.device.MetadataStore;
 import io.ibid.runtime.diagnosis.Cause;
 import io.ibid.runtime.login.LoginHost;
 import io.ibid.runtime.statement.Caller;
@@ -37,6 +39,11 @@ public interface EngineHost extends StatementHost {
 
     /** Returns the state of the host's transports. The engine first calls this after its constructor has returned. */
     SyncState syncState();
+
+    /** Returns the place of the small peer info's metadata. The engine calls this once. */
+    default MetadataStore metadataStore(LocalState localState) {
+        return MetadataStore.in(localState);
+    }
 
     /** Returns the rows of {@code system:logs}. */
     SystemCollection logs();

@@ -2,6 +2,7 @@ package io.ibid.bridge.calls;
 
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.runtime.calls.Calls;
+import io.ibid.runtime.calls.DeviceCalls;
 import io.ibid.runtime.calls.SetterOrder;
 import io.ibid.runtime.link.ServerAddress;
 import org.jspecify.annotations.Nullable;
@@ -11,7 +12,6 @@ final class DatabaseCalls {
     private final OpenDatabase database;
     private final SetterOrder order = new SetterOrder();
     private final Workers workers;
-    private final DeviceCalls device;
     private final SyncCalls sync;
 
     /** Null if the database has no server. */
@@ -25,15 +25,20 @@ final class DatabaseCalls {
     DatabaseCalls(OpenDatabase database, @Nullable ServerAddress server) {
         this.database = database;
         this.workers = new Workers(database.engine(), order);
-        this.device = new DeviceCalls(database, workers);
+        database.engine().device().open();
         this.auth = server == null ? null : new AuthCalls(database, server, workers);
-        this.sync =
-                new SyncCalls(database, server, workers, () -> auth != null && auth.hasHandler(), device::announceName);
+        this.sync = new SyncCalls(
+                database,
+                server,
+                workers,
+                () -> auth != null && auth.hasHandler(),
+                database.engine().device()::announceName);
     }
 
     /** Loop only. */
     void register(Calls calls) {
-        device.register(calls);
+        new DeviceCalls(database.engine(), order, database.directory().toString()).register(calls);
+        new DiskCalls(database, workers).register(calls);
         sync.register(calls);
         if (auth == null) {
             AuthCalls.registerUnsupported(calls);
