@@ -13,16 +13,14 @@ import io.ibid.legacy.KotlinCallback;
 import io.ibid.legacy.LegacyStore;
 import io.ibid.peer.app.HostedSync;
 import io.ibid.peer.app.SettingWarnings;
-import io.ibid.peer.app.TransportConditions;
-import io.ibid.peer.app.Transports;
 import io.ibid.peer.platform.Host;
 import io.ibid.peer.platform.MainThread;
 import io.ibid.peer.platform.Uninterruptibly;
-import io.ibid.peer.runtime.HttpListener;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.sdk.Stages;
 import io.ibid.peer.sdk.Watches;
 import io.ibid.runtime.link.ServerAddress;
+import io.ibid.runtime.sync.TransportConditions;
 import io.ibid.runtime.version.Release;
 import io.ibid.transports.DittoTransportConfig;
 import java.io.File;
@@ -73,7 +71,6 @@ public final class Ditto implements DittoResource {
     private final DittoStore stagedStore;
     private final DittoSync stagedSync;
     private final LegacyStore legacyStore;
-    private final TransportConditions conditions;
     private final HostedSync hosted;
     private DittoTransportConfig transportConfig = DittoTransportConfig.standard();
     private final CountDownLatch finished = new CountDownLatch(1);
@@ -115,14 +112,12 @@ public final class Ditto implements DittoResource {
         this.presence = new DittoPresence(database, watches, stages);
         ServerAddress server =
                 config.getConnect() instanceof DittoConfig.Connect.Server(String url) ? ServerAddress.parse(url) : null;
-        this.auth = server == null ? null : new DittoAuthenticator(database, server, stages, watches, () -> this);
+        this.hosted = new HostedSync(database, server);
+        this.auth =
+                server == null ? null : new DittoAuthenticator(database, server, hosted, stages, watches, () -> this);
         this.smallPeerInfo = new DittoSmallPeerInfo(database);
         this.diskUsage = new DittoDiskUsage(database, watches);
-        Transports transports = new Transports(
-                database, server, () -> TransportConfigs.settings(getTransportConfig()), HttpListener::find);
-        this.conditions = transports.conditions();
-        this.hosted = new HostedSync(database, transports);
-        this.stagedSync = new DittoSync(database, stages, transports, hosted, auth, watches);
+        this.stagedSync = new DittoSync(database, stages, hosted, auth, watches);
         this.legacyStore = new LegacyStore(database, DittoException::of, this::blockingStore);
         this.store = new DittoBlockingStore(stagedStore, new LegacyStoreAdapter(legacyStore));
         this.sync = new DittoBlockingSync(stagedSync);
@@ -237,7 +232,7 @@ public final class Ditto implements DittoResource {
         synchronized (this) {
             transportConfig = replacement.copy();
         }
-        MainThread.runOff(stagedSync::transportConfigChanged);
+        hosted.configure(() -> TransportConfigs.of(getTransportConfig()));
     }
 
     /**
@@ -307,8 +302,8 @@ public final class Ditto implements DittoResource {
         Closed.require(database);
         TransportConditions.Reported reported = new TransportConditions.Reported();
         return watches.watch(
-                        TransportConditions.POLL_MS,
-                        conditions::current,
+                        hosted.conditions().current(),
+                        now -> now,
                         now -> reported.update(
                                 now,
                                 (source, condition) -> listener.onTransportConditionChanged(

@@ -24,7 +24,8 @@ final class Methods {
             "presence.observe",
             "smallPeerInfo.observe",
             "sync.arrival",
-            "sync.connection");
+            "sync.connection",
+            "sync.observe");
 
     /** The other watches. */
     static final Set<String> STREAMS = Set.of(

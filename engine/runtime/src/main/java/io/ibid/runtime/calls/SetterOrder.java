@@ -31,13 +31,7 @@ public final class SetterOrder {
 
     /** Runs a setter, and replies with null. */
     public void set(Call request, Setter setter) {
-        add(setter, failure -> {
-            if (failure == null) {
-                request.reply(Value.NULL);
-            } else {
-                request.fail(failure);
-            }
-        });
+        add(setter, request::end);
     }
 
     /** Runs an action after the earlier setters. Later ones do not wait for what it begins. An exception fails the call. */

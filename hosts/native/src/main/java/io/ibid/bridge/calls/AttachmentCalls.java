@@ -121,8 +121,8 @@ final class AttachmentCalls {
     }
 
     private void read(Call request) {
-        long offset = request.has("offset") ? Arguments.integer(request, "offset", 0, Long.MAX_VALUE) : 0;
-        long wanted = request.has("count") ? Arguments.integer(request, "count", 0, Long.MAX_VALUE) : Long.MAX_VALUE;
+        long offset = request.has("offset") ? request.integer("offset", 0, Long.MAX_VALUE) : 0;
+        long wanted = request.has("count") ? request.integer("count", 0, Long.MAX_VALUE) : Long.MAX_VALUE;
         long count = Math.clamp(blobOf(request).length() - offset, 0, wanted);
         if (count > READ_BYTES_MAX) {
             throw Fields.invalid("count", "at most " + READ_BYTES_MAX + "; read this attachment in parts");

@@ -1,21 +1,30 @@
 package io.ibid.bridge.calls;
 
+import io.ibid.core.env.Logs;
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+import io.ibid.peer.app.SettingWarnings;
+import io.ibid.peer.app.Transports;
+import io.ibid.peer.runtime.HttpListener;
 import io.ibid.peer.runtime.OpenDatabase;
+import io.ibid.runtime.calls.AuthCalls;
 import io.ibid.runtime.calls.Calls;
 import io.ibid.runtime.calls.DeviceCalls;
 import io.ibid.runtime.calls.SetterOrder;
+import io.ibid.runtime.calls.SyncCalls;
 import io.ibid.runtime.link.ServerAddress;
+import io.ibid.runtime.sync.SyncLifecycle;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /** The calls of one open database that only the native library has. */
 final class DatabaseCalls {
+    private static final Logger LOG = Logs.of(DatabaseCalls.class);
+
     private final OpenDatabase database;
     private final SetterOrder order = new SetterOrder();
     private final Workers workers;
-    private final SyncCalls sync;
-
-    /** Null if the database has no server. */
-    private final @Nullable AuthCalls auth;
+    private final SyncLifecycle sync;
 
     /**
      * Reads the small peer info, so the loop must not call this constructor.
@@ -26,25 +35,23 @@ final class DatabaseCalls {
         this.database = database;
         this.workers = new Workers(database.engine(), order);
         database.engine().device().open();
-        this.auth = server == null ? null : new AuthCalls(database, server, workers);
-        this.sync = new SyncCalls(
-                database,
-                server,
-                workers,
-                () -> auth != null && auth.hasHandler(),
-                database.engine().device()::announceName);
+        Transports transports = new Transports(database, server != null, DatabaseCalls::rejectHttp, workers.settings());
+        this.sync = new SyncLifecycle(database.engine(), server, transports, order);
+    }
+
+    private static HttpListener rejectHttp() {
+        throw new IbidException(
+                ErrorCode.SDK_UNSUPPORTED,
+                "Cannot listen for HTTP: the native library has no web server. Disable listen.http, and listen for peers with listen.tcp");
     }
 
     /** Loop only. */
     void register(Calls calls) {
         new DeviceCalls(database.engine(), order, database.directory().toString()).register(calls);
         new DiskCalls(database, workers).register(calls);
-        sync.register(calls);
-        if (auth == null) {
-            AuthCalls.registerUnsupported(calls);
-        } else {
-            auth.register(calls, sync::stop);
-        }
+        AuthCalls auth = new AuthCalls(database.engine(), sync, order, "task");
+        auth.register(calls);
+        new SyncCalls(sync, order, auth::hasHandler, SettingWarnings::ofInert).register(calls);
         new AttachmentCalls(database, workers).register(calls);
         new DiscoveryCalls(database.sync(), workers).register(calls);
         new RadioCalls(database, workers).register(calls);
@@ -52,7 +59,11 @@ final class DatabaseCalls {
 
     /** See {@link CallHost#endSync}. Loop only. */
     void endSync() {
-        sync.end();
+        sync.close(failure -> {
+            if (failure != null) {
+                LOG.error("Stopping the sync of the database {} failed", database.databaseId(), failure);
+            }
+        });
     }
 
     /** Applies an ALTER SYSTEM to discovery and the radios. Loop only. */

@@ -62,6 +62,6 @@ final class LogCalls {
     }
 
     private static Level levelIn(Call request, String name) {
-        return Arguments.choice(request, name, Level.values(), LogEvents::nameOf);
+        return request.choice(name, Level.values(), LogEvents::nameOf);
     }
 }

@@ -57,6 +57,11 @@ final class Workers {
         return pool;
     }
 
+    /** Returns the thread on which setters block. */
+    Executor settings() {
+        return settings;
+    }
+
     /** Runs a getter after all earlier setters, and replies with its value. */
     void get(Call request, Supplier<Value> getter) {
         AtomicReference<Value> value = new AtomicReference<>(Value.NULL);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.runtime.calls.Calls;
+import io.ibid.runtime.calls.TransportFields;
 import io.ibid.testkit.Checkout;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,7 +26,7 @@ class CallsReferenceTest {
     private static final Pattern ROW =
             Pattern.compile("^\\| `([a-zA-Z]+\\.[a-zA-Z]+)` \\| (?:request|watch) \\|", Pattern.MULTILINE);
     private static final Pattern FIELD = Pattern.compile(
-            "(?:\\.(?:has|text|optionalText|texts|integer|bytes|flag|struct|get|put|with)\\(\\s*|(?:inArgument|Arguments\\.\\w+)\\(\\w+, )\"(\\w+)\"");
+            "(?:\\.(?:has|text|optionalText|texts|integer|bytes|flag|struct|choice|get|put|with)\\(\\s*|(?:inArgument|Arguments\\.\\w+)\\(\\w+, )\"(\\w+)\"");
 
     /** The page without its last section, which has the calls of the Wasm. */
     private final String page =
@@ -67,6 +68,6 @@ class CallsReferenceTest {
     void thePageShowsTheDefaultsOfTheTransports() {
         int start = page.indexOf("{\"peerToPeer\"");
         assertThat(Json.parse(page.substring(start, page.indexOf("```", start))))
-                .isEqualTo(TransportConfig.of(Value.Struct.EMPTY).fields());
+                .isEqualTo(TransportFields.of(Value.Struct.EMPTY).fields());
     }
 }

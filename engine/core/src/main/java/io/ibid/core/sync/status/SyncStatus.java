@@ -95,6 +95,7 @@ public final class SyncStatus {
     private final SubscriptionsCollection subscriptions;
     private final Degradations degradations;
     private final UndeliveredWork undelivered = new UndeliveredWork();
+    private final List<Runnable> listeners = new ArrayList<>();
 
     // The entry of every known peer, and the newest open session of each peer that has one. Loop only.
     private final SortedMap<PeerKey, PeerEntry> entries = new TreeMap<>();
@@ -142,6 +143,12 @@ public final class SyncStatus {
                 ownAccess(host),
                 host.access().scopes(),
                 SyncTotals.of(host.peers().traffic()));
+        listeners.forEach(Runnable::run);
+    }
+
+    /** Adds a listener that runs after each refresh. Loop only. */
+    public void whenRefreshed(Runnable listener) {
+        listeners.add(listener);
     }
 
     private void refreshEntry(PeerKey key) {

@@ -499,15 +499,6 @@ public final class SyncControl implements SyncState {
         radios.values().forEach(RadioTransport::reconcile);
     }
 
-    /** Sets {@code power_profile}, unless the database is closed. */
-    public synchronized void setBackground(boolean isInBackground) {
-        if (phase != Phase.CLOSED) {
-            database.parameters()
-                    .set(Catalogue.POWER_PROFILE.name(), Value.of(isInBackground ? "BACKGROUND" : "FOREGROUND"));
-            parametersChanged();
-        }
-    }
-
     /** Dials without backoff, probes the open links, and restarts discovery. No effect while inactive. */
     public synchronized void reconnect() {
         if (phase == Phase.ACTIVE) {
