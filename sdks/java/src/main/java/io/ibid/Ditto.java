@@ -117,7 +117,7 @@ public final class Ditto implements DittoResource {
                 server == null ? null : new DittoAuthenticator(database, server, hosted, stages, watches, () -> this);
         this.smallPeerInfo = new DittoSmallPeerInfo(database);
         this.diskUsage = new DittoDiskUsage(database, watches);
-        this.stagedSync = new DittoSync(database, stages, hosted, auth, watches);
+        this.stagedSync = new DittoSync(database, stages, hosted, auth);
         this.legacyStore = new LegacyStore(database, DittoException::of, this::blockingStore);
         this.store = new DittoBlockingStore(stagedStore, new LegacyStoreAdapter(legacyStore));
         this.sync = new DittoBlockingSync(stagedSync);

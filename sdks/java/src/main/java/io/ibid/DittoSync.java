@@ -11,7 +11,6 @@ import io.ibid.peer.runtime.Preloading;
 import io.ibid.peer.sdk.PlainValues;
 import io.ibid.peer.sdk.PublicRadio;
 import io.ibid.peer.sdk.Stages;
-import io.ibid.peer.sdk.Watches;
 import io.ibid.peer.transport.stream.CustomTransport;
 import io.ibid.runtime.radio.ByteStream;
 import io.ibid.serialization.DittoCborSerializable;
@@ -39,17 +38,12 @@ public final class DittoSync {
     private final Arrivals arrivals;
     private final Set<DittoSyncSubscription> subscriptions = ConcurrentHashMap.newKeySet();
 
-    DittoSync(
-            OpenDatabase database,
-            Stages stages,
-            HostedSync hosted,
-            @Nullable DittoAuthenticator auth,
-            Watches watches) {
+    DittoSync(OpenDatabase database, Stages stages, HostedSync hosted, @Nullable DittoAuthenticator auth) {
         this.database = database;
         this.stages = stages;
         this.hosted = hosted;
         this.auth = auth;
-        this.arrivals = new Arrivals(database, watches);
+        this.arrivals = new Arrivals(database, stages);
     }
 
     /**

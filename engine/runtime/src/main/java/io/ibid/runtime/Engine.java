@@ -26,6 +26,7 @@ import io.ibid.runtime.remote.RemoteQueryRunner;
 import io.ibid.runtime.statement.Rights;
 import io.ibid.runtime.statement.SalvageRetry;
 import io.ibid.runtime.statement.StatementRunner;
+import io.ibid.runtime.sync.Acknowledgements;
 import io.ibid.runtime.sync.ConnectionGate;
 import io.ibid.runtime.sync.Dialling;
 import io.ibid.runtime.sync.Mesh;
@@ -58,6 +59,7 @@ public final class Engine {
     private final Dialling dialling;
     private final Mesh mesh;
     private final Device device;
+    private final Acknowledgements acknowledgements;
     private final AttachmentDriver attachments;
     private final LogUploads logUploads;
     private final SystemInfo systemInfo;
@@ -82,6 +84,7 @@ public final class Engine {
         this.mesh = new Mesh(database, loop);
         this.device = new Device(host, database, mesh, env.timers());
         logins.whenChanged(device.watchedGraph()::mayHaveChanged);
+        this.acknowledgements = new Acknowledgements(database, loop);
         this.attachments = new AttachmentDriver(database, loop, env.timers());
         this.logUploads = new LogUploads(runner, env, attachments, host::logArchive);
         this.systemInfo = registerSystemCollections(isServer);
@@ -168,6 +171,10 @@ public final class Engine {
 
     public Device device() {
         return device;
+    }
+
+    public Acknowledgements acknowledgements() {
+        return acknowledgements;
     }
 
     public SystemInfo systemInfo() {

@@ -9,7 +9,7 @@ final class StateEvents {
     private final Call watch;
     private Value sent = Value.MISSING;
 
-    private StateEvents(Call watch) {
+    StateEvents(Call watch) {
         this.watch = watch;
     }
 
@@ -18,7 +18,7 @@ final class StateEvents {
         watch.onCancel(state.watch(now -> events.offer(describe.apply(now)))::cancel);
     }
 
-    private void offer(Value description) {
+    void offer(Value description) {
         if (!description.equals(sent)) {
             sent = description;
             watch.emit(description);

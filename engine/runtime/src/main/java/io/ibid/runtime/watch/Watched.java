@@ -39,7 +39,7 @@ public final class Watched<T> {
         Watcher watcher = new Watcher(listener);
         watchers.add(watcher);
         isWatched = true;
-        refresh();
+        watcher.offer(source.get());
         return watcher;
     }
 

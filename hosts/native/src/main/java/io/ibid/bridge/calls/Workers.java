@@ -113,19 +113,9 @@ final class Workers {
         run(files, request, work, done);
     }
 
-    /** Sends the first value of a source to a watch, and then each change. */
+    /** Reads a source off the loop, at once and after each interval, and sends a watch its changes. */
     void watch(Call watch, long intervalMs, Supplier<Value> source) {
-        AtomicReference<Value> sent = new AtomicReference<>(Value.MISSING);
-        poll(watch, intervalMs, source, now -> {
-            if (!now.equals(sent.getAndSet(now))) {
-                watch.emit(now);
-            }
-        });
-    }
-
-    /** Reads a source off the loop, at once and after each interval, until the watch is cancelled. */
-    <T> void poll(Call watch, long intervalMs, Supplier<T> source, Consumer<T> onRead) {
-        Poll<T> poll = new Poll<>(watch, intervalMs, source, onRead);
+        Poll poll = new Poll(watch, intervalMs, source);
         poll.read();
         watch.onCancel(poll::cancel);
     }
@@ -167,25 +157,27 @@ final class Workers {
         settings.shutdownNow();
     }
 
-    private final class Poll<T> {
+    private final class Poll {
         private final Call watch;
         private final long intervalMs;
-        private final Supplier<T> source;
-        private final Consumer<T> onRead;
+        private final Supplier<Value> source;
+        private Value sent = Value.MISSING;
         private Timers.Timer timer = () -> {};
         private boolean isCancelled;
 
-        Poll(Call watch, long intervalMs, Supplier<T> source, Consumer<T> onRead) {
+        Poll(Call watch, long intervalMs, Supplier<Value> source) {
             this.watch = watch;
             this.intervalMs = intervalMs;
             this.source = source;
-            this.onRead = onRead;
         }
 
         void read() {
             run(polls, watch, source, value -> {
                 if (!isCancelled) {
-                    onRead.accept(value);
+                    if (!value.equals(sent)) {
+                        sent = value;
+                        watch.emit(value);
+                    }
                     timer = timers.after(intervalMs, this::read);
                 }
             });

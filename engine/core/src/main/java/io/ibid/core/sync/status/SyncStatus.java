@@ -235,6 +235,32 @@ public final class SyncStatus {
         }
     }
 
+    /**
+     * Returns whether a remote peer has a commit. A server's synced commit also passes other users' commits that the
+     * server has not received, so for a server the commit must be delivered too.
+     *
+     * @param peerKey null for any server
+     */
+    public boolean hasArrived(long commit, @Nullable String peerKey) {
+        for (PeerEntry entry : snapshot.entries()) {
+            PeerStatus peer = entry.status();
+            if (peer.syncedUpTo() >= commit
+                    && (peerKey == null
+                            ? peer.isServer()
+                            : peerKey.equals(peer.key().toString()))
+                    && !isHeldBack(commit, peer.isServer())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean isHeldBack(long commit, boolean isServer) {
+        try (Published now = host.published()) {
+            return undelivered.syncedUpTo(now, isServer) < commit || (isServer && undelivered.holdsBack(now, commit));
+        }
+    }
+
     /** Returns the peers, each with the synced commit that undelivered work allows. */
     private List<PeerStatus> peers(Snapshot current, Published now) {
         long atServers = undelivered.syncedUpTo(now, true);
@@ -291,7 +317,8 @@ public final class SyncStatus {
                 .toList();
     }
 
-    private List<Value.Struct> peerRows() {
+    /** Returns the rows of {@code system:sync_peers}. */
+    public List<Value.Struct> peerRows() {
         Snapshot current = snapshot;
         try (Published now = host.published()) {
             LagCounter lag = new LagCounter(now, current.scopes());

@@ -8,6 +8,7 @@ import io.ibid.core.mesh.Candidate;
 import io.ibid.core.relay.VersionSigner;
 import io.ibid.core.settings.Catalogue;
 import io.ibid.core.sync.status.SyncFacts;
+import io.ibid.core.sync.status.SyncStatus;
 import io.ibid.core.value.Value;
 import io.ibid.peer.discovery.Discovery;
 import io.ibid.peer.platform.Uninterruptibly;
@@ -31,7 +32,6 @@ import io.ibid.runtime.link.ServerAddress;
 import io.ibid.runtime.radio.Radio;
 import io.ibid.runtime.radio.RadioKind;
 import io.ibid.runtime.radio.RadioStatus;
-import io.ibid.runtime.sync.Acknowledgements;
 import io.ibid.runtime.sync.ConnectionApprover;
 import io.ibid.runtime.sync.ConnectionGate;
 import io.ibid.runtime.sync.Dialling;
@@ -75,7 +75,7 @@ public final class SyncControl implements SyncState {
     private final Runnable onStart;
     private final Lan lan;
     private final Map<RadioKind, RadioTransport> radios = new EnumMap<>(RadioKind.class);
-    private final Acknowledgements acknowledgements;
+    private final SyncStatus status;
     /** The open ports by address; empty unless sync is active. */
     private final Map<String, Transport.Listener> listeners = new LinkedHashMap<>();
 
@@ -105,7 +105,7 @@ public final class SyncControl implements SyncState {
         for (RadioKind kind : RadioKind.values()) {
             radios.put(kind, new RadioTransport(kind, context, lan::membership));
         }
-        this.acknowledgements = new Acknowledgements(database.sync().status());
+        this.status = database.sync().status();
         dialling.whenChanged(() -> transport.setConfiguredAddresses(dialling.addresses()));
         transport.followPrivacySetting(() -> database.parameters().current().get(Catalogue.TRANSPORTS_STRICT_PRIVACY));
         transport.whenCredentialChanges(this::onCredentialChanged);
@@ -118,9 +118,9 @@ public final class SyncControl implements SyncState {
         radios.values().forEach(RadioTransport::wakeUp);
     }
 
-    /** See {@link Acknowledgements#has}. */
+    /** See {@link SyncStatus#hasArrived}. */
     public boolean hasArrived(long commit, @Nullable String peerKey) {
-        return acknowledgements.has(commit, peerKey);
+        return status.hasArrived(commit, peerKey);
     }
 
     /**
@@ -231,7 +231,7 @@ public final class SyncControl implements SyncState {
 
     /** Returns the rows of {@code system:sync_peers}, one for every known remote peer, connected or not. */
     public List<Value.Struct> remotePeers() {
-        return acknowledgements.remotePeers();
+        return status.peerRows();
     }
 
     /** Records that this server has rejected a device's login, for {@code system:sync_diagnosis}. */
