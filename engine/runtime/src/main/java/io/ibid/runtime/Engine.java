@@ -85,7 +85,7 @@ public final class Engine {
         this.device = new Device(host, database, mesh, env.timers());
         logins.whenChanged(device.watchedGraph()::mayHaveChanged);
         this.acknowledgements = new Acknowledgements(database, loop);
-        this.attachments = new AttachmentDriver(database, loop, env.timers());
+        this.attachments = new AttachmentDriver(database, loop, env);
         this.logUploads = new LogUploads(runner, env, attachments, host::logArchive);
         this.systemInfo = registerSystemCollections(isServer);
     }

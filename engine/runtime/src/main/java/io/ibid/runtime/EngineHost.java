@@ -82,6 +82,11 @@ public interface EngineHost extends StatementHost {
         return env().offload();
     }
 
+    /** Returns the size of heap that the host plans with. The default is for a worker, which cannot ask for its limit. */
+    default long heapBytes() {
+        return 1L << 30;
+    }
+
     /** Passes a failure that the application has not handled to the platform's handler. The engine has logged it. */
     default void reportUnhandled(Throwable failure) {}
 }

@@ -11,6 +11,7 @@ import io.ibid.runtime.device.AppMetadata;
 import io.ibid.runtime.device.Device;
 import io.ibid.runtime.logging.Excerpt;
 import io.ibid.runtime.sync.PresenceJson;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +27,9 @@ public final class DeviceCalls {
     private final Device device;
     private final SetterOrder order;
     private final String directory;
+
+    /** The writes of the report's metadata, and the replies that wait for them. */
+    private final SetterOrder writes = new SetterOrder();
 
     /**
      * The host must {@link Device#open open} the device before the first call.
@@ -47,7 +51,7 @@ public final class DeviceCalls {
         calls.register("presence.observe", watch -> StateEvents.send(watch, device.watchedGraph(), graphFormat(watch)));
         calls.register("presence.get", request -> order.get(request, () -> describeMetadata(device.peerMetadata())));
         calls.register("presence.set", this::setPeerMetadata);
-        calls.register("smallPeerInfo.get", request -> order.get(request, () -> describe(device.report())));
+        calls.register("smallPeerInfo.get", this::getReport);
         calls.register(
                 "smallPeerInfo.observe",
                 watch -> StateEvents.send(watch, device.watchedReport(), DeviceCalls::describe));
@@ -159,6 +163,10 @@ public final class DeviceCalls {
                 .with("syncScope", Value.of(report.isLocalOnly() ? LOCAL_PEER_ONLY : BIG_PEER_ONLY));
     }
 
+    private void getReport(Call request) {
+        order.begin(request, () -> writes.get(request, () -> describe(device.report())));
+    }
+
     private void setReport(Call request) {
         boolean isEnabled = request.flag("isEnabled");
         String scope = request.optionalText("syncScope");
@@ -167,7 +175,7 @@ public final class DeviceCalls {
                     "syncScope", "one of " + BIG_PEER_ONLY + ", " + LOCAL_PEER_ONLY + ", not " + Excerpt.of(scope));
         }
         String json = metadataIn(request, AppMetadata.SMALL_PEER_INFO);
-        order.set(request, done -> {
+        SetterOrder.Setter setter = done -> {
             // A request that turns the report off must not send its metadata first.
             if (request.has("isEnabled")) {
                 device.setReportEnabled(isEnabled);
@@ -176,14 +184,28 @@ public final class DeviceCalls {
                 device.setReportLocalOnly(scope.equals(LOCAL_PEER_ONLY));
             }
             device.watchedReport().refresh();
-            if (json == null) {
+            writes.set(request, written -> store(json, written));
+            if (device.delaysSetters()) {
+                writes.whenIdle(() -> done.accept(null));
+            } else {
                 done.accept(null);
-                return;
             }
-            device.setReportMetadata(json, failure -> {
-                device.watchedReport().refresh();
-                done.accept(failure);
-            });
+        };
+        order.add(setter, failure -> {
+            if (failure != null) {
+                request.fail(failure);
+            }
+        });
+    }
+
+    private void store(@Nullable String json, Consumer<@Nullable Throwable> done) {
+        if (json == null) {
+            done.accept(null);
+            return;
+        }
+        device.setReportMetadata(json, failure -> {
+            device.watchedReport().refresh();
+            done.accept(failure);
         });
     }
 }

@@ -6,6 +6,7 @@ import io.ibid.runtime.sync.SyncLifecycle;
 import io.ibid.runtime.sync.TransportConditions;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** The calls that start and stop sync, and configure its transports. All clients share one configuration. Loop only. */
 public final class SyncCalls {
@@ -33,17 +34,21 @@ public final class SyncCalls {
     }
 
     public void register(Calls calls) {
-        calls.register("sync.start", request -> lifecycle.start(hasExpirationHandler.getAsBoolean(), request::end));
+        calls.register("sync.start", this::start);
         calls.register("sync.stop", request -> lifecycle.stop(request::end));
         calls.register("sync.isActive", request -> order.get(request, () -> Value.of(lifecycle.isActive())));
         calls.register("sync.observe", watch -> StateEvents.send(watch, lifecycle.status(), SyncCalls::describe));
         calls.register("sync.reconnect", request -> lifecycle.reconnect(request::end));
         calls.register("transports.get", this::getConfig);
-        calls.register("transports.set", this::setConfig);
+        calls.register("transports.set", request -> configure(request.arguments(), request::end));
         calls.register("transports.observe", this::observeConditions);
         calls.register(
                 "device.setPowerState",
                 request -> lifecycle.setPowerState(request.choice("state", PowerState.values()), request::end));
+    }
+
+    private void start(Call request) {
+        lifecycle.start(request.flag("hasHandler") || hasExpirationHandler.getAsBoolean(), request::end);
     }
 
     private static Value describe(SyncLifecycle.Status status) {
@@ -58,11 +63,12 @@ public final class SyncCalls {
         order.get(request, () -> present);
     }
 
-    private void setConfig(Call request) {
-        TransportFields next = TransportFields.of(request.arguments());
+    /** Replaces the configuration, or throws {@code validation/invalid}. */
+    public void configure(Value.Struct given, Consumer<@Nullable Throwable> done) {
+        TransportFields next = TransportFields.of(given);
         next.inertSettings().forEach(onInertSetting);
         fields = next.fields();
-        lifecycle.configure(next.config(), request::end);
+        lifecycle.configure(next.config(), done);
     }
 
     private void observeConditions(Call watch) {

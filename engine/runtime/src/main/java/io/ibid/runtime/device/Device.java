@@ -156,6 +156,11 @@ public final class Device {
         });
     }
 
+    /** See {@link MetadataStore#delaysSetters}. */
+    public boolean delaysSetters() {
+        return store.delaysSetters();
+    }
+
     private synchronized void onMetadataStored(String json) {
         setReport(new Report(report.isEnabled, report.isLocalOnly, json));
     }

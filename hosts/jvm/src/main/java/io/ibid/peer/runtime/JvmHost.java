@@ -125,6 +125,11 @@ final class JvmHost implements EngineHost {
     }
 
     @Override
+    public long heapBytes() {
+        return Runtime.getRuntime().maxMemory();
+    }
+
+    @Override
     public Offload readers() {
         return threads.readers();
     }

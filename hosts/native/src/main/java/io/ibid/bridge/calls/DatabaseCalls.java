@@ -7,11 +7,10 @@ import io.ibid.peer.app.SettingWarnings;
 import io.ibid.peer.app.Transports;
 import io.ibid.peer.runtime.HttpListener;
 import io.ibid.peer.runtime.OpenDatabase;
-import io.ibid.runtime.calls.AuthCalls;
 import io.ibid.runtime.calls.Calls;
-import io.ibid.runtime.calls.DeviceCalls;
+import io.ibid.runtime.calls.EngineCalls;
+import io.ibid.runtime.calls.Failover;
 import io.ibid.runtime.calls.SetterOrder;
-import io.ibid.runtime.calls.SyncCalls;
 import io.ibid.runtime.link.ServerAddress;
 import io.ibid.runtime.sync.SyncLifecycle;
 import org.jspecify.annotations.Nullable;
@@ -45,16 +44,22 @@ final class DatabaseCalls {
                 "Cannot listen for HTTP: the native library has no web server. Disable listen.http, and listen for peers with listen.tcp");
     }
 
-    /** Loop only. */
-    void register(Calls calls) {
-        new DeviceCalls(database.engine(), order, database.directory().toString()).register(calls);
+    /** Registers these calls and the engine's. Loop only. */
+    EngineCalls register(Calls calls) {
+        EngineCalls.Setup setup = new EngineCalls.Setup(
+                database.directory().toString(),
+                order,
+                sync,
+                Failover.NONE,
+                "task",
+                SettingWarnings::ofInert,
+                this::onParametersChanged);
+        EngineCalls shared = new EngineCalls(database.engine(), calls, setup);
         new DiskCalls(database, workers).register(calls);
-        AuthCalls auth = new AuthCalls(database.engine(), sync, order, "task");
-        auth.register(calls);
-        new SyncCalls(sync, order, auth::hasHandler, SettingWarnings::ofInert).register(calls);
-        new AttachmentCalls(database, workers).register(calls);
+        new AttachmentFileCalls(database, shared.handles(), workers).register(calls);
         new DiscoveryCalls(database.sync(), workers).register(calls);
         new RadioCalls(database, workers).register(calls);
+        return shared;
     }
 
     /** See {@link CallHost#endSync}. Loop only. */
@@ -67,7 +72,7 @@ final class DatabaseCalls {
     }
 
     /** Applies an ALTER SYSTEM to discovery and the radios. Loop only. */
-    void onParametersChanged() {
+    private void onParametersChanged() {
         workers.post(database.sync()::parametersChanged);
     }
 

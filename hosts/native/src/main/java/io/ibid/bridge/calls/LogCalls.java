@@ -22,7 +22,7 @@ final class LogCalls {
         Logs.install(LogRouter.INSTANCE);
         calls.register("log.get", LogCalls::get);
         calls.register("log.set", LogCalls::set);
-        calls.register("log.observe", LogCalls::observe);
+        LogEvents.register(calls, (isVerbose, listener) -> LogRouter.INSTANCE.watch(listener));
         calls.register("log.write", LogCalls::write);
         calls.register("log.export", request -> {
             Path file = Arguments.path(request, "path");
@@ -50,10 +50,6 @@ final class LogCalls {
         router.setEnabled(isEnabled);
         router.setMinimum(minimum);
         request.reply(Value.NULL);
-    }
-
-    private static void observe(Call watch) {
-        watch.onCancel(LogRouter.INSTANCE.watch(new LogEvents(watch)::send));
     }
 
     private static void write(Call request) {
