@@ -1,5 +1,4 @@
 import { check, isObject } from './checks.ts';
-import { platform } from './init.ts';
 import { Logger } from './logger.ts';
 
 export interface TransportConfigLan {
@@ -47,11 +46,12 @@ export interface TransportConfigGlobal {
   routingHint: number;
 }
 
-const DEFAULT_RETRY_INTERVAL_MS = 5000;
+/** @internal */
+export const DEFAULT_RETRY_INTERVAL_MS = 5000;
 
 const INVALID = 'validation/invalid-transport-config';
 
-/** How a database reaches other peers. The Wasm only dials WebSockets; any other enabled transport reports a condition there. */
+/** How a database reaches other peers. This package only dials WebSockets; any other enabled transport reports a condition. */
 export class TransportConfig {
   readonly peerToPeer: TransportConfigPeerToPeer = {
     bluetoothLE: { isEnabled: false },
@@ -84,13 +84,8 @@ export class TransportConfig {
     }
   }
 
-  /** Switches the LAN and Bluetooth on the native library. The Wasm has no such transport. */
-  setAvailablePeerToPeerEnabled(isEnabled: boolean): void {
-    if (platform.host === 'native') {
-      this.peerToPeer.lan.isEnabled = isEnabled;
-      this.peerToPeer.bluetoothLE.isEnabled = isEnabled;
-    }
-  }
+  /** Changes nothing, because no such transport is available here. */
+  setAvailablePeerToPeerEnabled(_isEnabled: boolean): void {}
 
   get isFrozen(): boolean {
     return Object.isFrozen(this);

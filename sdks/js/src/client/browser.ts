@@ -127,7 +127,6 @@ class BrowserWorker implements WorkerHandle {
 
 export const browser: Platform = {
   name: 'browser',
-  host: 'wasm',
 
   obstacle() {
     if (!hasWasmFeatures()) {

@@ -1,9 +1,13 @@
 package io.ibid;
 
-import io.ibid.runtime.device.Device;
+import io.ibid.core.env.PeerKey;
+import io.ibid.core.mesh.PeerDescription;
+import io.ibid.core.mesh.PresenceGraph;
+import io.ibid.core.value.Value;
 import io.ibid.runtime.sync.PresenceJson;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,10 +24,17 @@ public final class DittoPresenceGraph {
         this.remotePeers = remotePeers;
     }
 
-    static DittoPresenceGraph of(Device.Graph graph) {
+    /** Returns the mesh as the peer with this key sees it. */
+    static DittoPresenceGraph of(
+            String own,
+            PeerDescription self,
+            PresenceGraph mesh,
+            Value.Struct ownIdentityMetadata,
+            Function<PeerKey, Value.Struct> identityMetadata) {
         return new DittoPresenceGraph(
-                new DittoPeer(graph.local()),
-                graph.remote().stream()
+                new DittoPeer(
+                        new PresenceJson.Peer(own, self, ownIdentityMetadata, mesh.hasServer(), mesh.connections())),
+                PresenceJson.others(mesh, identityMetadata, System.currentTimeMillis()).stream()
                         .map(DittoPeer::new)
                         .sorted(Comparator.comparing(DittoPeer::getPeerKey))
                         .toList());

@@ -1,10 +1,10 @@
 package io.ibid;
 
 import io.ibid.core.error.IbidException;
+import io.ibid.peer.app.SmallPeerInfo;
 import io.ibid.peer.platform.MainThread;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.runtime.device.AppMetadata;
-import io.ibid.runtime.device.Device;
 import io.ibid.serialization.DittoJsonSerializable;
 import java.util.Map;
 import java.util.Objects;
@@ -19,45 +19,40 @@ import org.jspecify.annotations.Nullable;
 public final class DittoSmallPeerInfo {
 
     private final OpenDatabase database;
-    private final Device device;
-
-    /** Lets one write of the metadata be in flight. The other setters do not wait for the disk. */
-    private final Object writeLock = new Object();
+    private final SmallPeerInfo info;
 
     DittoSmallPeerInfo(OpenDatabase database) {
         this.database = database;
-        this.device = database.engine().device();
+        this.info = MainThread.callOff(() -> new SmallPeerInfo(database));
     }
 
     /** Returns whether this device reports to servers; true by default. */
     public boolean isEnabled() {
-        return device.report().isEnabled();
+        return info.isEnabled();
     }
 
     /** Enables or disables reporting within a second. Servers keep what was already reported. */
     public void setEnabled(boolean enabled) {
         Closed.require(database);
-        device.setReportEnabled(enabled);
+        info.setEnabled(enabled);
     }
 
     /** Returns the sync scope; {@code BigPeerOnly} by default. */
     public DittoSmallPeerInfoSyncScope getSyncScope() {
-        return device.report().isLocalOnly()
-                ? DittoSmallPeerInfoSyncScope.LocalPeerOnly
-                : DittoSmallPeerInfoSyncScope.BigPeerOnly;
+        return info.isLocalOnly() ? DittoSmallPeerInfoSyncScope.LocalPeerOnly : DittoSmallPeerInfoSyncScope.BigPeerOnly;
     }
 
     /** Sets the sync scope. With {@code LocalPeerOnly} nothing is reported. */
     public void setSyncScope(DittoSmallPeerInfoSyncScope scope) {
         Closed.require(database);
-        device.setReportLocalOnly(Objects.requireNonNull(scope, "scope") == DittoSmallPeerInfoSyncScope.LocalPeerOnly);
+        info.setLocalOnly(Objects.requireNonNull(scope, "scope") == DittoSmallPeerInfoSyncScope.LocalPeerOnly);
     }
 
     /** Returns the metadata, which persists across launches. Unmodifiable. */
     public Map<String, Object> getMetadata() {
         @SuppressWarnings({"unchecked", "rawtypes"}) // JSON's null is a value of the map, as Ditto's API has it
-        Map<String, Object> map = (Map) Metadata.parse(device.report().metadata(), AppMetadata.SMALL_PEER_INFO)
-                .toMap();
+        Map<String, Object> map = (Map)
+                Metadata.parse(info.metadata(), AppMetadata.SMALL_PEER_INFO).toMap();
         return map;
     }
 
@@ -74,7 +69,7 @@ public final class DittoSmallPeerInfo {
 
     /** Returns {@link #getMetadata} as JSON. */
     public String getMetadataJsonString() {
-        return device.report().metadata();
+        return info.metadata();
     }
 
     /** Like {@link #setMetadata}, for a JSON string. */
@@ -85,12 +80,7 @@ public final class DittoSmallPeerInfo {
     private void set(DittoJsonSerializable.ObjectValue object) {
         Closed.requireDeclared(database);
         try {
-            String json = object.toJsonString();
-            MainThread.runOff(() -> {
-                synchronized (writeLock) {
-                    database.localState().await(done -> device.setReportMetadata(json, done));
-                }
-            });
+            MainThread.runOff(() -> info.setMetadata(object.toJsonString()));
         } catch (IbidException e) {
             throw DittoException.of(e);
         }
@@ -109,6 +99,6 @@ public final class DittoSmallPeerInfo {
     @Override
     public String toString() {
         return "DittoSmallPeerInfo[isEnabled=" + isEnabled() + ", syncScope=" + getSyncScope() + ", metadata="
-                + device.report().metadata() + "]";
+                + info.metadata() + "]";
     }
 }

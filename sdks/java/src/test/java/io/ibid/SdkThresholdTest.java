@@ -25,7 +25,6 @@ import io.ibid.core.value.Value;
 import io.ibid.peer.logging.LogCollection;
 import io.ibid.peer.logging.LogRotation;
 import io.ibid.peer.logging.LogRouter;
-import io.ibid.peer.platform.Uninterruptibly;
 import io.ibid.peer.runtime.thread.DatabaseThreads;
 import io.ibid.peer.runtime.thread.ObserverThreads;
 import io.ibid.peer.sdk.Stages;
@@ -247,7 +246,7 @@ class SdkThresholdTest {
             for (int i = 0; i < listeners; i++) {
                 threads.observers().execute(() -> {
                     begun.countDown();
-                    Uninterruptibly.await(interrupted::await);
+                    Stages.awaitUninterruptibly(interrupted);
                 });
             }
             threads.workers()
@@ -276,7 +275,7 @@ class SdkThresholdTest {
             for (int i = 0; i < sharedThreads; i++) {
                 threads.execute(() -> {
                     begun.countDown();
-                    Uninterruptibly.await(released::await);
+                    Stages.awaitUninterruptibly(released);
                 });
             }
             begun.await();

@@ -1,6 +1,5 @@
 package io.ibid.bluez;
 
-import io.ibid.core.env.Backoff;
 import io.ibid.core.env.Logs;
 import io.ibid.peer.platform.Threads;
 import io.ibid.transports.DittoByteStream;
@@ -91,17 +90,17 @@ final class BluezRadio implements DittoRadio {
             return;
         }
         List<Problem> reported = null;
-        Backoff backoff = new Backoff(RETRY_MS_MIN, RETRY_MS_MAX);
+        long retryMs = RETRY_MS_MIN;
         try {
             while (!isClosed) {
                 Outcome outcome = reconcile();
                 if (!isClosed && !outcome.problems().equals(reported)) {
                     reported = outcome.problems();
-                    backoff.reset();
+                    retryMs = RETRY_MS_MIN;
                     listener.onCondition(reported);
                 }
-                long retryMs = backoff.nextDelayMs();
                 awaitChange(outcome.needsRetry() ? retryMs : Long.MAX_VALUE);
+                retryMs = Math.min(RETRY_MS_MAX, 2 * retryMs);
             }
         } catch (InterruptedException interrupted) {
             log.warn("Bluetooth has stopped, because its thread was interrupted");

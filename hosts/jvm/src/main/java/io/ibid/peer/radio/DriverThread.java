@@ -1,6 +1,5 @@
 package io.ibid.peer.radio;
 
-import io.ibid.core.env.Backoff;
 import io.ibid.core.env.Logs;
 import io.ibid.peer.platform.Threads;
 import io.ibid.peer.platform.Watchdog;
@@ -125,14 +124,15 @@ final class DriverThread {
     private void run(CountDownLatch adapterFreed) {
         try {
             boolean unused = adapterFreed.await(RadioThreshold.RADIO_CALL_MS.value(), TimeUnit.MILLISECONDS);
-            Backoff backoff = new Backoff(FIRST_BACKOFF_MS, RadioThreshold.RADIO_REOPEN_MS::cap);
-            for (long delayMs = 0; !closing.await(delayMs, TimeUnit.MILLISECONDS); delayMs = backoff.nextDelayMs()) {
+            long backoffMs = 0;
+            while (!closing.await(backoffMs, TimeUnit.MILLISECONDS)) {
                 long openedNs = System.nanoTime();
                 new Attempt().run();
                 if (RadioThreshold.RADIO_REOPEN_MS.isReachedBy(
                         TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - openedNs))) {
-                    backoff.reset();
+                    backoffMs = 0;
                 }
+                backoffMs = RadioThreshold.RADIO_REOPEN_MS.cap(Math.max(FIRST_BACKOFF_MS, 2 * backoffMs));
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

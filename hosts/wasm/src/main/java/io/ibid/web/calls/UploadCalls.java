@@ -1,5 +1,6 @@
 package io.ibid.web.calls;
 
+import io.ibid.core.env.Logs;
 import io.ibid.core.env.Offload;
 import io.ibid.core.store.record.AttachmentToken;
 import io.ibid.core.value.Value;
@@ -14,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Queue;
 import java.util.function.BiConsumer;
+import org.slf4j.Logger;
 
 /**
  * The calls that add an attachment. A client opens a watch, sends the chunks as requests, and finishes. The watch then
@@ -21,6 +23,8 @@ import java.util.function.BiConsumer;
  * replies with null, and the client starts over. Loop only.
  */
 final class UploadCalls {
+    private static final Logger LOG = Logs.of(UploadCalls.class);
+
     private final AttachmentDriver attachments;
     private final Offload offload;
     private final Map<WatchKey, Receiving> receiving = new LinkedHashMap<>();
@@ -125,7 +129,11 @@ final class UploadCalls {
         }
 
         private void close() {
-            attachments.closeSoon(upload);
+            offload.run(upload::close, failure -> {
+                if (failure != null) {
+                    LOG.warn("Deleting the temporary file of an upload failed: {}", failure.getMessage());
+                }
+            });
         }
     }
 }

@@ -79,9 +79,10 @@ class ContentWritesTest {
     }
 
     private Value read(Value token) {
-        Value.Struct handle = Value.Struct.EMPTY.with("handle", Value.of(1));
-        tabs.send("a", "attachments.pin", handle.with("token", token));
-        return tabs.send("a", "attachments.read", handle).reply();
+        Sent pin = tabs.send("a", "attachments.pin", (Value.Struct) token);
+        Value.Struct all = Value.Struct.EMPTY.with("offset", Value.of(0)).with("count", Value.of(1 << 20));
+        return tabs.send("a", "attachments.read", all.with("pin", Value.of(pin.id())))
+                .reply();
     }
 
     private void execute(Value transaction, String text, Value argument) {

@@ -28,6 +28,7 @@ final class GoTest extends ScenarioSuite {
     }
 
     @Test
+    @Tag("long")
     void the_tests_and_the_examples_pass() throws Exception {
         assertThat(ownTests().output()).contains("ok  \tibid/ditto");
     }

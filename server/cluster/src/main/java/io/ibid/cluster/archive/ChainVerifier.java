@@ -1,6 +1,5 @@
 package io.ibid.cluster.archive;
 
-import io.ibid.core.env.Backoff;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.server.database.DatabaseArchive;
@@ -46,7 +45,7 @@ final class ChainVerifier {
 
     private @Nullable Pass pass;
     private long requests;
-    private final Backoff backoff = new Backoff(RETRY_MS, delayMs -> Math.min(delayMs, intervalMs()));
+    private long backoffMs = RETRY_MS;
 
     // These times are readings of the monotonic clock.
     private final Map<VerificationLog.Damage, Long> expiryCheckDueMs = new HashMap<>();
@@ -106,7 +105,8 @@ final class ChainVerifier {
             read(untilMs);
         } catch (RuntimeException | OutOfMemoryError e) {
             endPass();
-            notBeforeMs = ArchiveClock.monotonicMs() + backoff.nextDelayMs();
+            notBeforeMs = ArchiveClock.monotonicMs() + Math.min(backoffMs, intervalMs());
+            backoffMs = Math.min(2 * backoffMs, Math.max(RETRY_MS, intervalMs()));
             report(e);
         }
     }
@@ -133,7 +133,7 @@ final class ChainVerifier {
         }
         endPass();
         inherited.remove(suspected);
-        backoff.reset();
+        backoffMs = RETRY_MS;
         failure = null;
     }
 

@@ -7,7 +7,6 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.replication.Replication;
 import io.ibid.core.replication.Term;
 import io.ibid.core.storage.Storage;
-import io.ibid.peer.platform.Uninterruptibly;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.folder.Leadership;
@@ -206,7 +205,7 @@ final class LeaderTerm {
     void stop() {
         isStopped = true;
         wakeups.release();
-        Uninterruptibly.await(thread::join);
+        Replica.join(thread);
     }
 
     /** The storage, the blobs and the read barrier with which the database of one {@link Term} is opened. */

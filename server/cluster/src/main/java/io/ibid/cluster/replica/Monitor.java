@@ -3,7 +3,6 @@ package io.ibid.cluster.replica;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.replication.Replication;
-import io.ibid.peer.platform.Uninterruptibly;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
@@ -68,15 +67,21 @@ final class Monitor {
      * unknown.
      */
     void awaitUninterruptibly(BooleanSupplier condition) {
+        boolean interrupted = false;
         lock.lock();
         try {
-            Uninterruptibly.await(() -> {
-                while (!condition.getAsBoolean()) {
+            while (!condition.getAsBoolean()) {
+                try {
                     awaitChange();
+                } catch (InterruptedException e) {
+                    interrupted = true;
                 }
-            });
+            }
         } finally {
             lock.unlock();
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
         }
     }
 

@@ -2,7 +2,6 @@ package io.ibid.core.sync.receive;
 
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.sync.progress.ResumeToken;
-import io.ibid.core.sync.receive.ReceiveLane.NoResume;
 import io.ibid.core.sync.wire.ByLane;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;
@@ -57,7 +56,8 @@ final class ReceiveLanes {
         lane.open(ok, isProgressive);
         if (lane.queries().contains(Message.Query.EVERYTHING)) {
             if (hasOpenedEverything) {
-                lane.forbidResume(NoResume.REOPENED_COLLECTIONS);
+                // This time the lane carries only the collections whose sync scope has opened.
+                lane.forbidResume();
             }
             hasOpenedEverything = true;
         }
@@ -198,9 +198,9 @@ final class ReceiveLanes {
 
     // ---- the end of the session
 
-    /** Voids the checkpoints of all backfills. */
-    void forbidResume(NoResume reason) {
-        backfills().forEach(lane -> lane.forbidResume(reason));
+    /** Voids the checkpoints of all backfills, because documents that the sender believes we hold were evicted. */
+    void forbidResume() {
+        backfills().forEach(ReceiveLane::forbidResume);
         unitBackfills =
                 unitBackfills.stream().map(InterruptedLane::withoutQueries).toList();
     }

@@ -12,7 +12,6 @@ import io.ibid.core.sync.context.SyncHost;
 import io.ibid.core.sync.peer.RemotePeer;
 import io.ibid.core.sync.progress.EvictionPosition;
 import io.ibid.core.sync.progress.ResumeToken;
-import io.ibid.core.sync.receive.ReceiveLane.NoResume;
 import io.ibid.core.sync.subscription.QueryKey;
 import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.sync.wire.FrameReader;
@@ -373,10 +372,12 @@ public final class Receiver {
         }
         ReceiveLane lane = lanes.open(ok, progressive.isAllowedFor(ok));
         if (!Collections.disjoint(ok.returning(), completeQueries())) {
-            lane.forbidResume(NoResume.PARTLY_LIVE);
+            // The lane carries only a part of what these queries select; the rest is live.
+            lane.forbidResume();
         }
         if (!ok.returning().isEmpty() && ok.revision() <= revisionAtEviction) {
-            lane.forbidResume(NoResume.POSITION_BEFORE_EVICTION);
+            // The lane continues from a checkpoint or a parked position that we named before the eviction.
+            lane.forbidResume();
         }
         InterruptedLane accepted = offers.takeAccepted(ok);
         if (accepted != null) {
@@ -604,8 +605,8 @@ public final class Receiver {
         if (commit.evicts() && !(phase instanceof Phase.Closed)) {
             List<DocumentKey> evicted = EvictionReporter.evictedBy(commit);
             if (!evicted.isEmpty()) {
-                lanes.forbidResume(NoResume.EVICTION);
-                offers.onEviction();
+                lanes.forbidResume();
+                offers.forbidResume();
                 revisionAtEviction = queries.revision();
                 reportEvicted(evicted, commit.id());
             }
@@ -654,7 +655,7 @@ public final class Receiver {
             return;
         }
         if (mustReconcileAgain()) {
-            lanes.forbidResume(NoResume.MUST_RECONCILE);
+            lanes.forbidResume(); // a backfill that resumes is not reconciled
         }
         phase = phase.transitionTo(new Phase.Closed(), this);
         flowControl.close();

@@ -2,7 +2,6 @@ package io.ibid.core.sync.send;
 
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.crdt.Known;
-import io.ibid.core.env.Backoff;
 import io.ibid.core.env.CoalescingTimer;
 import io.ibid.core.store.change.Refusals;
 import io.ibid.core.store.decision.OwnChanges;
@@ -78,7 +77,7 @@ final class RetainedOffers {
     private final List<DocumentKey> postponed = new ArrayList<>();
 
     private long askedBytes;
-    private final Backoff backoff = new Backoff(FIRST_RETRY_MS, RETRY_MS_MAX);
+    private long retryMs = FIRST_RETRY_MS;
     private final CoalescingTimer retryTimer;
 
     private enum Scan {
@@ -356,7 +355,8 @@ final class RetainedOffers {
         long documents =
                 remote.isServer() && !retryTimer.isPending() ? toRetry().count() : 0;
         if (documents > 0) {
-            retryTimer.schedule(Math.max(backoff.nextDelayMs(), documents * RETRY_MS_PER_DOCUMENT));
+            retryTimer.schedule(Math.max(retryMs, documents * RETRY_MS_PER_DOCUMENT));
+            retryMs = Math.min(2 * retryMs, RETRY_MS_MAX);
         }
     }
 

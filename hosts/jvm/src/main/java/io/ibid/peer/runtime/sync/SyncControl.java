@@ -8,10 +8,8 @@ import io.ibid.core.mesh.Candidate;
 import io.ibid.core.relay.VersionSigner;
 import io.ibid.core.settings.Catalogue;
 import io.ibid.core.sync.status.SyncFacts;
-import io.ibid.core.sync.status.SyncStatus;
 import io.ibid.core.value.Value;
 import io.ibid.peer.discovery.Discovery;
-import io.ibid.peer.platform.Uninterruptibly;
 import io.ibid.peer.radio.RadioContext;
 import io.ibid.peer.radio.RadioMode;
 import io.ibid.peer.radio.RadioTransport;
@@ -32,6 +30,7 @@ import io.ibid.runtime.link.ServerAddress;
 import io.ibid.runtime.radio.Radio;
 import io.ibid.runtime.radio.RadioKind;
 import io.ibid.runtime.radio.RadioStatus;
+import io.ibid.runtime.sync.Acknowledgements;
 import io.ibid.runtime.sync.ConnectionApprover;
 import io.ibid.runtime.sync.ConnectionGate;
 import io.ibid.runtime.sync.Dialling;
@@ -75,7 +74,7 @@ public final class SyncControl implements SyncState {
     private final Runnable onStart;
     private final Lan lan;
     private final Map<RadioKind, RadioTransport> radios = new EnumMap<>(RadioKind.class);
-    private final SyncStatus status;
+    private final Acknowledgements acknowledgements;
     /** The open ports by address; empty unless sync is active. */
     private final Map<String, Transport.Listener> listeners = new LinkedHashMap<>();
 
@@ -105,7 +104,7 @@ public final class SyncControl implements SyncState {
         for (RadioKind kind : RadioKind.values()) {
             radios.put(kind, new RadioTransport(kind, context, lan::membership));
         }
-        this.status = database.sync().status();
+        this.acknowledgements = new Acknowledgements(database.sync().status());
         dialling.whenChanged(() -> transport.setConfiguredAddresses(dialling.addresses()));
         transport.followPrivacySetting(() -> database.parameters().current().get(Catalogue.TRANSPORTS_STRICT_PRIVACY));
         transport.whenCredentialChanges(this::onCredentialChanged);
@@ -118,9 +117,9 @@ public final class SyncControl implements SyncState {
         radios.values().forEach(RadioTransport::wakeUp);
     }
 
-    /** See {@link SyncStatus#hasArrived}. */
+    /** See {@link Acknowledgements#has}. */
     public boolean hasArrived(long commit, @Nullable String peerKey) {
-        return status.hasArrived(commit, peerKey);
+        return acknowledgements.has(commit, peerKey);
     }
 
     /**
@@ -231,7 +230,7 @@ public final class SyncControl implements SyncState {
 
     /** Returns the rows of {@code system:sync_peers}, one for every known remote peer, connected or not. */
     public List<Value.Struct> remotePeers() {
-        return status.peerRows();
+        return acknowledgements.remotePeers();
     }
 
     /** Records that this server has rejected a device's login, for {@code system:sync_diagnosis}. */
@@ -499,6 +498,15 @@ public final class SyncControl implements SyncState {
         radios.values().forEach(RadioTransport::reconcile);
     }
 
+    /** Sets {@code power_profile}, unless the database is closed. */
+    public synchronized void setBackground(boolean isInBackground) {
+        if (phase != Phase.CLOSED) {
+            database.parameters()
+                    .set(Catalogue.POWER_PROFILE.name(), Value.of(isInBackground ? "BACKGROUND" : "FOREGROUND"));
+            parametersChanged();
+        }
+    }
+
     /** Dials without backoff, probes the open links, and restarts discovery. No effect while inactive. */
     public synchronized void reconnect() {
         if (phase == Phase.ACTIVE) {
@@ -536,6 +544,16 @@ public final class SyncControl implements SyncState {
                 done.countDown();
             }
         });
-        Uninterruptibly.await(done::await);
+        boolean interrupted = false;
+        while (done.getCount() > 0) {
+            try {
+                done.await();
+            } catch (InterruptedException e) {
+                interrupted = true;
+            }
+        }
+        if (interrupted) {
+            Thread.currentThread().interrupt();
+        }
     }
 }

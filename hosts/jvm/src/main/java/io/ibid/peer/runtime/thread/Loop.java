@@ -4,7 +4,6 @@ import static io.ibid.runtime.threshold.SdkThreshold.BORROWED_LOOP_TASKS;
 
 import io.ibid.peer.platform.Host;
 import io.ibid.peer.platform.Threads;
-import io.ibid.peer.platform.Uninterruptibly;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
@@ -208,7 +207,17 @@ public final class Loop implements Executor, AutoCloseable {
             LockSupport.unpark(thread);
         });
         if (Thread.currentThread() != thread) {
-            Uninterruptibly.await(ended::await);
+            boolean interrupted = false;
+            while (ended.getCount() > 0) {
+                try {
+                    ended.await();
+                } catch (InterruptedException e) {
+                    interrupted = true;
+                }
+            }
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
         }
     }
 }
