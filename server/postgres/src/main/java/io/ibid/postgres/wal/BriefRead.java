@@ -43,17 +43,16 @@ public final class BriefRead {
             Thread.onSpinWait(); // the query itself has slept
         }
         Sql.execute(sql, "SET lock_timeout = 100");
+        T result = null;
         try {
-            return reading.run();
+            result = reading.run();
         } catch (SQLException e) {
             if (!isOfMigration(e)) {
                 throw e;
             }
-            return null;
-        } finally {
-            if (!sql.isClosed()) {
-                Sql.execute(sql, "RESET lock_timeout");
-            }
         }
+        // Any other failure ends the connection. It may leave a COPY open, behind which this would wait for ever.
+        Sql.execute(sql, "RESET lock_timeout");
+        return result;
     }
 }

@@ -218,6 +218,8 @@ class TypesTest {
     @Test
     void every_type_passes_through_a_connector_in_both_directions() throws Exception {
         List<List<String>> cases = new ArrayList<>(cases(EXACT));
+        // A new connector gives each decimal as a number if that is exact.
+        cases.replaceAll(each -> each.getFirst().equals("numeric(16,2)") ? List.of(each.get(0), "12.5", "12.5") : each);
         String deepest = "{\"a\":".repeat(63) + "1" + "}".repeat(63);
         cases.add(List.of("jsonb", deepest, deepest));
         String tooDeep = "{\"a\":" + deepest + "}";

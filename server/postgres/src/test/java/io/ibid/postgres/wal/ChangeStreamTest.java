@@ -46,8 +46,8 @@ class ChangeStreamTest {
     @Test
     void a_row_arrives_whole_through_changes_of_its_key_and_its_table() throws Exception {
         ChangeStream stream = follow("""
-                CREATE TABLE t (body text, id int PRIMARY KEY, n int DEFAULT 7); ALTER TABLE t ALTER body SET STORAGE EXTERNAL;
-                ALTER TABLE t REPLICA IDENTITY FULL""");
+                CREATE TABLE t (body text, id int PRIMARY KEY, n int DEFAULT 7); ALTER TABLE t ALTER body SET STORAGE EXTERNAL""");
+        database.execute("ALTER TABLE t REPLICA IDENTITY FULL"); // on version 18 the setup removes it
         database.execute("INSERT INTO t VALUES ('" + LARGE + "', 1); UPDATE t SET n = NULL; UPDATE t SET id = 2");
         database.execute("ALTER TABLE t DROP body, ADD at timestamptz; UPDATE t SET at = '2026-03-15 12:00+02'");
         database.execute("DELETE FROM t");

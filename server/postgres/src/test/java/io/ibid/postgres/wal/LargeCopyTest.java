@@ -64,7 +64,7 @@ class LargeCopyTest {
         assertThat(server("resync-and-halt").output()).contains(error);
 
         database.execute("DELETE FROM t WHERE n = 2");
-        assertThat(server("copy").output()).contains(totals());
+        assertThat(server("resync").output()).contains(totals());
     }
 
     @Test
@@ -105,6 +105,7 @@ class LargeCopyTest {
                     Runtime.getRuntime().halt(KILLED);
                 }
                 case "restore" -> store.resync(Connector.Keep.IBID);
+                case "resync" -> store.resync(Connector.Keep.POSTGRES);
                 case "halt" -> printHalt(store);
                 case "resync-and-halt" -> {
                     store.startResync(Connector.Keep.POSTGRES);
