@@ -56,12 +56,6 @@ final class ConnectorFeed {
                 published -> waiting(published.image()).find(sequence));
     }
 
-    /** Returns the update that a loss calls for, or else the loss itself; see {@link UndoneFields}. */
-    ConnectorEvent correctionIn(ConnectorEvent loss) {
-        return read(image -> Objects.requireNonNullElse(
-                new UndoneFields(entries(), image, loss.key()).correctionIn(loss, image), loss));
-    }
-
     /** Returns the size of the events that may be added without bringing the feed near its retention. */
     long spareBytes(Image image) {
         FeedDefinition definition = image.feeds().definitions().get(feed);

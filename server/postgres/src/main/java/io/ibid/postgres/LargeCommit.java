@@ -315,9 +315,8 @@ final class LargeCommit {
                 ownMoves.put(sequence, change.key());
             }
         }
-        long resyncedMs = session.store().configuration().resyncedMs();
         PushBatch.Context context = new PushBatch.Context(
-                tables, resyncedMs, session.feed()::correctionIn, gate.waiting(tables), moves.values(), blockedDevices);
+                tables, new Losses(session), gate.waiting(tables), moves.values(), blockedDevices);
         Map<PendingChange, Refusal> refused =
                 new PushBatch(sql, collisions.mark(sql, changes, end), context).apply(null);
         refused.replaceAll((change, refusal) -> {

@@ -1,8 +1,6 @@
 package io.ibid.postgres;
 
 import io.ibid.core.crdt.Actor;
-import io.ibid.core.crdt.HybridClock;
-import io.ibid.core.store.image.ConnectorEvent;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.value.Value;
 import io.ibid.postgres.table.Column;
@@ -19,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -32,16 +29,13 @@ final class PushBatch {
      * What a batch must know of the other writes.
      *
      * @param tables by collection
-     * @param resyncedMs see {@link StoredConfiguration#resyncedMs}
-     * @param corrections see {@link ConnectorFeed#correctionIn}
      * @param waiting the writes that wait, and are not in the batch
      * @param moving the documents whose move to another parent is in another part of the commit, and not applied
      * @param blockedDevices those with a log entry that an earlier part of the commit could not apply yet
      */
     record Context(
             Map<String, Table> tables,
-            long resyncedMs,
-            UnaryOperator<ConnectorEvent> corrections,
+            Losses losses,
             Iterable<RowChange> waiting,
             Collection<DocumentKey> moving,
             Set<Actor> blockedDevices) {}
@@ -63,7 +57,7 @@ final class PushBatch {
         Map<List<Column>, String> upserts = new HashMap<>();
         PendingChange commitStart = null;
         for (PendingChange given : changes) {
-            PendingChange change = given.change().isLoss() ? correctionIn(given) : given;
+            PendingChange change = given.change().isLoss() ? context.losses().corrected(given) : given;
             commitStart = commitStart == null || commitStart.commit() != change.commit() ? change : commitStart;
             if (change.change().concernsRow() && admits(change)) {
                 Step step = new Step(change, commitStart.sequence(), upserts);
@@ -75,21 +69,11 @@ final class PushBatch {
         steps.sort(Step.IN_ORDER);
     }
 
-    /** A loss that precedes a resync stays one, so that all its values are listed. */
-    private PendingChange correctionIn(PendingChange loss) {
-        RowChange change = loss.change();
-        return precedesResync(change.event())
-                ? loss
-                : new PendingChange(
-                        loss.sequence(),
-                        new RowChange(change.table(), context.corrections().apply(change.event())));
-    }
-
     private boolean admits(PendingChange pending) {
         RowChange change = pending.change();
         Refusal refusal = null;
         if (change.isLoss()) {
-            refusal = precedesResync(change.event()) ? Refusal.LOST : null;
+            refusal = context.losses().isListed(change.event()) ? Refusal.LOST : null;
         } else if (change.event().isHusk()) {
             refusal = Refusal.NO_ROW;
         } else if (change.table().isReadOnly()) {
@@ -101,12 +85,6 @@ final class PushBatch {
             refusals.put(pending, refusal);
         }
         return refusal == null && !change.isLoss();
-    }
-
-    /** A resync gives old values of rows a new time, so they may beat a write that was in fact made after them. */
-    private boolean precedesResync(ConnectorEvent event) {
-        return event.writes().stream()
-                .anyMatch(write -> HybridClock.milliseconds(write.dot().hlc()) <= context.resyncedMs());
     }
 
     /**

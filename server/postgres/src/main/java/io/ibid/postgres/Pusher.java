@@ -180,12 +180,10 @@ final class Pusher {
         List<PendingChange> attempted = new ArrayList<>(gate.combine(changes));
         Map<PendingChange, Refusal> stale = session.staleWrites().sift(sql, attempted);
         Map<String, Table> tables = session.tables();
-        long resyncedMs = session.store().configuration().resyncedMs();
         PushBatch batch = new PushBatch(
                 sql,
                 attempted,
-                new PushBatch.Context(
-                        tables, resyncedMs, feed::correctionIn, gate.waiting(tables), List.of(), Set.of()));
+                new PushBatch.Context(tables, new Losses(session), gate.waiting(tables), List.of(), Set.of()));
         sql.setAutoCommit(false);
         long end = from.confirmed().sequence() + events.size();
         if (session.positions().advance(sql, from, end)) {

@@ -25,7 +25,9 @@ record Refusal(
     static final Refusal NO_ROW = new Refusal("02000", null, "the row does not exist");
     static final Refusal READ_ONLY = new Refusal("25006", null, "the table is read-only");
     static final Refusal LOST = new Refusal(
-            "40001", null, "the write was made before or shortly after a resync, and a later value has won");
+            "40001",
+            null,
+            "the write was made around a resync or an eviction on the server, and a value with a later time has won");
 
     static final Refusal LOG = new Refusal("IB005", null, "the table is a log, whose documents are only inserted");
 

@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The fields of one document whose rejected writes the connector has undone. An undo is a new write, so it beats a
  * correction that a device has made offline meanwhile. But it only stands for the rejected write, which the correction
- * beats. So the push applies such a correction, although it has lost. Not thread-safe.
+ * beats. So the push applies such a correction, although it has lost. The entry lasts as long as the row, since an
+ * evicted document may return with a correction. Not thread-safe.
  */
 final class UndoneFields {
     /** The times of a rejected write and of the connector's write that stands for it. */

@@ -9,7 +9,6 @@ import io.ibid.postgres.table.SetupSql;
 import io.ibid.runtime.statement.ExecuteOptions;
 import io.ibid.runtime.statement.Execution;
 import io.ibid.server.feed.Connector;
-import io.ibid.server.feed.Connectors;
 import io.ibid.server.routing.Role;
 import io.ibid.testbed.LocalPostgres;
 import io.ibid.testkit.Wait;
@@ -29,11 +28,7 @@ abstract class BacklogFixture extends ConnectorFixture {
     private int syncs;
 
     @BeforeEach
-    void openPeers() {
-        connectors.close();
-        database.close();
-        database = OpenDatabase.open(DatabaseOptions.peer(folders.resolve("server"), "demo"));
-        connectors = new Connectors(database, () -> allowed);
+    void openDevice() {
         device = OpenDatabase.open(DatabaseOptions.peer(folders.resolve("device"), "demo"));
     }
 
@@ -51,10 +46,8 @@ abstract class BacklogFixture extends ConnectorFixture {
                 .with("password", Value.of(postgres.password()));
         connectors.create(request, Role.ADMIN);
         awaitState(Connector.State.STREAMING);
-        for (OpenDatabase peer : List.of(database, device)) {
-            peer.subscribe("SELECT * FROM syncs", Value.Struct.EMPTY);
-            collections.forEach(collection -> peer.subscribe("SELECT * FROM " + collection, Value.Struct.EMPTY));
-        }
+        device.subscribe("SELECT * FROM syncs", Value.Struct.EMPTY);
+        collections.forEach(collection -> device.subscribe("SELECT * FROM " + collection, Value.Struct.EMPTY));
         database.sync().start(List.of("127.0.0.1:0"), List.of());
         sync();
     }

@@ -44,6 +44,54 @@ class BacklogTest extends BacklogFixture {
         awaitDocuments("SELECT _id.id AS id FROM connector_rejections WHERE `values`.price = -2", "{'id':3}");
     }
 
+    @Test
+    @Tag("long")
+    void a_correction_arrives_after_the_server_has_evicted_its_undone_document() throws Exception {
+        sql(
+                "CREATE TABLE t (id int PRIMARY KEY, price int CHECK (price > 0), note text); INSERT INTO t VALUES (1, 5, 'a')");
+        connectTables("{'t':{}}");
+        pushAfterNextWrite("UPDATE t SET price = -1", "UPDATE t SET price = 6");
+        sql("UPDATE t SET note = 'b'");
+        awaitDocuments("SELECT price, note FROM t", "{'price':5,'note':'b'}");
+        dql("EVICT FROM t WHERE _id = 1");
+        sync();
+
+        assertThat(rows("t")).containsExactly("(1,6,b)");
+        awaitDocuments("SELECT price, note FROM t", "{'price':6,'note':'b'}");
+    }
+
+    @Test
+    @Tag("long")
+    void a_write_is_listed_if_it_loses_because_the_server_has_evicted_its_document_and_read_the_row_again()
+            throws Exception {
+        sql("CREATE TABLE t (id int PRIMARY KEY, price int, note text); INSERT INTO t VALUES (1, 5, 'a'), (2, 5, 'a')");
+        connectTables("{'t':{}}");
+        offline("UPDATE t SET price = 6");
+        dql("EVICT FROM t WHERE _id = 1");
+        sql("UPDATE t SET note = 'b'");
+        awaitDocuments("SELECT note FROM t", "{'note':'b'}", "{'note':'b'}");
+        sync();
+
+        assertThat(rows("t")).containsExactly("(1,5,b)", "(2,6,b)");
+        awaitListed("{'id':1,'s':'40001','v':{'price':6}}");
+    }
+
+    @Test
+    @Tag("long")
+    void an_update_without_a_row_is_listed_unless_a_later_write_deletes_its_document() throws Exception {
+        sql("CREATE TABLE t (id int PRIMARY KEY, n int); INSERT INTO t VALUES (1, 1), (2, 1)");
+        connectTables("{'t':{}}");
+        connectors.close();
+        sql("DELETE FROM t");
+        dql("UPDATE t SET n = 2");
+        dql("DELETE FROM t WHERE _id = 1");
+        connectors = new Connectors(database, () -> allowed);
+        awaitConfirmation();
+
+        awaitListed("{'id':2,'s':'02000','v':{'n':2}}");
+        awaitDocuments("SELECT * FROM t");
+    }
+
     /** The server gets the first write, and pushes it only after the device has made the second one offline. */
     private void pushAfterNextWrite(String delivered, String next) {
         connectors.close();

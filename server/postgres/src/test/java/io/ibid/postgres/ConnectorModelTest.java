@@ -82,6 +82,7 @@ class ConnectorModelTest extends ConnectorFixture {
                 backend.write();
             } else if (kind < 93) {
                 backend.migrate();
+                oracle.onMigration();
             } else if (kind < 96) {
                 catchUp();
             } else if (isConnectorRunning) {

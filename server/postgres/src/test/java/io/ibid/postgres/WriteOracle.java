@@ -64,6 +64,9 @@ final class WriteOracle {
     private final Map<Row, Long> counters = new HashMap<>();
     private int position;
 
+    /** The step by which the connector has certainly read the tables again after the last migration; 0 without one. */
+    private int repairedStep;
+
     void onStep(String description) {
         steps.add(steps.size() + ": " + description);
     }
@@ -102,6 +105,10 @@ final class WriteOracle {
         return removed.contains(row) || writesTo(row).anyMatch(write -> write.column() == null);
     }
 
+    void onMigration() {
+        repairedStep = Integer.MAX_VALUE;
+    }
+
     void onDropped(ModelColumn column) {
         dropped.add(column);
     }
@@ -109,6 +116,7 @@ final class WriteOracle {
     /** Records that the connector has read all of the backend's writes. */
     void onCaughtUp() {
         backendWrites.replaceAll((field, step) -> Math.min(step, steps.size()));
+        repairedStep = Math.min(repairedStep, steps.size());
     }
 
     /**
@@ -193,9 +201,13 @@ final class WriteOracle {
         return row.get(column.name()).equals(write.value()) ? null : "was overwritten by an earlier write";
     }
 
-    /** After a migration, a write is also rejected if it would overwrite an unseen value of another device. */
+    /**
+     * A write that reaches the server with one from before the repair of a migration is also rejected if it would
+     * overwrite an unseen value of another device.
+     */
     private boolean isStale(Write write, Outcome outcome) {
         return !isOwned(write.row())
+                && writesTo(write.row()).anyMatch(other -> other.step() < repairedStep)
                 && writesTo(write.row())
                         .anyMatch(other -> other.step() != write.step() && other.column() == write.column())
                 && isListed(

@@ -148,14 +148,21 @@ public record ConnectorEvent(
         return new ConnectorEvent(commit, key, null, winningInsert, false, origin, own);
     }
 
-    /** Returns an event for each dot of which a merge has brought values that readers do not see. */
+    /**
+     * Returns an event for each dot of which a merge has brought values that readers do not see. A document that returns
+     * after an eviction may bring the winner too.
+     */
     public static Collection<ConnectorEvent> ofLosses(long commit, @Nullable Record old, Record now) {
-        if (old == null || !old.isVisible(true) || !now.isVisible(true)) {
+        boolean mayHaveLosses = old != null
+                ? old.isVisible(true)
+                : now.vv().size() > 1
+                        && ConcurrentInsert.losers(null, now.document()).isEmpty();
+        if (!mayHaveLosses || !now.isVisible(true)) {
             return List.of();
         }
         Value.Struct shown = now.row().document();
         Map<Dot, Map<Path, Value>> lost = new TreeMap<>();
-        VersionVector known = old.vv();
+        VersionVector known = old == null ? VersionVector.EMPTY : old.vv();
         Slots slots = now.document().slots();
         for (int i = 0; i < slots.size(); i++) {
             Path path = slots.key(i).path();
