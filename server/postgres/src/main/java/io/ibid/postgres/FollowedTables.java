@@ -123,6 +123,11 @@ final class FollowedTables implements ChangeStream.Tables {
         return view.tables;
     }
 
+    @Override
+    public boolean hasSeen(Table table, String column) {
+        return TableShape.hasName(configuration.tables().shape(table.collection()), column);
+    }
+
     Map<String, Connector.Problem> pauses() {
         return view.pauses;
     }

@@ -9,7 +9,9 @@ import io.ibid.server.feed.Connector;
 import io.ibid.server.feed.Connectors;
 import io.ibid.server.routing.Role;
 import io.ibid.testbed.LocalPostgres;
+import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -23,6 +25,11 @@ class MigrationTest extends ConnectorFixture {
             CREATE TABLE t (id int PRIMARY KEY, n int, note varchar(8), m mood);
             INSERT INTO t VALUES (1, 5, 'a', 'sad'), (2, 6, 'b', 'glad');
             CREATE TABLE other (id int PRIMARY KEY);""";
+
+    private static final String PARTITIONED = """
+            CREATE TABLE p (id int PRIMARY KEY, n int) PARTITION BY RANGE (id);
+            CREATE TABLE middle PARTITION OF p FOR VALUES FROM (0) TO (10) PARTITION BY RANGE (id);
+            CREATE TABLE leaf PARTITION OF middle FOR VALUES FROM (0) TO (10);""";
 
     private void restart() {
         connectors = new Connectors(database, () -> allowed);
@@ -54,6 +61,7 @@ class MigrationTest extends ConnectorFixture {
         dql("UPDATE t SET n = 8");
         awaitRows("SELECT DISTINCT n FROM t", "8");
         sql("VACUUM FULL t");
+        setUp("t");
         sql("ALTER TYPE mood ADD VALUE 'calm'");
         dql("UPDATE t SET note = 'longer than eight', m = 'calm' WHERE _id = 1");
 
@@ -74,6 +82,7 @@ class MigrationTest extends ConnectorFixture {
             TRUNCATE t; INSERT INTO t VALUES (2, 1), (3, 2)                   | sum(n)   | 3
             ALTER TABLE t DROP CONSTRAINT t_pkey, ADD PRIMARY KEY (n)         | sum(_id) | 11
             ALTER TABLE t RENAME TO u; UPDATE u SET n = 1; ALTER TABLE u RENAME TO t | sum(n) | 2
+            ALTER TABLE t RENAME n TO k; UPDATE t SET k = 1; ALTER TABLE t RENAME k TO n | sum(n) | 2
             """)
     void any_other_change_reaches_the_documents(String change, String aggregate, String value) throws Exception {
         sql(TABLES);
@@ -212,6 +221,7 @@ class MigrationTest extends ConnectorFixture {
             DROP PUBLICATION ibid_shop                             | true
             DROP PUBLICATION ibid_shop                             | false
             ALTER PUBLICATION ibid_shop SET (publish = 'insert')   | true
+            ALTER PUBLICATION ibid_shop SET (publish = 'insert')   | false
             """)
     void the_setup_ends_an_outage_of_the_publication(String outage, boolean isRunning) throws Exception {
         sql(TABLES);
@@ -267,6 +277,74 @@ class MigrationTest extends ConnectorFixture {
         sql("INSERT INTO p VALUES (3, 1, repeat('x', 10000))");
         sql("UPDATE p SET n = 2; ALTER TABLE p DETACH PARTITION p1");
         awaitDocuments("SELECT n, char_length(body) AS size FROM p", "{'n':2,'size':10000}");
+        awaitState(Connector.State.STREAMING);
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @CsvSource({"p, middle", "middle, leaf"})
+    void a_partition_that_was_changed_while_briefly_detached_is_read(String parent, String child) throws Exception {
+        sql(PARTITIONED + "INSERT INTO p VALUES (1, 1), (2, 2)");
+        connect("p");
+        sql("""
+                ALTER TABLE %1$s DETACH PARTITION %2$s;
+                UPDATE leaf SET n = 7; DELETE FROM leaf WHERE id = 2; INSERT INTO leaf VALUES (3, 3);
+                ALTER TABLE %1$s ATTACH PARTITION %2$s FOR VALUES FROM (0) TO (10)""".formatted(parent, child));
+
+        awaitDocuments("SELECT * FROM p ORDER BY _id", "{'_id':1,'n':7}", "{'_id':3,'n':3}");
+    }
+
+    @Test
+    @Tag("long")
+    void an_unlogged_partition_pauses_its_table() throws Exception {
+        sql(PARTITIONED);
+        connect("p");
+        sql("CREATE UNLOGGED TABLE fast PARTITION OF p DEFAULT; INSERT INTO p VALUES (11, 1)");
+        awaitState(Connector.State.PAUSED);
+        assertThat(progress().problem().remedy()).contains("ALTER TABLE public.fast SET LOGGED");
+
+        sql("ALTER TABLE public.fast SET LOGGED");
+        awaitDocuments("SELECT * FROM p", "{'_id':11,'n':1}");
+        awaitState(Connector.State.STREAMING);
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            whole     | (1,2)   | ALTER TYPE pair DROP ATTRIBUTE b        | '(1)'
+            pair[]    | {NULL,(1\\,2)} | ALTER TYPE pair DROP ATTRIBUTE b | [null,'(1)']
+            moods     | [sad,)  | ALTER TYPE mood RENAME VALUE 'sad' TO 'zen' | '[zen,)'
+            """)
+    void a_change_within_a_nested_type_reaches_the_documents(String type, String value, String change, String expected)
+            throws Exception {
+        sql(TABLES + """
+                CREATE TYPE pair AS (a int, b int); CREATE DOMAIN whole AS pair; CREATE TYPE moods AS RANGE (subtype = mood);
+                CREATE TABLE nested (id int PRIMARY KEY, v %s); INSERT INTO nested VALUES (1, '%s')""".formatted(type, value));
+        connect("nested");
+        sql(change);
+
+        awaitDocuments("SELECT v FROM nested", "{'v':" + expected + "}");
+    }
+
+    @Test
+    @Tag("long")
+    void a_locked_table_with_an_unsent_large_value_holds_up_no_other() throws Exception {
+        sql(TABLES + """
+                CREATE TABLE large (id int PRIMARY KEY, body text); ALTER TABLE large ALTER body SET STORAGE EXTERNAL;
+                INSERT INTO large VALUES (1, repeat('x', 9000))""");
+        connect("large", "other");
+        connectors.close();
+        sql("ALTER TABLE large REPLICA IDENTITY DEFAULT; UPDATE large SET id = 2");
+        sql("INSERT INTO other VALUES (1)");
+        try (Connection migration = session();
+                Statement statement = migration.createStatement()) {
+            statement.execute("BEGIN; LOCK TABLE large");
+            restart();
+            awaitDocuments("SELECT * FROM other", "{'_id':1}");
+            assertThat(progress().state()).isEqualTo(Connector.State.COPYING);
+        }
+
+        awaitDocuments("SELECT _id, char_length(body) AS size FROM large", "{'_id':2,'size':9000}");
         awaitState(Connector.State.STREAMING);
     }
 

@@ -19,8 +19,11 @@ public final class CatalogVersions {
               has_table_privilege(c.oid, 'SELECT'), has_schema_privilege(n.oid, 'USAGE'),
               (SELECT concat(count(*), ':', sum(xmin::text::bigint)) FROM pg_enum),
               (SELECT string_agg(concat(a.xmin, CASE WHEN atttypid >= 16384 THEN
-                  (SELECT sum(m.xmin::text::bigint) FROM pg_type t JOIN pg_attribute m ON m.attrelid = typrelid
-                   WHERE t.oid = a.atttypid) END), ' ' ORDER BY attnum)
+                  (WITH RECURSIVE used (type) AS (
+                     SELECT a.atttypid
+                     UNION SELECT part FROM used, unnest((SELECT %s FROM pg_type t WHERE t.oid = type)) part WHERE part >= 16384)
+                   SELECT sum((SELECT sum(m.xmin::text::bigint) FROM pg_type t JOIN pg_attribute m ON m.attrelid = typrelid
+                               WHERE t.oid = type)) FROM used) END), ' ' ORDER BY attnum)
                FROM pg_attribute a WHERE attrelid = c.oid AND attnum > 0),
               (SELECT sum(xmin::text::bigint) FROM pg_index WHERE indrelid = c.oid AND indisunique),
               (SELECT r.oid FROM pg_publication_rel r WHERE prrelid = c.oid AND prpubid = p.oid),
@@ -54,7 +57,7 @@ public final class CatalogVersions {
                 .collect(Collectors.joining(", "));
         Sql.query(
                         sql,
-                        QUERY.formatted(rows, Sql.literal(settings.publication())),
+                        QUERY.formatted(DeclaredType.PARTS, rows, Sql.literal(settings.publication())),
                         row -> Map.entry(row.getString(1), row.getString(2)))
                 .forEach(version -> versions.put(version.getKey(), version.getValue()));
         return versions;

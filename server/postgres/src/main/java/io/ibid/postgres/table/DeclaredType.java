@@ -13,6 +13,12 @@ public record DeclaredType(long oid, int modifier) {
     /** PostgreSQL adds this to the modifiers of strings and of {@code numeric}. */
     private static final int MODIFIER_HEADER = 4;
 
+    /** An array of the types of which the row {@code t} of pg_type is made. Version 13 has no multiranges. */
+    static final String PARTS = """
+            ARRAY[typbasetype, typelem] || ARRAY(SELECT atttypid FROM pg_attribute WHERE attrelid = typrelid AND attnum > 0)
+            || ARRAY(SELECT rngsubtype FROM pg_range r
+                     WHERE typtype IN ('r', 'm') AND t.oid IN (rngtypid, (to_jsonb(r) ->> 'rngmultitypid')::oid))""";
+
     private static final String QUERY = """
             SELECT typtype, typbasetype, typtypmod, typelem, typdelim, typname, nspname,
                    typinput = 'pg_catalog.array_in'::regproc AS is_array

@@ -89,9 +89,13 @@ public final class SetupSql {
             IF NOT EXISTS (SELECT FROM pg_publication WHERE pubname = publication) THEN
               EXECUTE format('CREATE PUBLICATION %I', publication);
             END IF;
-            EXECUTE format('ALTER PUBLICATION %I SET (publish = %L, publish_via_partition_root = true)',
-              publication, 'insert, update, delete, truncate');
-            IF current_setting('server_version_num')::int >= 180000 THEN
+            -- Setting an option makes a running connector read all tables again, so those that are right stay.
+            IF EXISTS (SELECT FROM pg_publication WHERE pubname = publication
+                AND NOT (pubinsert AND pubupdate AND pubdelete AND pubtruncate AND pubviaroot)) THEN
+              EXECUTE format('ALTER PUBLICATION %I SET (publish = %L, publish_via_partition_root = true)',
+                publication, 'insert, update, delete, truncate');
+            END IF;
+            IF EXISTS (SELECT FROM pg_publication p WHERE pubname = publication AND to_jsonb(p) ->> 'pubgencols' = 'n') THEN
               EXECUTE format('ALTER PUBLICATION %I SET (publish_generated_columns = stored)', publication);
             END IF;
             FOREACH t IN ARRAY writable || read_only LOOP

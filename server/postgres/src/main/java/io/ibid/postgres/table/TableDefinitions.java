@@ -61,6 +61,10 @@ final class TableDefinitions {
             SELECT relfilenode FROM pg_partition_tree(?::oid::regclass)
             JOIN pg_class c ON c.oid = relid WHERE isleaf ORDER BY 1""";
 
+    private static final String UNLOGGED_PARTITIONS = """
+            SELECT relid FROM pg_partition_tree(?::oid::regclass) JOIN pg_class c ON c.oid = relid
+            WHERE isleaf AND relpersistence <> 'p' ORDER BY c.oid""";
+
     /** The table itself, and its partitions, unless they log the old values of these columns. */
     private static final String UNLOGGED_IDS = """
             SELECT c.oid::regclass FROM pg_class c
@@ -181,7 +185,21 @@ final class TableDefinitions {
                     "the table " + name + " does not exist",
                     "create it, or correct its name; in a flag or a list, capitals count only within double quotes");
         }
+        requireLoggedPartitions(name, found.getFirst().storage);
         return found.getFirst();
+    }
+
+    /** PostgreSQL publishes a table with unlogged partitions, and silently omits their changes. */
+    private void requireLoggedPartitions(TableName name, Table.Storage storage) throws SQLException {
+        List<String> unlogged =
+                storage.isPartitioned() ? Sql.strings(connection, UNLOGGED_PARTITIONS, storage.oid()) : List.of();
+        if (!unlogged.isEmpty()) {
+            throw new Halt(
+                    "the table " + name + " has a partition that is not logged",
+                    unlogged.stream()
+                            .map(partition -> "ALTER TABLE " + partition + " SET LOGGED")
+                            .collect(Collectors.joining("; ", "run ", "")));
+        }
     }
 
     private static void requireSuitable(TableName name, ResultSet row) throws SQLException {

@@ -11,18 +11,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
  * What the documents of a table depend on, besides the rows that the replication stream shows. The connector stores it,
- * so its form must stay readable: release 0.4.0 has stored no file, no labels and no names. Immutable.
+ * so its form must stay readable: release 0.4.0 has stored no file, labels, names or versions. Immutable.
  */
 public final class TableShape {
     /**
      * What has happened to a table without a trace in the replication stream.
      *
      * @param redefinition why any value may have changed; null if nothing suggests that
-     * @param addedPartitions the file of each new partition
+     * @param addedPartitions the file of each partition that is new, or was detached for a time
      * @param hasLostPartition whether a partition was detached, dropped, truncated or rewritten
      */
     public record Change(
@@ -50,14 +51,24 @@ public final class TableShape {
             WITH RECURSIVE used (attname, type) AS (
               SELECT attname, atttypid FROM pg_attribute WHERE attrelid = ?::oid AND attnum > 0 AND NOT attisdropped
               UNION
-              SELECT u.attname, part FROM used u JOIN pg_type t ON t.oid = u.type, unnest(ARRAY[typbasetype, typelem]
-                || ARRAY(SELECT atttypid FROM pg_attribute WHERE attrelid = typrelid AND attnum > 0)) part
+              SELECT u.attname, part FROM used u JOIN pg_type t ON t.oid = u.type, unnest(%s) part
               WHERE part <> 0)
             SELECT attname, e.oid, enumlabel::text FROM used JOIN pg_enum e ON enumtypid = type
             UNION ALL
             SELECT u.attname, 0, concat(attrelid, '.', attnum) FROM used u JOIN pg_type t ON t.oid = u.type
             JOIN pg_attribute ON attrelid = typrelid AND attnum > 0 AND NOT attisdropped
-            ORDER BY 2, 3""";
+            ORDER BY 2, 3""".formatted(DeclaredType.PARTS);
+
+    /** The file of each partition, with the transactions that have attached it and its ancestors. */
+    private static final String ATTACHMENTS = """
+            WITH RECURSIVE parts (oid, version) AS (
+              SELECT ?::oid, ''
+              UNION ALL
+              SELECT inhrelid, concat(version, '/', i.xmin) FROM parts JOIN pg_inherits i ON inhparent = oid)
+            SELECT relfilenode::text, version FROM parts JOIN pg_class USING (oid) WHERE relispartition AND relkind = 'r'""";
+
+    /** Changes with the publication's options, also if they are changed back, but not with its tables. */
+    private static final String PUBLICATION_VERSION = "SELECT xmin::text FROM pg_publication WHERE pubname = ?";
 
     /** The oids of {@code text} and {@code varchar}, whose values look alike whatever their limit. */
     private static final Set<Long> STRING_TYPES = Set.of(25L, 1043L);
@@ -73,6 +84,10 @@ public final class TableShape {
     private final List<String> formerNames;
     private final long file;
     private final String columnsVersion;
+    private final String publicationVersion;
+
+    /** By the file of each partition, a string that changes if it is detached and attached again. */
+    private final Value.Struct attachments;
 
     /** By column, in the order of their oids. */
     private final Map<String, List<Label>> labels = new HashMap<>();
@@ -118,6 +133,8 @@ public final class TableShape {
         }
         file = found.node;
         columnsVersion = found.columnsVersion;
+        publicationVersion = String.join("", Sql.strings(sql, PUBLICATION_VERSION, settings.publication()));
+        attachments = readAttachments(sql, table);
         for (Map.Entry<String, Label> label : Sql.query(
                 sql,
                 LABELS,
@@ -125,6 +142,13 @@ public final class TableShape {
                 table.oid())) {
             labels.computeIfAbsent(label.getKey(), any -> new ArrayList<>()).add(label.getValue());
         }
+    }
+
+    private static Value.Struct readAttachments(Connection sql, Table table) throws SQLException {
+        Value.Struct.Builder versions = Value.Struct.builder();
+        Sql.query(sql, ATTACHMENTS, row -> Map.entry(row.getString(1), row.getString(2)), table.oid())
+                .forEach(partition -> versions.put(partition.getKey(), Value.of(partition.getValue())));
+        return versions.build();
     }
 
     /**
@@ -136,6 +160,13 @@ public final class TableShape {
     public static TableShape read(Connection sql, ConnectorSettings settings, TableChoice choice, Value stored)
             throws SQLException {
         return new TableShape(sql, settings, choice, stored);
+    }
+
+    /** Whether a result of {@link #encode} knows this name of a column, which may be an earlier one. */
+    public static boolean hasName(Value stored, String column) {
+        return stored instanceof Value.Struct shape
+                && shape.get("names") instanceof Value.Struct known
+                && known.indexOf(column) >= 0;
     }
 
     public Table table() {
@@ -182,6 +213,8 @@ public final class TableShape {
                 .put("oid", Value.of(table.oid()))
                 .put("membership", Value.of(table.storage().membership()))
                 .put("partitions", integers(table.storage().partitions()))
+                .put("attachments", attachments)
+                .put("publicationVersion", Value.of(publicationVersion))
                 .put("key", Value.of(table.keyNames()))
                 .put("locator", locator())
                 .put("columns", definitions)
@@ -216,14 +249,22 @@ public final class TableShape {
         }
         List<Long> earlier = numbers(before.get("partitions"));
         List<Long> partitions = table.storage().partitions();
+        Set<Long> kept = partitions.stream()
+                .filter(each -> earlier.contains(each) && !wasDetached(each))
+                .collect(Collectors.toSet());
         return new Change(
                 redefinition(),
                 table.columns().stream()
                         .map(Column::name)
                         .filter(name -> stored("columns").indexOf(name) < 0)
                         .toList(),
-                partitions.stream().filter(each -> !earlier.contains(each)).toList(),
-                !partitions.containsAll(earlier));
+                partitions.stream().filter(each -> !kept.contains(each)).toList(),
+                !kept.containsAll(earlier));
+    }
+
+    private boolean wasDetached(long partition) {
+        String name = Long.toString(partition);
+        return before.has("attachments") && !stored("attachments").get(name).equals(attachments.get(name));
     }
 
     private @Nullable String redefinition() {
@@ -232,6 +273,10 @@ public final class TableShape {
         }
         if (!before.get("membership").equals(Value.of(table.storage().membership()))) {
             return "it was missing from the publication for a time";
+        }
+        if (before.has("publicationVersion")
+                && !before.text("publicationVersion").equals(publicationVersion)) {
+            return "the options of its publication have changed";
         }
         if (!before.get("key").equals(Value.of(table.keyNames()))) {
             return "its primary key is now " + table.keyNames();

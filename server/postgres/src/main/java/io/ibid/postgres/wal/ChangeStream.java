@@ -30,6 +30,9 @@ public final class ChangeStream implements AutoCloseable {
 
         /** Returns the tables as the catalog has them now. */
         Map<String, Table> reload(Connection sql) throws SQLException;
+
+        /** Whether the catalog has ever shown a column of this name in the table. */
+        boolean hasSeen(Table table, String column);
     }
 
     /** PostgreSQL ends a session that is silent for this long, and requests a status after half of it. */

@@ -151,6 +151,9 @@ final class PgOutput implements AutoCloseable {
                     if (!table.loggedColumns().stream().map(Column::name).allMatch(relation.logged::contains)) {
                         throw new Halt("it has not logged the ids of its rows for a time", "");
                     }
+                    if (hasUnseenName(relation, table)) {
+                        throw new Halt("one of its columns had another name for a time", "");
+                    }
                     return new Mapping(current, TableShape.asPublished(sql, table, relation.types), null);
                 } catch (Halt unfit) {
                     return new Mapping(
@@ -159,6 +162,12 @@ final class PgOutput implements AutoCloseable {
             }
         }
         return new Mapping(current, null, null);
+    }
+
+    /** Whether a column may have been renamed, and renamed back before the connector looked at the catalog. */
+    private boolean hasUnseenName(Relation relation, Table table) {
+        return !table.columns().stream().map(Column::name).allMatch(relation.columns::contains)
+                && !relation.columns.stream().allMatch(column -> tables.hasSeen(table, column));
     }
 
     private void change(byte kind, ByteBuffer in, Queue<WalMessage> out) throws SQLException {
@@ -175,14 +184,14 @@ final class PgOutput implements AutoCloseable {
         }
         List<@Nullable String> old = null;
         if (in.get() != 'N') {
-            old = tuple(in, table, null).values;
+            old = tuple(in, table, null, out).values;
             if (kind == 'D') {
                 replace(Objects.requireNonNull(table), old, null, out);
                 return;
             }
             in.get(); // the mark of the new tuple
         }
-        Tuple tuple = tuple(in, table, old);
+        Tuple tuple = tuple(in, table, old, out);
         List<@Nullable String> row = tuple.values;
         if (table == null) {
             out.add(isPosition ? position(relation, row) : rejected(relation, row));
@@ -224,7 +233,8 @@ final class PgOutput implements AutoCloseable {
     }
 
     /** An update omits a large (TOAST) value that it has not changed, so that comes from the old tuple or the table. */
-    private Tuple tuple(ByteBuffer in, @Nullable Table table, @Nullable List<@Nullable String> old)
+    private Tuple tuple(
+            ByteBuffer in, @Nullable Table table, @Nullable List<@Nullable String> old, Queue<WalMessage> out)
             throws SQLException {
         int count = in.getShort();
         List<@Nullable String> values = new ArrayList<>(count);
@@ -242,8 +252,13 @@ final class PgOutput implements AutoCloseable {
             }
         }
         for (int i = unsent.nextSetBit(0); i >= 0; i = unsent.nextSetBit(i + 1)) {
-            values.set(i, unsentValues.read(Objects.requireNonNull(table), values, i, xid));
-            unsent.set(i, values.get(i) == null);
+            if (Objects.requireNonNull(table).reads(i) && table.hasId(values)) {
+                values.set(i, unsentValues.read(table, values, i, xid));
+                unsent.set(i, values.get(i) == null);
+                if (unsentValues.isUnreadable(table)) {
+                    out.add(new WalMessage.Gap(table.collection(), "its large values could not be read for a time"));
+                }
+            }
         }
         return new Tuple(values, unsent);
     }

@@ -5,6 +5,7 @@ import io.ibid.postgres.table.Sql;
 import io.ibid.postgres.table.Table;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -18,10 +19,15 @@ final class UnsentValues implements AutoCloseable {
     private static final String IS_RUNNING =
             "SELECT pg_sleep(0.01) FROM pg_locks WHERE locktype = 'transactionid' AND granted AND transactionid::text = ?";
 
-    /** The SQLSTATEs of a table and of a column that a later migration has dropped or renamed. */
-    private static final Set<String> UNDEFINED = Set.of("42P01", "42703");
+    /** How long the stream of all tables waits for the lock of one. */
+    private static final int LOCK_WAIT_MS = 1_000;
 
     private final ConnectorSettings settings;
+
+    /** The oids of the tables whose last read has failed, and for whose locks the next one does not wait. */
+    private final Set<Long> unreadable = new HashSet<>();
+
+    private int lockTimeoutMs;
     private volatile @Nullable Connection connection;
     private long visibleXid = -1;
 
@@ -29,12 +35,17 @@ final class UnsentValues implements AutoCloseable {
         this.settings = settings;
     }
 
-    /** Returns the value at a place of the row, or null if the value, its row or its column is gone by now. */
+    /** Whether the last read of the table has met a lock or a migration, so that it may have missed a value. */
+    boolean isUnreadable(Table table) {
+        return unreadable.contains(table.oid());
+    }
+
+    /**
+     * Returns the value at a place of the row. Returns null if the value or its row is gone by now, or if
+     * the table {@link #isUnreadable}. The row must have an id.
+     */
     @Nullable
     String read(Table table, List<@Nullable String> row, int place, long xid) throws SQLException {
-        if (!table.reads(place) || !table.hasId(row)) {
-            return null;
-        }
         Connection sql = connection;
         if (sql == null) {
             sql = settings.connect();
@@ -45,6 +56,11 @@ final class UnsentValues implements AutoCloseable {
         while (xid != visibleXid) {
             visibleXid = Sql.exists(sql, IS_RUNNING, Long.toString(xid)) ? -1 : xid;
         }
+        int timeoutMs = unreadable.remove(table.oid()) ? 1 : LOCK_WAIT_MS;
+        if (timeoutMs != lockTimeoutMs) {
+            Sql.execute(sql, "SET lock_timeout = " + timeoutMs);
+            lockTimeoutMs = timeoutMs;
+        }
         try {
             CopyReader lines = Copy.lines(sql, table, table.selectValue(row, place));
             String value = null;
@@ -53,10 +69,11 @@ final class UnsentValues implements AutoCloseable {
             }
             return value;
         } catch (SQLException e) {
-            if (UNDEFINED.contains(String.valueOf(e.getSQLState()))) {
-                return null;
+            if (!BriefRead.isOfMigration(e)) {
+                throw e;
             }
-            throw e;
+            unreadable.add(table.oid());
+            return null;
         }
     }
 

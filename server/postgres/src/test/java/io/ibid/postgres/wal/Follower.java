@@ -41,6 +41,11 @@ public class Follower implements Copy.Documents {
                 Catalog.read(catalog, database.settings()).forEach(table -> known.put(table.collection(), table));
                 return current();
             }
+
+            @Override
+            public boolean hasSeen(Table table, String column) {
+                return true;
+            }
         };
         return ChangeStream.open(
                 database.connectForReplication(), database.settings(), TestDatabase.SLOT, lsn, source, sql);
