@@ -13,10 +13,14 @@ import java.util.SequencedMap;
 
 /** Describes a connector's tables as they are now. A table comes after those to which its foreign keys refer. */
 public final class Catalog {
+    /** The view pg_publication_tables comes last, since in newer versions it waits for the lock of every published table. */
     private static final String PUBLICATION = """
             SELECT pubinsert AND pubupdate AND pubdelete AND pubtruncate AND pubviaroot
-              AND (SELECT count(*) FROM pg_catalog.pg_publication_tables t WHERE t.pubname = p.pubname
-                   AND schemaname = 'ibid' AND tablename IN ('positions', 'rejections')) = 2, oid
+              AND ((SELECT count(*) FROM pg_catalog.pg_publication_rel JOIN pg_catalog.pg_class c ON c.oid = prrelid
+                    JOIN pg_catalog.pg_namespace n ON n.oid = relnamespace
+                    WHERE prpubid = p.oid AND nspname = 'ibid' AND relname IN ('positions', 'rejections')) = 2
+                OR (SELECT count(*) FROM pg_catalog.pg_publication_tables t WHERE t.pubname = p.pubname
+                    AND schemaname = 'ibid' AND tablename IN ('positions', 'rejections')) = 2), oid
             FROM pg_catalog.pg_publication p WHERE pubname = ?""";
 
     private static final String RELATION =

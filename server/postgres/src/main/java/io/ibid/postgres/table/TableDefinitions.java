@@ -26,7 +26,7 @@ final class TableDefinitions {
                    ) IS NOT TRUE AS is_secured,
                    relkind = 'r' AND EXISTS (SELECT FROM pg_inherits WHERE inhparent = c.oid) AS has_heirs,
                    k.conname AS key_name, r.oid AS membership, to_jsonb(r) ->> 'prqual' IS NOT NULL AS has_row_filter,
-                   EXISTS (SELECT FROM pg_publication_tables t
+                   r.oid IS NOT NULL AND NOT relispartition OR EXISTS (SELECT FROM pg_publication_tables t
                            WHERE (t.pubname, schemaname, tablename) = (p.pubname, nspname, relname)) AS is_published
             FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
             LEFT JOIN pg_constraint k ON k.conrelid = c.oid AND contype = 'p'
