@@ -88,6 +88,23 @@ final class Retries {
                 rejections.stream().filter(id -> !isListed(head, id)).forEach(documents::unlist));
     }
 
+    /**
+     * Whether a rejection lists a write as waiting that does not wait. A device brings such a listing back to a restored
+     * server, which settles the write under another sequence number.
+     */
+    boolean isOrphan(Image image, DocumentId rejection) {
+        Value.Struct listing = StoredDocuments.document(image, new DocumentKey(Connector.REJECTIONS, rejection));
+        if (listing == null || !Rejection.isWaitingFor(session.settings().name(), listing)) {
+            return false;
+        }
+        WaitingWrite write = session.feed().waiting(image).find(Rejection.sequenceOf(rejection));
+        return write == null || !Rejection.idOf(write).equals(rejection);
+    }
+
+    void removeOrphans(List<DocumentId> rejections) throws InterruptedException {
+        write((head, documents) -> rejections.stream().filter(id -> isOrphan(head, id)).forEach(documents::unlist));
+    }
+
     /** Retries rejections in the order of their writes, removes the app's requests for them, and returns the results. */
     List<Result> retry(List<DocumentId> rejections) throws InterruptedException {
         List<DocumentId> ordered = rejections.stream()

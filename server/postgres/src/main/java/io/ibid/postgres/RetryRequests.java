@@ -10,8 +10,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves the documents of {@code connector_retries}, with which apps ask for a retry, and removes the copies of writes
- * whose rejection was dismissed. Each call looks at one page of each. Confined to the push's thread.
+ * Serves the documents of {@code connector_retries}, with which apps ask for a retry. It also removes the copies of writes
+ * whose rejection was dismissed, and {@linkplain Retries#isOrphan orphaned} listings. Each call looks at one page of each.
+ * Confined to the push's thread.
  */
 final class RetryRequests {
     private static final int PAGE = 1_000;
@@ -24,6 +25,7 @@ final class RetryRequests {
     private long sweptAtNs = System.nanoTime();
     private @Nullable Value lastRequest;
     private @Nullable DocumentId lastSwept;
+    private @Nullable Value lastListing;
 
     RetryRequests(Session session) {
         this.session = session;
@@ -40,12 +42,22 @@ final class RetryRequests {
         if (nowNs - sweptAtNs >= SWEEP_NS) {
             sweptAtNs = nowNs;
             dismissed = session.feed().read(this::nextDismissed); // first, since a request may come with a dismissal
+            removeNextOrphans();
         }
         List<Value> requests = StoredDocuments.ids(session.feed().database(), Connector.RETRIES, lastRequest, PAGE);
         lastRequest = requests.size() < PAGE ? null : requests.getLast();
         retries.retry(requests.stream().filter(this::isDue).map(DocumentId::of).toList());
         if (!dismissed.isEmpty()) {
             retries.removeDismissed(dismissed);
+        }
+    }
+
+    private void removeNextOrphans() throws InterruptedException {
+        List<Value> page = StoredDocuments.ids(session.feed().database(), Connector.REJECTIONS, lastListing, PAGE);
+        lastListing = page.size() < PAGE ? null : page.getLast();
+        List<DocumentId> orphans = session.feed().read(image -> page.stream().map(DocumentId::of).filter(id -> retries.isOrphan(image, id)).toList());
+        if (!orphans.isEmpty()) {
+            retries.removeOrphans(orphans);
         }
     }
 

@@ -64,6 +64,26 @@ class WaitingTest extends ConnectorFixture {
         assertThat(sql(ROWS)).containsExactly("1 1 7 a", "2 0 true");
     }
 
+    /** After a restore, a device brings back the listings that the lost server has made. */
+    @Test
+    @Tag("long")
+    void a_listing_disappears_if_its_write_does_not_wait() throws Exception {
+        sql(SHOP);
+        connect("stock");
+        dql("UPDATE stock SET client = 7");
+        awaitWaiting(1);
+        String listing = "({'_id': {'collection': 'stock', 'id': %d, 'sequence': %d}, 'connector': '%s', 'state': '%s'})";
+        dql("INSERT INTO connector_rejections DOCUMENTS "
+                + String.join(
+                        ", ",
+                        listing.formatted(2, 1, "shop", "waiting"),
+                        listing.formatted(3, 7, "shop", "waiting"),
+                        listing.formatted(4, 8, "shop", "rejected"),
+                        listing.formatted(5, 9, "other", "waiting")));
+
+        awaitDocuments("SELECT _id.id AS id FROM connector_rejections ORDER BY _id.id", "{'id':1}", "{'id':4}", "{'id':5}");
+    }
+
     @Test
     void a_write_waits_for_its_parent_while_its_document_keeps_its_values_and_others_pass() throws Exception {
         sql(SHOP);
