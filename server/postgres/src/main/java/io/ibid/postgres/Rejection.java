@@ -105,7 +105,8 @@ record Rejection(
 
     /** Whether a document that {@link #describe} has made lists a waiting write of this connector. */
     static boolean isWaitingFor(String connector, Value.Struct listing) {
-        return listing.get("state").equals(Value.of("waiting")) && listing.get("connector").equals(Value.of(connector));
+        return listing.get("state").equals(Value.of("waiting"))
+                && listing.get("connector").equals(Value.of(connector));
     }
 
     /** Returns what a retry writes, or null if there is nothing to retry. Values without an event are assigned. */

@@ -102,7 +102,8 @@ final class Retries {
     }
 
     void removeOrphans(List<DocumentId> rejections) throws InterruptedException {
-        write((head, documents) -> rejections.stream().filter(id -> isOrphan(head, id)).forEach(documents::unlist));
+        write((head, documents) ->
+                rejections.stream().filter(id -> isOrphan(head, id)).forEach(documents::unlist));
     }
 
     /** Retries rejections in the order of their writes, removes the app's requests for them, and returns the results. */

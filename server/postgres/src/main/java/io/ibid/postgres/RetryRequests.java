@@ -55,7 +55,11 @@ final class RetryRequests {
     private void removeNextOrphans() throws InterruptedException {
         List<Value> page = StoredDocuments.ids(session.feed().database(), Connector.REJECTIONS, lastListing, PAGE);
         lastListing = page.size() < PAGE ? null : page.getLast();
-        List<DocumentId> orphans = session.feed().read(image -> page.stream().map(DocumentId::of).filter(id -> retries.isOrphan(image, id)).toList());
+        List<DocumentId> orphans = session.feed()
+                .read(image -> page.stream()
+                        .map(DocumentId::of)
+                        .filter(id -> retries.isOrphan(image, id))
+                        .toList());
         if (!orphans.isEmpty()) {
             retries.removeOrphans(orphans);
         }

@@ -72,7 +72,8 @@ class WaitingTest extends ConnectorFixture {
         connect("stock");
         dql("UPDATE stock SET client = 7");
         awaitWaiting(1);
-        String listing = "({'_id': {'collection': 'stock', 'id': %d, 'sequence': %d}, 'connector': '%s', 'state': '%s'})";
+        String listing =
+                "({'_id': {'collection': 'stock', 'id': %d, 'sequence': %d}, 'connector': '%s', 'state': '%s'})";
         dql("INSERT INTO connector_rejections DOCUMENTS "
                 + String.join(
                         ", ",
@@ -81,7 +82,8 @@ class WaitingTest extends ConnectorFixture {
                         listing.formatted(4, 8, "shop", "rejected"),
                         listing.formatted(5, 9, "other", "waiting")));
 
-        awaitDocuments("SELECT _id.id AS id FROM connector_rejections ORDER BY _id.id", "{'id':1}", "{'id':4}", "{'id':5}");
+        awaitDocuments(
+                "SELECT _id.id AS id FROM connector_rejections ORDER BY _id.id", "{'id':1}", "{'id':4}", "{'id':5}");
     }
 
     @Test
