@@ -1,4 +1,4 @@
-import type { Connection, Watch } from './connection.ts';
+import type { Connection } from './connection.ts';
 import { DittoError, messageOf } from './errors.ts';
 import { Logger } from './logger.ts';
 
@@ -7,6 +7,8 @@ export const CHUNK_BYTES = 256 * 1024;
 
 /** Reads the chunk at an offset, which is empty at the end. An offset may be read again. */
 export type ChunkSource = (offset: number) => Promise<Uint8Array>;
+
+export type StoredBlob = { id: string; len: number };
 
 const unreachable = new FinalizationRegistry<Pin>((pin) => pin.release());
 
@@ -20,82 +22,96 @@ export function contentsRestored(connection: Connection): Promise<unknown> | und
   return restoring.get(connection);
 }
 
-/** Protects a blob from the engine's garbage collection, also with a new leader, and reads it. */
+let lastHandle = 0;
+
+/** Returns a number by which the engine can keep a blob for this client. */
+export function newHandle(): number {
+  return ++lastHandle;
+}
+
+/** The engine's handle of a blob. It protects the blob from garbage collection, also with a new leader, and reads it. */
 export class Pin {
   readonly id: string;
   readonly length: number;
   readonly #connection: Connection;
+  readonly #handle: number;
   readonly #source: ChunkSource | undefined;
   readonly #wasAdded: boolean;
-  #watch: Promise<Watch>;
+  /** Resolves with the function that releases the handle, once the engine has been told of the handle. */
+  #held: Promise<() => void>;
 
   /** @param source stores the blob again if another tab has collected it while this one was frozen */
-  constructor(connection: Connection, id: string, length: number, wasAdded: boolean, source?: ChunkSource) {
-    this.id = id;
-    this.length = length;
+  constructor(connection: Connection, handle: number, blob: StoredBlob, wasAdded: boolean, source?: ChunkSource) {
+    this.id = blob.id;
+    this.length = blob.len;
     this.#connection = connection;
+    this.#handle = handle;
     this.#source = source;
     this.#wasAdded = wasAdded;
-    this.#watch = Promise.resolve(this.#register());
+    this.#held = Promise.resolve(this.#hold());
   }
 
-  #register(): Watch {
-    const args = { id: this.id, len: this.length, wasAdded: this.#wasAdded };
+  /** A new leader lacks the handle, so the Wasm has a watch that fills it again. */
+  #hold(): () => void {
+    const handle = this.#handle;
+    if (this.#connection.host === 'native') {
+      return () => this.#connection.end('attachments.release', { handle });
+    }
+    const args = { handle, token: { id: this.id, len: this.length }, wasAdded: this.#wasAdded };
     return this.#connection.watch(
       'attachments.pin',
       args,
       () => {},
       (error) => this.#onLost(error),
-    );
+    ).cancel;
   }
 
   #onLost(error: DittoError): void {
     if (this.#source && error.code === 'store/attachment-not-found') {
-      this.#watch = upload(this.#connection, this.#source, () => this.#register());
-      restoring.set(this.#connection, Promise.allSettled([contentsRestored(this.#connection), this.#watch]));
-      this.#watch.catch((cause) => Logger.error(`Storing the attachment ${this.id} again failed: ${messageOf(cause)}`));
+      this.#held = upload(this.#connection, this.#source, () => this.#hold());
+      restoring.set(this.#connection, Promise.allSettled([contentsRestored(this.#connection), this.#held]));
+      this.#held.catch((cause) => Logger.error(`Storing the attachment ${this.id} again failed: ${messageOf(cause)}`));
     }
   }
 
-  /** Releases the pin once JavaScript has collected the handle. */
-  releaseWith(handle: object): void {
-    unreachable.register(handle, this);
+  /** Releases the pin once JavaScript has collected its owner. */
+  releaseWith(owner: object): void {
+    unreachable.register(owner, this);
   }
 
   release(): void {
-    this.#watch.then(
-      (watch) => watch.cancel(),
+    this.#held.then(
+      (release) => release(),
       () => {},
     ); // a failure was logged, and has left no pin
   }
 
   async read(offset: number): Promise<Uint8Array> {
-    const watch = this.#watch;
-    const args = { pin: (await watch).id, offset, count: CHUNK_BYTES };
-    const chunk = await this.#connection.request<Uint8Array | null>('attachments.read', args);
-    if (chunk) {
-      return chunk;
+    const held = this.#held;
+    await held;
+    try {
+      return await this.#connection.request('attachments.read', { handle: this.#handle, offset, count: CHUNK_BYTES });
+    } catch (thrown) {
+      if ((thrown as DittoError).code !== 'store/attachment-not-found') {
+        throw thrown;
+      }
+      if (held !== this.#held) {
+        return this.read(offset);
+      }
+      throw new DittoError(
+        'store/attachment-not-found',
+        `The attachment ${this.id} was closed or deleted; fetch it again`,
+      );
     }
-    if (watch !== this.#watch) {
-      return this.read(offset);
-    }
-    throw new DittoError(
-      'store/attachment-not-found',
-      `The attachment ${this.id} was closed or deleted; fetch it again`,
-    );
   }
 }
 
 /**
- * Stores a blob durably. The upload restarts if the leader changes meanwhile.
+ * Stores a blob durably in the Wasm. The upload restarts if the leader changes meanwhile.
  *
  * @param pin called while the upload still pins the blob
  */
-export async function upload<T>(
-  connection: Connection,
-  source: ChunkSource,
-  pin: (id: string, length: number) => T,
-): Promise<T> {
+export async function upload<T>(connection: Connection, source: ChunkSource, pin: (blob: StoredBlob) => T): Promise<T> {
   for (;;) {
     let failure: DittoError | undefined;
     const watch = connection.watch(
@@ -112,7 +128,7 @@ export async function upload<T>(
         throw failure;
       }
       if (stored) {
-        return pin(stored.id, stored.len);
+        return pin(stored);
       }
     } finally {
       watch.cancel();
@@ -129,5 +145,5 @@ async function sendChunks(connection: Connection, upload: number, source: ChunkS
     }
     offset += bytes.length;
   }
-  return connection.request<{ id: string; len: number } | null>('attachments.finish', { upload, offset });
+  return connection.request<StoredBlob | null>('attachments.finish', { upload, offset });
 }

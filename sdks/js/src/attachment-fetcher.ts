@@ -1,5 +1,5 @@
 import { Attachment, type AttachmentToken, copyMetadata } from './attachment.ts';
-import { Pin } from './attachment-content.ts';
+import { newHandle, Pin } from './attachment-content.ts';
 import { requireOptionalFunction } from './checks.ts';
 import type { Connection, Watch } from './connection.ts';
 import { DittoError } from './errors.ts';
@@ -24,6 +24,7 @@ export class AttachmentFetcher implements PromiseLike<Attachment> {
   readonly attachment: Promise<Attachment>;
   readonly #outcome = Promise.withResolvers<Attachment>();
   readonly #connection: Connection;
+  readonly #handle = newHandle();
   readonly #token: Required<AttachmentToken>;
   readonly #handler: AttachmentFetchHandler | undefined;
   readonly #inFlight: Set<AttachmentFetcher>;
@@ -51,7 +52,7 @@ export class AttachmentFetcher implements PromiseLike<Attachment> {
     this.attachment.catch(() => {}); // an app that has a handler need not await
     this.#watch = connection.watch<EngineEvent>(
       'attachments.fetch',
-      this.#token,
+      { handle: this.#handle, token: this.#token },
       (event) => this.#onEvent(event),
       (error) => {
         Logger.error(`Fetching the attachment ${token.id} failed: ${error.message}`);
@@ -78,8 +79,12 @@ export class AttachmentFetcher implements PromiseLike<Attachment> {
 
   /** @internal */
   abort(error: DittoError): void {
-    this.#outcome.reject(error);
-    this.#end();
+    if (this.#inFlight.has(this)) {
+      this.#outcome.reject(error);
+      this.#end();
+      // The engine may have completed the fetch meanwhile.
+      this.#connection.end('attachments.release', { handle: this.#handle });
+    }
   }
 
   #end(): void {
@@ -90,7 +95,10 @@ export class AttachmentFetcher implements PromiseLike<Attachment> {
   #onEvent(event: EngineEvent): void {
     const { id, len, metadata } = this.#token;
     if (event.type === 'Completed') {
-      const attachment = new Attachment(new Pin(this.#connection, id, Number(len), false), metadata);
+      const attachment = new Attachment(
+        new Pin(this.#connection, this.#handle, { id, len: Number(len) }, false),
+        metadata,
+      );
       this.#outcome.resolve(attachment);
       this.#end();
       this.#report({ type: 'Completed', attachment });

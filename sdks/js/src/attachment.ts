@@ -1,4 +1,4 @@
-import { CHUNK_BYTES, type ChunkSource, Pin, upload } from './attachment-content.ts';
+import { CHUNK_BYTES, type ChunkSource, newHandle, Pin, type StoredBlob, upload } from './attachment-content.ts';
 import { check, isObject, kindOf } from './checks.ts';
 import type { Connection } from './connection.ts';
 import { asDittoError, DittoError, type ErrorCode } from './errors.ts';
@@ -91,17 +91,29 @@ export async function createAttachment(
   metadata?: AttachmentMetadata,
 ): Promise<Attachment> {
   const checked = copyMetadata(metadata ?? {});
-  // Only a tab can freeze while another leads, so Node need not keep the source.
-  const store = (source: ChunkSource) =>
-    upload(connection, source, (id, length) => new Pin(connection, id, length, true, isNode() ? undefined : source));
   try {
-    return new Attachment(
-      await (typeof content === 'string' ? withFile(content, store) : store(chunksOf(content))),
-      checked,
-    );
+    return new Attachment(await (connection.host === 'native' ? addAtOnce : addInChunks)(connection, content), checked);
   } catch (cause) {
     throw asDittoError(cause, 'store/failed-to-create-attachment');
   }
+}
+
+function addInChunks(connection: Connection, content: AttachmentSource): Promise<Pin> {
+  // Only a tab can freeze while another leads, so Node need not keep the source.
+  const store = (source: ChunkSource) =>
+    upload(connection, source, (blob) => new Pin(connection, newHandle(), blob, true, isNode() ? undefined : source));
+  return typeof content === 'string' ? withFile(content, store) : store(chunksOf(content));
+}
+
+/** The library reads a file itself. It does not follow `process.chdir`, so the path is made absolute. */
+async function addAtOnce(connection: Connection, content: AttachmentSource): Promise<Pin> {
+  const source =
+    typeof content === 'string'
+      ? { path: process.getBuiltinModule('node:path').resolve(content) }
+      : { bytes: isBlob(content) ? new Uint8Array(await readBlob(content)) : viewOf(content) };
+  const handle = newHandle();
+  const blob = await connection.request<StoredBlob>('attachments.create', { handle, ...source });
+  return new Pin(connection, handle, blob, true);
 }
 
 /** @internal */
@@ -119,12 +131,16 @@ function chunksOf(content: Exclude<AttachmentSource, string>): ChunkSource {
   if (isBlob(content)) {
     return async (offset) => new Uint8Array(await readBlob(content.slice(offset, offset + CHUNK_BYTES)));
   }
+  const bytes = viewOf(content).slice();
+  return async (offset) => bytes.subarray(offset, offset + CHUNK_BYTES);
+}
+
+function viewOf(content: ArrayBufferView | ArrayBuffer): Uint8Array {
   const view = kindOf(content) === 'ArrayBuffer' ? new Uint8Array(content as ArrayBuffer) : content;
   if (!ArrayBuffer.isView(view)) {
     throw new DittoError('validation/type-mismatch', 'The content of an attachment must be bytes, a Blob or a path');
   }
-  const bytes = new Uint8Array(view.buffer, view.byteOffset, view.byteLength).slice();
-  return async (offset) => bytes.subarray(offset, offset + CHUNK_BYTES);
+  return new Uint8Array(view.buffer, view.byteOffset, view.byteLength);
 }
 
 /** The `Blob` of happy-dom is of neither the platform's class nor its kind. */

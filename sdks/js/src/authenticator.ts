@@ -4,6 +4,7 @@ import type { Ditto } from './ditto.ts';
 import { asDittoError, DittoError, messageOf } from './errors.ts';
 import { callHandler, Logger } from './logger.ts';
 import { type LoginReply, loginError } from './login-error.ts';
+import type { Logouts } from './logouts.ts';
 import { Observer } from './observer.ts';
 import type { Waits } from './waits.ts';
 
@@ -14,9 +15,6 @@ export type LoginResult = { clientInfo: string | null; error: DittoError | null 
 
 /** A handler that is expected to log in. `timeUntilExpiration` is in seconds, and 0 while no user is logged in. */
 export type AuthenticationExpirationHandler = (ditto: Ditto, timeUntilExpiration: number) => unknown;
-
-/** `logoutMs` is the time of the last logout in any tab. */
-type StatusEvent = { userID: string | null; logoutMs: number };
 
 type Question = { question: number; leftMs: number };
 
@@ -35,19 +33,20 @@ export class Authenticator {
   readonly #ditto: Ditto;
   readonly #connection: Connection;
   readonly #waits: Waits;
+  readonly #logouts: Logouts;
   readonly #observers = new Set<() => void>();
   #status: AuthenticationStatus = Object.freeze({ isAuthenticated: false, userID: null });
-  #seenLogoutMs: number | null = null;
   /** The user for whom the running handler was called, until the next login. That user may leave while the handler fetches a token. */
   #renews: string | null = null;
   #handler: AuthenticationExpirationHandler | null = null;
   #questions: Watch | undefined;
 
   /** @internal */
-  constructor(ditto: Ditto, connection: Connection, waits: Waits) {
+  constructor(ditto: Ditto, connection: Connection, waits: Waits, logouts: Logouts) {
     this.#ditto = ditto;
     this.#connection = connection;
     this.#waits = waits;
+    this.#logouts = logouts;
     this.loginSupported = ditto.config.connect.mode === 'server';
     this.ready = this.loginSupported ? new Promise((resolve) => this.#watchStatus(resolve)) : Promise.resolve();
   }
@@ -99,7 +98,7 @@ export class Authenticator {
         `login needs a token and a provider as strings, but got ${typeof token} and ${typeof provider}`,
       );
     }
-    const args = { token, provider, renews: this.#renews, ...this.stamp() };
+    const args = { token, provider, renews: this.#renews, ...this.#logouts.stamp() };
     this.#renews = null;
     return this.#waits.first<LoginReply>('auth.login', args).then(
       (reply) => ({ clientInfo: reply.clientInfo, error: loginError(reply) }),
@@ -112,16 +111,8 @@ export class Authenticator {
     requireOptionalFunction(cleanup, 'The argument of logout');
     this.#requireServer('log out');
     this.#ditto.sync.stop();
-    await this.#connection.request('auth.logout', this.stamp());
+    await this.#connection.request('auth.logout', { removesHandlers: true, ...this.#logouts.stamp() });
     await cleanup?.(this.#ditto);
-  }
-
-  /**
-   * The arguments by which the engine's `LastLogout` voids a call from before a logout.
-   * @internal
-   */
-  stamp(sinceMs = Date.now()): object {
-    return { sinceMs, seenLogoutMs: this.#seenLogoutMs };
   }
 
   /**
@@ -156,8 +147,8 @@ export class Authenticator {
   }
 
   #watchStatus(onFirst: () => void): void {
-    this.#connection.watch<StatusEvent>(
-      'auth.status',
+    this.#connection.watch<AuthenticationStatus>(
+      'auth.observe',
       {},
       (event) => {
         this.#onStatus(event);
@@ -170,8 +161,7 @@ export class Authenticator {
     );
   }
 
-  #onStatus({ userID, logoutMs }: StatusEvent): void {
-    this.#seenLogoutMs = logoutMs;
+  #onStatus({ userID }: AuthenticationStatus): void {
     if (userID !== this.#status.userID) {
       this.#status = Object.freeze({ isAuthenticated: userID !== null, userID });
       for (const report of [...this.#observers]) {

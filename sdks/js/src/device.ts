@@ -33,21 +33,54 @@ export function describeMachine(): Machine {
   return { name: node?.hostname() ?? platform, os, platform, cores: globalThis.navigator?.hardwareConcurrency ?? 1 };
 }
 
-/** A setting that the engine keeps in memory. It is a watch, so that a new leader learns it. */
-export class DeviceSetting<T> {
+/** A setting that the engine keeps in memory. Each new leader gets the last value that was accepted, and those in flight. */
+export class DeviceSetting {
   readonly #connection: Connection;
   readonly #method: string;
-  #watch: Watch | undefined;
+  /** The oldest comes first. */
+  readonly #setters = new Set<Watch>();
 
   constructor(connection: Connection, method: string) {
     this.#connection = connection;
     this.#method = method;
   }
 
-  set(value: T): void {
-    this.#watch?.cancel();
-    this.#watch = this.#connection.watch(this.#method, { value }, () => {}, logFailure(this.#method));
+  /** Returns the function that keeps the value from later leaders. */
+  set(args: object, onError = logFailure(`The call ${this.#method}`), onReply?: () => void): () => void {
+    const setter = this.#connection.set(
+      this.#method,
+      args,
+      () => {
+        this.#dropBefore(setter);
+        onReply?.();
+      },
+      (error) => {
+        this.#drop(setter);
+        onError(error);
+      },
+    );
+    this.#setters.add(setter);
+    return () => this.#drop(setter);
   }
+
+  #dropBefore(accepted: Watch): void {
+    for (const setter of this.#setters) {
+      if (setter === accepted) {
+        return;
+      }
+      this.#drop(setter);
+    }
+  }
+
+  #drop(setter: Watch): void {
+    setter.cancel();
+    this.#setters.delete(setter);
+  }
+}
+
+/** Returns the engine's rejection of metadata with the code that this SDK has for it. */
+export function metadataError(error: DittoError): DittoError {
+  return error.code.startsWith('presence/') ? new DittoError('validation/invalid', error.message) : error;
 }
 
 export function metadataToJSON(name: string, metadata: Metadata): string {

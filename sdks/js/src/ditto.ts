@@ -10,6 +10,7 @@ import { forwardEngineLog } from './engine-log.ts';
 import { DittoError, messageOf } from './errors.ts';
 import { loadEngine, platform, requireSupport } from './init.ts';
 import { Logger, logFailure } from './logger.ts';
+import { Logouts } from './logouts.ts';
 import type { Observer } from './observer.ts';
 import { Presence } from './presence.ts';
 import { CALLS_VERSION, type Start, VERSION } from './protocol.ts';
@@ -104,8 +105,10 @@ export class Ditto {
     // The store makes the first call, which restores the system parameters at a new leader.
     this.store = new Store(this, connection);
     this.#waits = new Waits(connection);
-    this.sync = new Sync(this, connection, this.#waits);
-    this.auth = new Authenticator(this, connection, this.#waits);
+    const hasServer = this.config.connect.mode === 'server';
+    const logouts = new Logouts(connection, hasServer, (sinceMs) => this.sync.onStopped(sinceMs));
+    this.sync = new Sync(this, connection, this.#waits, logouts);
+    this.auth = new Authenticator(this, connection, this.#waits, logouts);
     this.#transports = new Transports(connection);
     this.storage = new DittoStorage(connection);
     this.#stopEngineLog = forwardEngineLog(connection);

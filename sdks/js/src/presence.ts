@@ -1,7 +1,14 @@
 import { check, requireFunction, requireOptionalFunction } from './checks.ts';
 import type { Connection as EngineConnection, Watch } from './connection.ts';
 import { type ConnectionRequestHandler, watchConnectionRequests } from './connection-request.ts';
-import { checkMetadata, DeviceSetting, describeMachine, type Metadata, metadataToJSON } from './device.ts';
+import {
+  checkMetadata,
+  DeviceSetting,
+  describeMachine,
+  type Metadata,
+  metadataError,
+  metadataToJSON,
+} from './device.ts';
 import type { Ditto } from './ditto.ts';
 import { DittoError } from './errors.ts';
 import { callHandler, logFailure } from './logger.ts';
@@ -33,12 +40,15 @@ export type PresenceGraph = { localPeer: Peer; remotePeers: Peer[] };
 
 const MAX_METADATA_BYTES = 4096;
 
+/** Metadata is JSON, whose integers are numbers however large they are. */
+const AS_JSON = { isJson: true };
+
 /** Shows which peers are connected, and describes this device to others. All tabs of a database are one peer. */
 export class Presence {
   readonly ditto: Ditto;
   readonly #connection: EngineConnection;
-  readonly #name: DeviceSetting<string>;
-  readonly #metadata: DeviceSetting<string>;
+  readonly #name: DeviceSetting;
+  readonly #metadata: DeviceSetting;
   readonly #observers = new Set<() => void>();
   #graphJSON: string | undefined;
   /** The name that was set, until the graph has it. */
@@ -49,9 +59,14 @@ export class Presence {
   constructor(ditto: Ditto, connection: EngineConnection) {
     this.ditto = ditto;
     this.#connection = connection;
-    this.#name = new DeviceSetting(connection, 'presence.name');
-    this.#metadata = new DeviceSetting(connection, 'presence.metadata');
-    connection.watch<string>('presence.observe', {}, (json) => this.#onGraph(json), logFailure('Observing presence'));
+    this.#name = new DeviceSetting(connection, 'device.set');
+    this.#metadata = new DeviceSetting(connection, 'presence.set');
+    connection.watch<string>(
+      'presence.observe',
+      AS_JSON,
+      (json) => this.#onGraph(json),
+      logFailure('Observing presence'),
+    );
   }
 
   get graph(): PresenceGraph {
@@ -102,9 +117,17 @@ export class Presence {
 
   async setPeerMetadataJSONString(json: string): Promise<void> {
     checkMetadata('peer metadata', json, MAX_METADATA_BYTES);
-    await this.#connection.request('presence.checkMetadata', { value: json });
-    this.#metadata.set(json);
-    await this.refresh();
+    let rejection: DittoError | undefined;
+    const withdraw = this.#metadata.set({ metadataJson: json }, (error) => {
+      rejection = metadataError(error);
+    });
+    await this.refresh().catch((thrown) => {
+      withdraw();
+      throw thrown;
+    });
+    if (rejection) {
+      throw rejection;
+    }
   }
 
   /** Approves each new connection, the server's too. An error, or no result within 10 s, denies it. `null`, the default, allows all. */
@@ -128,7 +151,7 @@ export class Presence {
   /** @internal */
   set deviceName(name: string) {
     check(typeof name === 'string', 'The device name', name, 'a string', 'validation/type-mismatch');
-    this.#name.set(name);
+    this.#name.set({ name, isImmediate: true });
     const pending = { name };
     this.#pendingName = pending;
     this.refresh().then(() => {
@@ -139,8 +162,9 @@ export class Presence {
   }
 
   /** @internal Resolves once the graph shows the earlier calls. */
-  refresh(): Promise<void> {
-    return this.#connection.request('presence.refresh');
+  async refresh(): Promise<void> {
+    // The watch gets a pending change before this reply.
+    await this.#connection.request('presence.graph', AS_JSON);
   }
 
   #onGraph(json: string): void {

@@ -11,20 +11,20 @@ const MAX_METADATA_BYTES = 128 * 1024;
 export class SmallPeerInfo {
   readonly #ditto: Ditto;
   readonly #connection: Connection;
-  readonly #enabled: DeviceSetting<boolean>;
+  readonly #enabled: DeviceSetting;
   #isEnabled = true;
   #storedJSON = '{}';
-  /** The metadata that was set, until the engine has stored or rejected it. */
-  #pending: { json: string } | undefined;
+  /** The metadata as it was set here, until the engine rejects it or has another. `stored` is the engine's spelling of it. */
+  #own: { json: string; stored?: string } | undefined;
 
   /** @internal */
   constructor(ditto: Ditto, connection: Connection) {
     this.#ditto = ditto;
     this.#connection = connection;
-    this.#enabled = new DeviceSetting(connection, 'smallPeerInfo.enabled');
-    const onChange = (state: { isEnabled: boolean; metadata: string }) => {
+    this.#enabled = new DeviceSetting(connection, 'smallPeerInfo.set');
+    const onChange = (state: { isEnabled: boolean; metadataJson: string }) => {
       this.#isEnabled = state.isEnabled;
-      this.#storedJSON = state.metadata;
+      this.#storedJSON = state.metadataJson;
     };
     connection.watch('smallPeerInfo.observe', {}, onChange, logFailure('Observing the small peer info'));
   }
@@ -42,7 +42,7 @@ export class SmallPeerInfo {
       'a boolean',
       'validation/type-mismatch',
     );
-    this.#enabled.set(isEnabled);
+    this.#enabled.set({ isEnabled });
     this.#isEnabled = isEnabled;
   }
 
@@ -56,7 +56,8 @@ export class SmallPeerInfo {
   }
 
   get metadataJSONString(): string {
-    return this.#pending?.json ?? this.#storedJSON;
+    const own = this.#own;
+    return own && (own.stored ?? this.#storedJSON) === this.#storedJSON ? own.json : this.#storedJSON;
   }
 
   set metadataJSONString(json: string) {
@@ -64,15 +65,16 @@ export class SmallPeerInfo {
       throw new DittoError('store/closed');
     }
     checkMetadata('small peer info', json, MAX_METADATA_BYTES);
-    const pending = { json };
-    this.#pending = pending;
-    this.#connection
-      .request('smallPeerInfo.setMetadata', { value: json })
-      .catch(logFailure('Storing the small peer info'))
-      .then(() => {
-        if (this.#pending === pending) {
-          this.#pending = undefined;
-        }
-      });
+    const own: { json: string; stored?: string } = { json };
+    this.#own = own;
+    this.#connection.request('smallPeerInfo.set', { metadataJson: json }).then(
+      () => {
+        own.stored = this.#storedJSON;
+      },
+      (error) => {
+        this.#own = this.#own === own ? undefined : this.#own;
+        logFailure('Storing the small peer info')(error);
+      },
+    );
   }
 }

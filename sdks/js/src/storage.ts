@@ -13,6 +13,8 @@ export interface StorageStatus {
   attachmentBytes: number;
 }
 
+type DiskItem = { path: string; sizeInBytes: number; children: DiskItem[] | null };
+
 /** Where a database keeps its data. */
 export class DittoStorage {
   readonly #connection: Connection;
@@ -23,6 +25,9 @@ export class DittoStorage {
   }
 
   async status(): Promise<StorageStatus> {
+    if (this.#connection.host === 'native') {
+      return statusOfFolder(await this.#connection.request<DiskItem>('disk.usage'));
+    }
     const status = await this.#connection.request<Omit<StorageStatus, 'isPersistent'>>('storage.status');
     const isPersistent = status.kind === 'opfs' ? await navigator.storage.persisted?.() : status.kind === 'files';
     return { ...status, isPersistent: isPersistent === true };
@@ -36,4 +41,15 @@ export class DittoStorage {
     const { kind, isPersistent } = await this.status();
     return isPersistent || (kind === 'opfs' && (await navigator.storage.persist?.()) === true);
   }
+}
+
+function statusOfFolder({ sizeInBytes, children }: DiskItem): StorageStatus {
+  const bytesOf = (name: string) => children?.find(({ path }) => path === name)?.sizeInBytes ?? 0;
+  return {
+    kind: 'files',
+    usedBytes: sizeInBytes,
+    storeBytes: bytesOf('ditto_store'),
+    attachmentBytes: bytesOf('ditto_attachments'),
+    isPersistent: true,
+  };
 }

@@ -52,8 +52,10 @@ export class Store implements QueryExecuting {
     this.ditto = ditto;
     this.#connection = connection;
     this.#writes = new WriteRequests(connection);
-    keepSettings(connection);
-    answerPings(connection);
+    if (connection.host === 'wasm') {
+      keepSettings(connection);
+      answerPings(connection);
+    }
   }
 
   /** The observers of this instance that are not cancelled. */

@@ -3,6 +3,7 @@ import type { Connection, Watch } from './connection.ts';
 import type { Ditto } from './ditto.ts';
 import { DittoError, messageOf } from './errors.ts';
 import { Logger } from './logger.ts';
+import type { Logouts } from './logouts.ts';
 import { SyncSubscription, type SyncSubscriptionOptions } from './sync-subscription.ts';
 import type { DQLQueryArguments } from './values.ts';
 import type { Waits } from './waits.ts';
@@ -13,13 +14,15 @@ export class Sync {
   readonly #connection: Connection;
   readonly #subscriptions = new Set<SyncSubscription>();
   readonly #waits: Waits;
-  #started: Watch | undefined;
+  readonly #logouts: Logouts;
+  #started: { sinceMs: number; setter: Watch } | undefined;
 
   /** @internal */
-  constructor(ditto: Ditto, connection: Connection, waits: Waits) {
+  constructor(ditto: Ditto, connection: Connection, waits: Waits, logouts: Logouts) {
     this.ditto = ditto;
     this.#connection = connection;
     this.#waits = waits;
+    this.#logouts = logouts;
   }
 
   /** Whether this instance has started sync, and neither `stop` nor a logout has ended it. */
@@ -45,12 +48,13 @@ export class Sync {
       throw new DittoError('authentication/expiration-handler-missing');
     }
     const sinceMs = Date.now();
-    const stamp = () => auth.stamp(sinceMs);
-    const onLogout = () => this.stop();
-    this.#started = this.#connection.watch('sync.start', stamp, onLogout, (error) => {
+    // A new leader starts with the saved login, even if the app has removed its handler since.
+    const args = () => ({ hasHandler: true, ...this.#logouts.stamp(sinceMs) });
+    const onError = (error: DittoError) => {
       Logger.error(`Sync has stopped: ${error.message}`);
       this.stop();
-    });
+    };
+    this.#started = { sinceMs, setter: this.#connection.set('sync.start', args, () => {}, onError) };
     auth.followSync();
     globalThis.addEventListener?.('online', this.#onOnline);
     this.#warnOfUnusedSettings();
@@ -58,7 +62,7 @@ export class Sync {
 
   #warnOfUnusedSettings(): void {
     const { connect } = this.ditto.config;
-    if (connect.mode === 'server') {
+    if (connect.mode === 'server' || this.#connection.host === 'native') {
       return;
     }
     if (connect.privateKey) {
@@ -73,10 +77,20 @@ export class Sync {
 
   /** Stops sync. Subscriptions stay registered, and the store keeps working. */
   stop(): void {
-    this.#started?.cancel();
-    this.#started = undefined;
+    if (this.#started) {
+      this.#started.setter.cancel();
+      this.#started = undefined;
+      this.#connection.end('sync.stop');
+    }
     this.ditto.auth.followSync();
     globalThis.removeEventListener?.('online', this.#onOnline);
+  }
+
+  /** @internal A logout has ended the start of that time, which may not be the present one. */
+  onStopped(sinceMs: number): void {
+    if (this.#started?.sinceMs === sinceMs) {
+      this.stop();
+    }
   }
 
   readonly #onOnline = () => {

@@ -1,4 +1,5 @@
 import { check, isObject } from './checks.ts';
+import { platform } from './init.ts';
 import { Logger } from './logger.ts';
 
 export interface TransportConfigLan {
@@ -46,12 +47,11 @@ export interface TransportConfigGlobal {
   routingHint: number;
 }
 
-/** @internal */
-export const DEFAULT_RETRY_INTERVAL_MS = 5000;
+const DEFAULT_RETRY_INTERVAL_MS = 5000;
 
 const INVALID = 'validation/invalid-transport-config';
 
-/** How a database reaches other peers. This package only dials WebSockets; any other enabled transport reports a condition. */
+/** How a database reaches other peers. The Wasm only dials WebSockets; any other enabled transport reports a condition there. */
 export class TransportConfig {
   readonly peerToPeer: TransportConfigPeerToPeer = {
     bluetoothLE: { isEnabled: false },
@@ -84,8 +84,13 @@ export class TransportConfig {
     }
   }
 
-  /** Changes nothing, because no such transport is available here. */
-  setAvailablePeerToPeerEnabled(_isEnabled: boolean): void {}
+  /** Switches the LAN and Bluetooth on the native library. The Wasm has no such transport. */
+  setAvailablePeerToPeerEnabled(isEnabled: boolean): void {
+    if (platform.host === 'native') {
+      this.peerToPeer.lan.isEnabled = isEnabled;
+      this.peerToPeer.bluetoothLE.isEnabled = isEnabled;
+    }
+  }
 
   get isFrozen(): boolean {
     return Object.isFrozen(this);

@@ -1,7 +1,8 @@
-import type { Connection, Watch } from './connection.ts';
-import { callHandler, Logger } from './logger.ts';
+import type { Connection, Host, Watch } from './connection.ts';
+import { DeviceSetting } from './device.ts';
+import { callHandler, Logger, logFailure } from './logger.ts';
 import { Observer } from './observer.ts';
-import { checkTransportConfig, DEFAULT_RETRY_INTERVAL_MS, TransportConfig } from './transport-config.ts';
+import { checkTransportConfig, TransportConfig } from './transport-config.ts';
 
 export type TransportCondition =
   | 'Unknown'
@@ -29,25 +30,76 @@ export type TransportConditionHandler = (
 
 type Conditions = Map<ConditionSource, [condition: TransportCondition, reason?: string]>;
 
-/** The conditions of the enabled transports that this package lacks. */
-function missingTransports({ peerToPeer, connect, listen }: TransportConfig): Conditions {
+/** What the engine has reported to one observer. */
+interface EngineState {
+  /** Whether a configured address is connected, or the reason why none is. */
+  link: boolean | string;
+  /** Why a part of the configuration cannot be used. */
+  problem: string | null;
+  /** Only the native library has transports whose conditions do not follow from the two above. */
+  readonly conditions: Map<ConditionSource, TransportCondition>;
+}
+
+/** The engine's names that this SDK spells differently. */
+const SPELLINGS: Record<string, ConditionSource | TransportCondition> = {
+  Bluetooth: 'BLE',
+  Tcp: 'TCP',
+  Mdns: 'MDNS',
+  WifiAware: 'WiFiAware',
+  Ok: 'OK',
+  MdnsFailure: 'MDNSFailure',
+  TcpListenFailure: 'TCPListenFailure',
+  NoBleCentralPermission: 'NoBLECentralPermission',
+  NoBlePeripheralPermission: 'NoBLEPeripheralPermission',
+  BleDisabled: 'BLEDisabled',
+  NoBleHardware: 'NoBLEHardware',
+  WifiDisabled: 'WiFiDisabled',
+};
+
+const MAX_RETRY_INTERVAL_MS = 2 ** 31 - 1;
+
+/** The conditions of the enabled transports that the host lacks. */
+function missingTransports({ peerToPeer, connect, listen }: TransportConfig, host: Host): Conditions {
+  const isWasm = host === 'wasm';
   const settings: [boolean, string, ConditionSource, TransportCondition][] = [
-    [peerToPeer.bluetoothLE.isEnabled, 'peerToPeer.bluetoothLE', 'BLE', 'NoBLEHardware'],
-    [peerToPeer.awdl.isEnabled, 'peerToPeer.awdl', 'AWDL', 'WiFiDisabled'],
-    [peerToPeer.wifiAware.isEnabled, 'peerToPeer.wifiAware', 'WiFiAware', 'WiFiDisabled'],
-    [peerToPeer.lan.isEnabled, 'peerToPeer.lan', 'MDNS', 'MDNSFailure'],
-    [connect.tcpServers.length > 0, 'connect.tcpServers', 'TCP', 'CannotEstablishConnection'],
+    [isWasm && peerToPeer.bluetoothLE.isEnabled, 'peerToPeer.bluetoothLE', 'BLE', 'NoBLEHardware'],
+    [isWasm && peerToPeer.awdl.isEnabled, 'peerToPeer.awdl', 'AWDL', 'WiFiDisabled'],
+    [isWasm && peerToPeer.wifiAware.isEnabled, 'peerToPeer.wifiAware', 'WiFiAware', 'WiFiDisabled'],
+    [isWasm && peerToPeer.lan.isEnabled, 'peerToPeer.lan', 'MDNS', 'MDNSFailure'],
+    [isWasm && connect.tcpServers.length > 0, 'connect.tcpServers', 'TCP', 'CannotEstablishConnection'],
     [listen.http.isEnabled, 'listen.http', 'TCP', 'TCPListenFailure'],
-    [listen.tcp.isEnabled, 'listen.tcp', 'TCP', 'TCPListenFailure'],
+    [isWasm && listen.tcp.isEnabled, 'listen.tcp', 'TCP', 'TCPListenFailure'],
   ];
+  const cause = isWasm ? 'the JavaScript SDK only dials WebSockets' : 'the native library has no web server';
   return new Map(
     settings
       .filter(([isEnabled]) => isEnabled)
-      .map(([, name, source, condition]) => [
-        source,
-        [condition, `The setting ${name} has no effect: the JavaScript SDK only dials WebSockets`],
-      ]),
+      .map(([, name, source, condition]) => [source, [condition, `The setting ${name} has no effect: ${cause}`]]),
   );
+}
+
+/** The arguments of `transports.set`, without the transports that the host lacks. */
+function engineConfig({ peerToPeer, connect, listen, global }: TransportConfig, host: Host): object {
+  const dialling = {
+    websocketUrls: connect.websocketURLs,
+    retryIntervalMs: Math.min(connect.retryInterval, MAX_RETRY_INTERVAL_MS),
+  };
+  const groups = { syncGroup: global.syncGroup, routingHint: global.routingHint };
+  if (host === 'wasm') {
+    return { connect: dialling, global: groups };
+  }
+  const { bluetoothLE, lan, awdl, wifiAware } = peerToPeer;
+  return {
+    peerToPeer: {
+      bluetoothLe: { enabled: bluetoothLE.isEnabled },
+      lan: { enabled: lan.isEnabled, mdnsEnabled: lan.isMdnsEnabled, multicastEnabled: lan.isMulticastEnabled },
+      awdl: { enabled: awdl.isEnabled },
+      wifiAware: { enabled: wifiAware.isEnabled },
+    },
+    connect: { ...dialling, tcpServers: connect.tcpServers },
+    listen: { tcp: { enabled: listen.tcp.isEnabled, interfaceIp: listen.tcp.interfaceIP, port: listen.tcp.port } },
+    global: groups,
+  };
 }
 
 /**
@@ -56,14 +108,17 @@ function missingTransports({ peerToPeer, connect, listen }: TransportConfig): Co
  */
 export class Transports {
   readonly #connection: Connection;
+  readonly #setting: DeviceSetting;
   readonly #observers = new Set<() => void>();
-  #config = new TransportConfig().freeze();
-  #watch: Watch | undefined;
-  /** Why the engine cannot use a part of the configuration. */
-  #configError: string | undefined;
+  #config = new TransportConfig();
+  /** Why the engine has rejected the configuration. */
+  #rejection: string | undefined;
 
   constructor(connection: Connection) {
     this.#connection = connection;
+    this.#setting = new DeviceSetting(connection, 'transports.set');
+    this.#config.setAllPeerToPeerEnabled(connection.host === 'native');
+    this.#config.freeze();
   }
 
   get config(): TransportConfig {
@@ -72,53 +127,55 @@ export class Transports {
 
   configure(config: TransportConfig): void {
     checkTransportConfig(config);
-    const missing = missingTransports(config);
-    const { websocketURLs: urls, retryInterval } = config.connect;
-    // To the engine, 0 means its own backoff, which ends at the default interval.
-    const retryIntervalMs = retryInterval === DEFAULT_RETRY_INTERVAL_MS ? 0 : Math.max(1, retryInterval);
-    const former = this.#watch;
-    this.#watch = this.#connection.watch<string>(
-      'sync.configure',
-      { urls, retryIntervalMs, ...config.global },
-      (message) => this.#setConfigError(message),
-      (error) => this.#setConfigError(error.message),
+    const { host } = this.#connection;
+    this.#setting.set(
+      engineConfig(config, host),
+      (error) => {
+        Logger.error(`The transport configuration was rejected: ${error.message}`);
+        this.#setRejection(error.message);
+      },
+      () => this.#setRejection(undefined),
     );
-    // Only now, so that a URL which stays keeps its connection.
-    former?.cancel();
-    const known = missingTransports(this.#config);
-    for (const [source, [, reason]] of missing) {
+    const known = missingTransports(this.#config, host);
+    for (const [source, [, reason]] of missingTransports(config, host)) {
       if (reason && reason !== known.get(source)?.[1]) {
         Logger.warning(reason);
       }
     }
     this.#config = config.copy().freeze();
-    this.#setConfigError(undefined);
+    this.#setRejection(undefined);
   }
 
-  #setConfigError(message: string | undefined): void {
-    this.#configError = message;
+  #setRejection(message: string | undefined): void {
+    this.#rejection = message;
     for (const report of this.#observers) {
       queueMicrotask(report);
     }
   }
 
-  /** `link` is whether a server is connected, or the reason why none is. */
-  #conditions(link: boolean | string): Conditions {
-    const conditions = missingTransports(this.#config);
-    if (this.#configError) {
-      conditions.set('WebSocket', ['GenericFailure', this.#configError]);
-    } else if (link) {
+  #conditions(engine: EngineState): Conditions {
+    const { host } = this.#connection;
+    const { link } = engine;
+    const problem = this.#rejection ?? engine.problem ?? undefined;
+    const conditions: Conditions = new Map();
+    for (const [source, condition] of engine.conditions) {
+      conditions.set(source, [condition, reasonOf(condition, link, problem)]);
+    }
+    if (host === 'wasm' && link) {
       conditions.set('WebSocket', link === true ? ['OK'] : ['CannotEstablishConnection', link]);
     }
-    return conditions;
+    if (problem && (host === 'wasm' || this.#rejection)) {
+      conditions.set('WebSocket', ['GenericFailure', problem]);
+    }
+    return new Map([...conditions, ...missingTransports(this.#config, host)]);
   }
 
   observe(handler: TransportConditionHandler): Observer {
-    let link: boolean | string = false;
+    const engine: EngineState = { link: false, problem: null, conditions: new Map() };
     let reported: Conditions = new Map();
     const report = () => {
       const before = reported;
-      reported = this.#conditions(link);
+      reported = this.#conditions(engine);
       for (const source of new Set([...before.keys(), ...reported.keys()])) {
         const [condition, reason] = reported.get(source) ?? ['Unknown'];
         if (this.#observers.has(report) && String(before.get(source)) !== String(reported.get(source))) {
@@ -126,15 +183,43 @@ export class Transports {
         }
       }
     };
-    const onLink = (next: boolean | string) => {
-      link = next;
-      report();
-    };
-    const watch = this.#connection.watch('sync.connection', {}, onLink, (error) => onLink(error.message));
+    const watches = this.#follow(engine, report);
     this.#observers.add(report);
     return new Observer(() => {
       this.#observers.delete(report);
-      watch.cancel();
+      for (const watch of watches) {
+        watch.cancel();
+      }
     });
   }
+
+  #follow(engine: EngineState, onChange: () => void): Watch[] {
+    const follow = <T>(method: string, apply: (event: T) => unknown) => {
+      const onEvent = (event: T) => {
+        apply(event);
+        onChange();
+      };
+      return this.#connection.watch(method, {}, onEvent, logFailure('Observing the transports'));
+    };
+    const watches = [
+      follow<{ problem: string | null }>('sync.observe', ({ problem }) => Object.assign(engine, { problem })),
+      follow<boolean | string>('sync.connection', (link) => Object.assign(engine, { link })),
+    ];
+    if (this.#connection.host === 'native') {
+      const onCondition = (event: { source: string; condition: string }) => {
+        const source = (SPELLINGS[event.source] ?? event.source) as ConditionSource;
+        const condition = (SPELLINGS[event.condition] ?? event.condition) as TransportCondition;
+        return condition === 'Unknown' ? engine.conditions.delete(source) : engine.conditions.set(source, condition);
+      };
+      watches.push(follow('transports.observe', onCondition));
+    }
+    return watches;
+  }
+}
+
+function reasonOf(condition: TransportCondition, link: boolean | string, problem?: string): string | undefined {
+  if (condition === 'CannotEstablishConnection') {
+    return typeof link === 'string' ? link : undefined;
+  }
+  return condition === 'GenericFailure' || condition === 'TCPListenFailure' ? problem : undefined;
 }

@@ -13,7 +13,7 @@ export class Waits {
     this.#connection = connection;
   }
 
-  /** Resolves with the first event of a watch that is not `false`. */
+  /** Resolves with the first event of a watch that is not `false`, or with the reply to a request. */
   async first<T>(method: string, args: object, signal?: AbortSignal): Promise<T> {
     signal?.throwIfAborted();
     const { promise, resolve, reject } = Promise.withResolvers<T>();

@@ -127,6 +127,7 @@ class BrowserWorker implements WorkerHandle {
 
 export const browser: Platform = {
   name: 'browser',
+  host: 'wasm',
 
   obstacle() {
     if (!hasWasmFeatures()) {

@@ -7,11 +7,14 @@ import { ACK_BYTES, type Answer, batching, type Command, type Commands, type Fai
 const MAX_CALLS = 250_000;
 const MAX_BYTES = 512 << 20;
 
-/** The watches for whose events an application waits, and which therefore keep Node's process alive as requests do. */
+/** The watches and setters for whose effects an application waits, and which therefore keep Node's process alive as requests do. */
 const AWAITED_WATCHES = new Set(['store.observe', 'sync.start', 'sync.arrival', 'auth.login', 'attachments.fetch']);
 
+/** See `Connection`. Only a request delays closing, and fails in an outage. */
+export type CallKind = 'request' | 'watch' | 'setter';
+
 interface Call {
-  readonly isRequest: boolean;
+  readonly kind: CallKind;
   readonly method: string;
   readonly args: Uint8Array;
   readonly freshArgs: FreshArguments | undefined;
@@ -28,13 +31,13 @@ interface Call {
  * respond.
  */
 function crashLimit(call: Call): number {
-  if (call.isRequest) {
+  if (call.kind === 'request') {
     return 3;
   }
   return call.method === 'store.observe' ? 8 : Number.POSITIVE_INFINITY;
 }
 
-/** A client's pending requests and its watches. Each new session gets all of them, in the order of their ids. */
+/** A client's pending requests, its watches and its last setters. Each new session gets all of them, in the order of their ids. */
 export class PendingCalls {
   readonly #calls = new Map<number, Call>();
   readonly #onChange: () => void;
@@ -57,7 +60,7 @@ export class PendingCalls {
   }
 
   add(
-    kind: 'request' | 'watch',
+    kind: CallKind,
     method: string,
     args: object,
     onValue: Call['onValue'],
@@ -66,7 +69,7 @@ export class PendingCalls {
   ): number {
     const freshArgs = typeof args === 'function' ? (args as FreshArguments) : undefined;
     const call = {
-      isRequest: kind === 'request',
+      kind,
       method,
       args: encode(freshArgs?.(false) ?? args),
       freshArgs,
@@ -113,9 +116,9 @@ export class PendingCalls {
     if (!call) {
       return;
     }
-    if (answer.kind !== 'event') {
+    if (answer.kind === 'error' || (answer.kind === 'reply' && call.kind !== 'setter')) {
       this.#remove(answer.id, call);
-    } else if (!call.isRequest) {
+    } else if (call.kind !== 'request') {
       call.crashes = 0;
     }
     try {
@@ -140,17 +143,17 @@ export class PendingCalls {
   }
 
   failRequests(error: DittoError): void {
-    this.#failWhere((call) => call.isRequest, error);
+    this.#failWhere((call) => call.kind === 'request', error);
   }
 
   failAwaitedWatches(error: DittoError): void {
     this.#failWhere((call) => AWAITED_WATCHES.has(call.method), error);
   }
 
-  /** Drops the watches without notifying them. */
+  /** Drops the watches and setters without notifying them. */
   cancelWatches(): void {
     for (const [id, call] of this.#calls) {
-      if (!call.isRequest) {
+      if (call.kind !== 'request') {
         this.cancel(id);
       }
     }
@@ -173,7 +176,7 @@ export class PendingCalls {
   }
 
   #count(call: Call, sign: 1 | -1): void {
-    this.#requests += call.isRequest ? sign : 0;
+    this.#requests += call.kind === 'request' ? sign : 0;
     this.#awaitedWatches += AWAITED_WATCHES.has(call.method) ? sign : 0;
     this.#bytes += sign * call.args.length;
     this.#onChange();

@@ -1,10 +1,10 @@
 import { encode } from '../cbor.ts';
-import type { Connection, Watch } from '../connection.ts';
+import type { Connection, Host, Watch } from '../connection.ts';
 import { asDittoError, DittoError, engineError } from '../errors.ts';
-import { Logger } from '../logger.ts';
+import { Logger, logFailure } from '../logger.ts';
 import { randomId, type Start, TAKEOVER_LIMIT_MS, type ToPage, VERSION } from '../protocol.ts';
 import type { OpenOptions } from '../worker/wasm.ts';
-import { PendingCalls } from './calls.ts';
+import { type CallKind, PendingCalls } from './calls.ts';
 import type { Platform, WorkerHandle } from './platform.ts';
 import { TakeoverHandlers } from './takeover.ts';
 
@@ -76,6 +76,10 @@ export class Client implements Connection {
     this.#startAfter();
   }
 
+  get host(): Host {
+    return this.#platform.host;
+  }
+
   /** Resolves if a tab deletes the database or takes it over. The instance must then close. */
   get revoked(): Promise<DittoError> {
     return this.#revoked.promise;
@@ -101,9 +105,29 @@ export class Client implements Connection {
   }
 
   watch<T>(method: string, args: object, onEvent: (event: T) => void, onError: (error: DittoError) => void): Watch {
+    return this.#start('watch', method, args, onEvent, onError);
+  }
+
+  set(method: string, args: object, onReply: () => void, onError: (error: DittoError) => void): Watch {
+    return this.#start('setter', method, args, onReply, onError);
+  }
+
+  end(method: string, args: object = {}): void {
+    if (!this.#isClosed && this.#phase.name !== 'ended') {
+      this.watch(method, args, () => {}, logFailure(`The call ${method}`));
+    }
+  }
+
+  #start(
+    kind: CallKind,
+    method: string,
+    args: object,
+    onValue: (value: never) => void,
+    onError: (error: DittoError) => void,
+  ): Watch {
     this.#requireOpen();
     this.#beforeCall?.();
-    const id = this.#calls.add('watch', method, args, onEvent, onError);
+    const id = this.#calls.add(kind, method, args, onValue, onError);
     return { id, cancel: () => this.#calls.cancel(id) };
   }
 

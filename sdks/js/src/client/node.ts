@@ -11,6 +11,7 @@ function packaged(name: string): string {
 /** Node's modules are looked up and not imported, so that one bundle serves browsers too. */
 export const node: Platform = {
   name: 'node',
+  host: 'wasm',
 
   obstacle() {
     const isRecent = Number.parseInt(process.versions.node, 10) >= 22 && 'getBuiltinModule' in process;

@@ -1,3 +1,4 @@
+import type { Host } from '../connection.ts';
 import type { Start, ToPage, ToWorker } from '../protocol.ts';
 import type { DatabaseName } from '../worker/wasm.ts';
 import type { Suspendable } from './background.ts';
@@ -12,6 +13,7 @@ export interface WorkerHandle {
 /** The operations that differ between a browser and Node on the application's side. */
 export interface Platform {
   readonly name: 'browser' | 'node';
+  readonly host: Host;
   /** Returns the reason why the engine cannot run here, if there is one. */
   obstacle(): string | undefined;
   /** Returns the canonical name of a directory. */

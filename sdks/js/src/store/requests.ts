@@ -21,6 +21,9 @@ export class WriteRequests {
   }
 
   send<T>(method: string, args: object, onPart?: (part: Part) => void): Promise<T> {
+    if (this.#connection.host === 'native') {
+      return this.#connection.request<T>(method, args, onPart); // no other engine gets it again
+    }
     const sequence = this.#next++;
     this.#unanswered.add(sequence);
     const request = { ...args, sequence, settled: this.#settled, sentAt: Date.now() };

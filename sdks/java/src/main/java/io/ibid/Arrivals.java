@@ -1,62 +1,60 @@
 package io.ibid;
 
 import io.ibid.peer.runtime.OpenDatabase;
-import io.ibid.peer.sdk.Watches;
-import java.util.Map;
+import io.ibid.peer.sdk.Stages;
+import io.ibid.runtime.Engine;
+import io.ibid.runtime.watch.Watched;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /** The pending waits for a commit to reach a remote peer. Thread-safe. */
+@SuppressWarnings("CollectionUndefinedEquality") // the futures are compared by identity
 final class Arrivals {
-    private static final long POLL_MS = 50;
-
     private final OpenDatabase database;
-    private final Watches watches;
-    private final AtomicLong ids = new AtomicLong();
-    private final Map<Long, CompletableFuture<Void>> waiting = new ConcurrentHashMap<>();
+    private final Stages stages;
+    private final Set<CompletableFuture<Void>> waiting = ConcurrentHashMap.newKeySet();
+    private volatile boolean isClosed;
 
-    Arrivals(OpenDatabase database, Watches watches) {
+    Arrivals(OpenDatabase database, Stages stages) {
         this.database = database;
-        this.watches = watches;
+        this.stages = stages;
     }
 
     /** @param peerKey null for any server */
-    @SuppressWarnings("NullAway") // Void has no other value
     CompletableFuture<Void> when(long commitId, @Nullable String peerKey) {
         CompletableFuture<Void> arrived = new CompletableFuture<>();
-        if (database.isClosed()) {
-            arrived.completeExceptionally(Closed.error(database.databaseId()));
-            return arrived;
-        }
-        long id = ids.incrementAndGet();
-        waiting.put(id, arrived);
-        // The caller may have cancelled the future, which the next poll notices. The first poll may finish before the
-        // handle is stored.
-        AtomicReference<Watches.@Nullable Handle> watch = new AtomicReference<>();
-        watch.set(watches.watch(
-                POLL_MS, () -> arrived.isDone() || database.sync().hasArrived(commitId, peerKey), isOver -> {
-                    if (isOver) {
-                        arrived.complete(null);
-                        unregister(id, watch.get());
-                    }
-                }));
-        if (arrived.isDone()) {
-            unregister(id, watch.get());
+        waiting.add(arrived);
+        if (isClosed) {
+            close();
+        } else {
+            database.engine().loop().execute(() -> watch(commitId, peerKey, arrived));
         }
         return arrived;
     }
 
-    private void unregister(long id, Watches.@Nullable Handle watch) {
-        waiting.remove(id);
-        if (watch != null) {
-            watch.cancel();
-        }
+    /** The application may also end the future, by a cancellation or a timeout. Loop only. */
+    @SuppressWarnings({"NullAway", "FutureReturnValueIgnored"}) // Void has no other value, and the cleanup cannot fail
+    private void watch(long commitId, @Nullable String peerKey, CompletableFuture<Void> arrived) {
+        Engine engine = database.engine();
+        Watched.Registration watch = engine.acknowledgements().watch(commitId, peerKey, hasArrived -> {
+            if (hasArrived && waiting.remove(arrived)) {
+                stages.callback(() -> arrived.complete(null));
+            }
+        });
+        arrived.whenComplete((none, failure) -> {
+            waiting.remove(arrived);
+            engine.loop().execute(watch::cancel);
+        });
     }
 
     void close() {
-        waiting.values().forEach(arrived -> arrived.completeExceptionally(Closed.error(database.databaseId())));
+        isClosed = true;
+        for (CompletableFuture<Void> arrived : List.copyOf(waiting)) {
+            waiting.remove(arrived);
+            arrived.completeExceptionally(Closed.error(database.databaseId()));
+        }
     }
 }

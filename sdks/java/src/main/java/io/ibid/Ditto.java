@@ -13,17 +13,14 @@ import io.ibid.legacy.KotlinCallback;
 import io.ibid.legacy.LegacyStore;
 import io.ibid.peer.app.HostedSync;
 import io.ibid.peer.app.SettingWarnings;
-import io.ibid.peer.app.TransportConditions;
-import io.ibid.peer.app.Transports;
 import io.ibid.peer.platform.Host;
 import io.ibid.peer.platform.MainThread;
-import io.ibid.peer.runtime.Device;
-import io.ibid.peer.runtime.HttpListener;
+import io.ibid.peer.platform.Uninterruptibly;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.sdk.Stages;
 import io.ibid.peer.sdk.Watches;
-import io.ibid.runtime.device.DeviceName;
 import io.ibid.runtime.link.ServerAddress;
+import io.ibid.runtime.sync.TransportConditions;
 import io.ibid.runtime.version.Release;
 import io.ibid.transports.DittoTransportConfig;
 import java.io.File;
@@ -74,9 +71,7 @@ public final class Ditto implements DittoResource {
     private final DittoStore stagedStore;
     private final DittoSync stagedSync;
     private final LegacyStore legacyStore;
-    private final TransportConditions conditions;
     private final HostedSync hosted;
-    private volatile String deviceName = Device.name();
     private DittoTransportConfig transportConfig = DittoTransportConfig.standard();
     private final CountDownLatch finished = new CountDownLatch(1);
     private boolean closed;
@@ -111,19 +106,18 @@ public final class Ditto implements DittoResource {
         this.config = config;
         this.database = database;
         this.stages = new Stages(name, () -> Closed.error(database.databaseId()));
-        this.watches = new Watches(name, stages);
+        this.watches = new Watches(name, stages, database.engine().loop());
         this.stagedStore = new DittoStore(database, stages);
-        this.presence = new DittoPresence(database, watches, stages, () -> deviceName);
+        MainThread.runOff(database.engine().device()::open);
+        this.presence = new DittoPresence(database, watches, stages);
         ServerAddress server =
                 config.getConnect() instanceof DittoConfig.Connect.Server(String url) ? ServerAddress.parse(url) : null;
-        this.auth = server == null ? null : new DittoAuthenticator(database, server, stages, watches, () -> this);
+        this.hosted = new HostedSync(database, server);
+        this.auth =
+                server == null ? null : new DittoAuthenticator(database, server, hosted, stages, watches, () -> this);
         this.smallPeerInfo = new DittoSmallPeerInfo(database);
         this.diskUsage = new DittoDiskUsage(database, watches);
-        Transports transports = new Transports(
-                database, server, () -> TransportConfigs.settings(getTransportConfig()), HttpListener::find);
-        this.conditions = transports.conditions();
-        this.hosted = new HostedSync(database, transports);
-        this.stagedSync = new DittoSync(database, stages, transports, hosted, auth, presence, watches);
+        this.stagedSync = new DittoSync(database, stages, hosted, auth);
         this.legacyStore = new LegacyStore(database, DittoException::of, this::blockingStore);
         this.store = new DittoBlockingStore(stagedStore, new LegacyStoreAdapter(legacyStore));
         this.sync = new DittoBlockingSync(stagedSync);
@@ -202,7 +196,7 @@ public final class Ditto implements DittoResource {
      * Returns the name that other peers see for this device. Defaults to the host name, and on Android to the model.
      */
     public String getDeviceName() {
-        return deviceName;
+        return database.engine().device().name();
     }
 
     /**
@@ -214,7 +208,7 @@ public final class Ditto implements DittoResource {
     public void setDeviceName(String name) {
         Objects.requireNonNull(name, "deviceName");
         Closed.require(database);
-        deviceName = DeviceName.shortened(name);
+        database.engine().device().setName(name);
     }
 
     /**
@@ -238,7 +232,7 @@ public final class Ditto implements DittoResource {
         synchronized (this) {
             transportConfig = replacement.copy();
         }
-        MainThread.runOff(stagedSync::transportConfigChanged);
+        hosted.configure(() -> TransportConfigs.of(getTransportConfig()));
     }
 
     /**
@@ -308,8 +302,8 @@ public final class Ditto implements DittoResource {
         Closed.require(database);
         TransportConditions.Reported reported = new TransportConditions.Reported();
         return watches.watch(
-                        TransportConditions.POLL_MS,
-                        conditions::current,
+                        hosted.conditions().current(),
+                        now -> now,
                         now -> reported.update(
                                 now,
                                 (source, condition) -> listener.onTransportConditionChanged(
@@ -383,7 +377,7 @@ public final class Ditto implements DittoResource {
         } else if (first) {
             MainThread.runOff(this::finish);
         } else if (waits) {
-            Stages.awaitUninterruptibly(finished);
+            Uninterruptibly.await(finished::await);
         }
     }
 

@@ -3,6 +3,7 @@ package io.ibid;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.legacy.DittoIdentity;
+import io.ibid.peer.app.HostedSync;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.sdk.Stages;
 import io.ibid.peer.sdk.Watches;
@@ -10,6 +11,7 @@ import io.ibid.peer.transport.login.BlockingLogins;
 import io.ibid.peer.transport.login.ExpirationThread;
 import io.ibid.runtime.link.ServerAddress;
 import io.ibid.runtime.login.LoginOutcome;
+import io.ibid.runtime.login.LoginStatus;
 import io.ibid.runtime.login.Logins;
 import java.time.Duration;
 import java.util.Objects;
@@ -27,11 +29,12 @@ import org.jspecify.annotations.Nullable;
  * login. Thread-safe.
  */
 public final class DittoAuthenticator {
-    private static final long POLL_MS = 500;
     private static final DittoAuthenticationStatus NOBODY = new DittoAuthenticationStatus(false, null);
 
     private final BlockingLogins logins;
     private final ServerAddress server;
+    private final HostedSync sync;
+    private final LoginStatus loginStatus;
     private final Stages stages;
     private final Watches watches;
     private final Supplier<Ditto> ditto;
@@ -40,9 +43,17 @@ public final class DittoAuthenticator {
     private @Nullable DittoAsyncCancellable statusObserver;
 
     DittoAuthenticator(
-            OpenDatabase database, ServerAddress server, Stages stages, Watches watches, Supplier<Ditto> ditto) {
+            OpenDatabase database,
+            ServerAddress server,
+            HostedSync sync,
+            Stages stages,
+            Watches watches,
+            Supplier<Ditto> ditto) {
         this.logins = database.sync().logins();
         this.server = server;
+        this.sync = sync;
+        this.loginStatus = new LoginStatus(
+                database.engine().logins(), server, database.engine().env().timers(), database.loop());
         this.stages = stages;
         this.watches = watches;
         this.ditto = ditto;
@@ -281,12 +292,10 @@ public final class DittoAuthenticator {
      * @param cleanup called on this thread. Its exceptions are logged
      */
     public void logout(@Nullable LogoutCleanup cleanup) {
-        Ditto instance = ditto.get();
-        instance.getSync().stop();
-        logins.logOut(server);
+        sync.logOut();
         if (cleanup != null) {
             try {
-                cleanup.onLogout(instance);
+                cleanup.onLogout(ditto.get());
             } catch (Exception e) {
                 SdkLog.LOG.error("The cleanup after a logout failed", e);
             }
@@ -298,23 +307,26 @@ public final class DittoAuthenticator {
      * process.
      */
     public DittoAuthenticationStatus getStatus() {
-        String user = logins.view().userInEffect(server);
+        return statusOf(logins.view().userInEffect(server));
+    }
+
+    private static DittoAuthenticationStatus statusOf(@Nullable String user) {
         return user == null ? NOBODY : new DittoAuthenticationStatus(true, user);
     }
 
     /**
-     * Calls the listener with the status soon after registration, and within half a second of each change, on an SDK
-     * thread.
+     * Calls the listener with the status soon after registration, and after each change, on an SDK thread.
      *
      * @return a handle that stops the calls when cancelled
      */
     public DittoAsyncCancellable observeStatus(StatusListener listener) {
         Objects.requireNonNull(listener, "listener");
-        return watches.watch(POLL_MS, this::getStatus, listener::onStatusChanged)::cancel;
+        return watches.watch(loginStatus.user(), user -> statusOf(user.orElse(null)), listener::onStatusChanged)
+                ::cancel;
     }
 
     /** Publishes the authentication status as a reactive stream. */
     public Flow.Publisher<DittoAuthenticationStatus> observeStatus() {
-        return watches.publisher(POLL_MS, this::getStatus);
+        return watches.publisher(loginStatus.user(), user -> statusOf(user.orElse(null)));
     }
 }

@@ -2,49 +2,31 @@ package io.ibid;
 
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.error.IbidException;
-import io.ibid.peer.runtime.Device;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.sdk.Stages;
 import io.ibid.peer.sdk.Watches;
 import io.ibid.runtime.device.AppMetadata;
+import io.ibid.runtime.device.Device;
 import io.ibid.serialization.DittoJsonSerializable;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Flow;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Shows which peers are connected to each other, and shares this peer's metadata with them. Thread-safe. */
 public final class DittoPresence {
-
-    private static final long POLL_MS = 500;
-
     private final OpenDatabase database;
+    private final Device device;
     private final Watches watches;
     private final Stages stages;
-    private final Supplier<String> deviceName;
-    private volatile DittoJsonSerializable.ObjectValue metadata = DittoJsonSerializable.of(Map.of());
-    private volatile String announcedName;
     private volatile @Nullable ConnectionRequestHandler handler;
 
-    DittoPresence(OpenDatabase database, Watches watches, Stages stages, Supplier<String> deviceName) {
+    DittoPresence(OpenDatabase database, Watches watches, Stages stages) {
         this.database = database;
+        this.device = database.engine().device();
         this.watches = watches;
         this.stages = stages;
-        this.deviceName = deviceName;
-        this.announcedName = deviceName.get();
-        introduce();
-    }
-
-    /** Called when sync starts. Other peers see the latest device name from now on. */
-    void starting() {
-        announcedName = deviceName.get();
-        introduce();
-    }
-
-    private void introduce() {
-        database.mesh().introduce(Device.described(announcedName, metadata.toJsonString()));
     }
 
     /** Receives changes of the presence graph. */
@@ -69,24 +51,18 @@ public final class DittoPresence {
     /** Returns the current graph. */
     public DittoPresenceGraph getGraph() {
         Closed.require(database);
-        return DittoPresenceGraph.of(
-                database.peerKey(),
-                Device.described(deviceName.get(), metadata.toJsonString()),
-                database.mesh().graph(),
-                database.sync().ownIdentityMetadata(),
-                database.sync().identityMetadata());
+        return DittoPresenceGraph.of(device.graph());
     }
 
     /**
-     * Calls the listener with the graph soon after registration, and then at most every half second when the graph
-     * changes. Calls are made one at a time, on an SDK thread.
+     * Calls the listener with the graph soon after registration, and again whenever the graph changes. Calls are made one at a time, on an SDK thread.
      *
      * @return the observer, which stays active until it is closed, even if the application keeps no reference to it
      */
     public DittoPresenceObserver observe(PresenceGraphChangedListener listener) {
         Objects.requireNonNull(listener, "listener");
         Closed.require(database);
-        return watches.watch(POLL_MS, this::getGraph, listener::onGraphChanged)::cancel;
+        return watches.watch(device.watchedGraph(), DittoPresenceGraph::of, listener::onGraphChanged)::cancel;
     }
 
     /**
@@ -94,7 +70,7 @@ public final class DittoPresence {
      * the graph has changed.
      */
     public Flow.Publisher<DittoPresenceGraph> observe() {
-        return watches.publisher(POLL_MS, this::getGraph);
+        return watches.publisher(device.watchedGraph(), DittoPresenceGraph::of);
     }
 
     /**
@@ -106,14 +82,12 @@ public final class DittoPresence {
      */
     public void setPeerMetadata(DittoJsonSerializable.ObjectValue object) throws DittoException {
         Objects.requireNonNull(object, "metadata");
+        Closed.requireDeclared(database);
         try {
-            AppMetadata.PEER.checkSize(object.toJsonString());
+            device.setPeerMetadata(object.toJsonString());
         } catch (IbidException e) {
             throw DittoException.of(e);
         }
-        Closed.requireDeclared(database);
-        metadata = object;
-        introduce();
     }
 
     /**
@@ -136,12 +110,12 @@ public final class DittoPresence {
 
     /** Returns this peer's metadata; empty by default. */
     public DittoJsonSerializable.ObjectValue getPeerMetadata() {
-        return metadata;
+        return Metadata.received(device.peerMetadata());
     }
 
     /** Returns {@link #getPeerMetadata} as JSON. */
     public String getPeerMetadataJsonString() {
-        return metadata.toJsonString();
+        return device.peerMetadata();
     }
 
     /** Sets the handler that approves future connections, both incoming and outgoing. Null, the default, allows all. */

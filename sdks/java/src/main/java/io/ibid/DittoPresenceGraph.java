@@ -1,13 +1,9 @@
 package io.ibid;
 
-import io.ibid.core.env.PeerKey;
-import io.ibid.core.mesh.PeerDescription;
-import io.ibid.core.mesh.PresenceGraph;
-import io.ibid.core.value.Value;
+import io.ibid.runtime.device.Device;
 import io.ibid.runtime.sync.PresenceJson;
 import java.util.Comparator;
 import java.util.List;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,17 +20,10 @@ public final class DittoPresenceGraph {
         this.remotePeers = remotePeers;
     }
 
-    /** Returns the mesh as the peer with this key sees it. */
-    static DittoPresenceGraph of(
-            String own,
-            PeerDescription self,
-            PresenceGraph mesh,
-            Value.Struct ownIdentityMetadata,
-            Function<PeerKey, Value.Struct> identityMetadata) {
+    static DittoPresenceGraph of(Device.Graph graph) {
         return new DittoPresenceGraph(
-                new DittoPeer(
-                        new PresenceJson.Peer(own, self, ownIdentityMetadata, mesh.hasServer(), mesh.connections())),
-                PresenceJson.others(mesh, identityMetadata, System.currentTimeMillis()).stream()
+                new DittoPeer(graph.local()),
+                graph.remote().stream()
                         .map(DittoPeer::new)
                         .sorted(Comparator.comparing(DittoPeer::getPeerKey))
                         .toList());

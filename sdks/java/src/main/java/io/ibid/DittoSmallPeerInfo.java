@@ -1,10 +1,10 @@
 package io.ibid;
 
 import io.ibid.core.error.IbidException;
-import io.ibid.peer.app.SmallPeerInfo;
 import io.ibid.peer.platform.MainThread;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.runtime.device.AppMetadata;
+import io.ibid.runtime.device.Device;
 import io.ibid.serialization.DittoJsonSerializable;
 import java.util.Map;
 import java.util.Objects;
@@ -19,40 +19,45 @@ import org.jspecify.annotations.Nullable;
 public final class DittoSmallPeerInfo {
 
     private final OpenDatabase database;
-    private final SmallPeerInfo info;
+    private final Device device;
+
+    /** Lets one write of the metadata be in flight. The other setters do not wait for the disk. */
+    private final Object writeLock = new Object();
 
     DittoSmallPeerInfo(OpenDatabase database) {
         this.database = database;
-        this.info = MainThread.callOff(() -> new SmallPeerInfo(database));
+        this.device = database.engine().device();
     }
 
     /** Returns whether this device reports to servers; true by default. */
     public boolean isEnabled() {
-        return info.isEnabled();
+        return device.report().isEnabled();
     }
 
     /** Enables or disables reporting within a second. Servers keep what was already reported. */
     public void setEnabled(boolean enabled) {
         Closed.require(database);
-        info.setEnabled(enabled);
+        device.setReportEnabled(enabled);
     }
 
     /** Returns the sync scope; {@code BigPeerOnly} by default. */
     public DittoSmallPeerInfoSyncScope getSyncScope() {
-        return info.isLocalOnly() ? DittoSmallPeerInfoSyncScope.LocalPeerOnly : DittoSmallPeerInfoSyncScope.BigPeerOnly;
+        return device.report().isLocalOnly()
+                ? DittoSmallPeerInfoSyncScope.LocalPeerOnly
+                : DittoSmallPeerInfoSyncScope.BigPeerOnly;
     }
 
     /** Sets the sync scope. With {@code LocalPeerOnly} nothing is reported. */
     public void setSyncScope(DittoSmallPeerInfoSyncScope scope) {
         Closed.require(database);
-        info.setLocalOnly(Objects.requireNonNull(scope, "scope") == DittoSmallPeerInfoSyncScope.LocalPeerOnly);
+        device.setReportLocalOnly(Objects.requireNonNull(scope, "scope") == DittoSmallPeerInfoSyncScope.LocalPeerOnly);
     }
 
     /** Returns the metadata, which persists across launches. Unmodifiable. */
     public Map<String, Object> getMetadata() {
         @SuppressWarnings({"unchecked", "rawtypes"}) // JSON's null is a value of the map, as Ditto's API has it
-        Map<String, Object> map = (Map)
-                Metadata.parse(info.metadata(), AppMetadata.SMALL_PEER_INFO).toMap();
+        Map<String, Object> map = (Map) Metadata.parse(device.report().metadata(), AppMetadata.SMALL_PEER_INFO)
+                .toMap();
         return map;
     }
 
@@ -69,7 +74,7 @@ public final class DittoSmallPeerInfo {
 
     /** Returns {@link #getMetadata} as JSON. */
     public String getMetadataJsonString() {
-        return info.metadata();
+        return device.report().metadata();
     }
 
     /** Like {@link #setMetadata}, for a JSON string. */
@@ -80,7 +85,12 @@ public final class DittoSmallPeerInfo {
     private void set(DittoJsonSerializable.ObjectValue object) {
         Closed.requireDeclared(database);
         try {
-            MainThread.runOff(() -> info.setMetadata(object.toJsonString()));
+            String json = object.toJsonString();
+            MainThread.runOff(() -> {
+                synchronized (writeLock) {
+                    database.localState().await(done -> device.setReportMetadata(json, done));
+                }
+            });
         } catch (IbidException e) {
             throw DittoException.of(e);
         }
@@ -99,6 +109,6 @@ public final class DittoSmallPeerInfo {
     @Override
     public String toString() {
         return "DittoSmallPeerInfo[isEnabled=" + isEnabled() + ", syncScope=" + getSyncScope() + ", metadata="
-                + info.metadata() + "]";
+                + device.report().metadata() + "]";
     }
 }

@@ -5,15 +5,12 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.sync.subscription.Priority;
 import io.ibid.core.value.Value;
 import io.ibid.peer.app.HostedSync;
-import io.ibid.peer.app.Transports;
-import io.ibid.peer.platform.Host;
 import io.ibid.peer.platform.MainThread;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.Preloading;
 import io.ibid.peer.sdk.PlainValues;
 import io.ibid.peer.sdk.PublicRadio;
 import io.ibid.peer.sdk.Stages;
-import io.ibid.peer.sdk.Watches;
 import io.ibid.peer.transport.stream.CustomTransport;
 import io.ibid.runtime.radio.ByteStream;
 import io.ibid.serialization.DittoCborSerializable;
@@ -36,28 +33,17 @@ import org.jspecify.annotations.Nullable;
 public final class DittoSync {
     private final OpenDatabase database;
     private final Stages stages;
-    private final Transports transports;
     private final HostedSync hosted;
     private final @Nullable DittoAuthenticator auth;
-    private final DittoPresence presence;
     private final Arrivals arrivals;
     private final Set<DittoSyncSubscription> subscriptions = ConcurrentHashMap.newKeySet();
 
-    DittoSync(
-            OpenDatabase database,
-            Stages stages,
-            Transports transports,
-            HostedSync hosted,
-            @Nullable DittoAuthenticator auth,
-            DittoPresence presence,
-            Watches watches) {
+    DittoSync(OpenDatabase database, Stages stages, HostedSync hosted, @Nullable DittoAuthenticator auth) {
         this.database = database;
         this.stages = stages;
-        this.transports = transports;
         this.hosted = hosted;
         this.auth = auth;
-        this.presence = presence;
-        this.arrivals = new Arrivals(database, watches);
+        this.arrivals = new Arrivals(database, stages);
     }
 
     /**
@@ -70,27 +56,24 @@ public final class DittoSync {
      *     to log in; {@code sdk/unsupported} for HTTP without the server library
      */
     public void start() throws DittoException {
-        MainThread.runOff(this::startHere);
-    }
-
-    private void startHere() {
         if (database.isClosed()) {
             throw Closed.error(database.databaseId());
         }
         if (isActive()) {
             return;
         }
+        boolean hasHandler = auth != null && auth.getExpirationHandler() != null;
+        boolean lacksHandler = auth != null && !hasHandler;
         try {
-            transports.requireLogins(auth != null && auth.getExpirationHandler() != null);
-            if (!database.isPartOfTransaction()) {
+            if (!lacksHandler && !database.isPartOfTransaction()) { // a start that must fail does not wait
                 stages.awaitSubmitted();
             }
-            presence.starting();
-            transports.start();
+            if (!hosted.tryStart(hasHandler)) {
+                throw Closed.error(database.databaseId());
+            }
         } catch (IbidException e) {
             throw DittoException.of(e);
         }
-        Host.current().onSyncChanged(hosted);
     }
 
     /**
@@ -132,26 +115,17 @@ public final class DittoSync {
         MainThread.runOff(() -> database.sync().setRadio(driver == null ? null : PublicRadio.adapt(driver)));
     }
 
-    /** Applies the current transport configuration. */
-    void transportConfigChanged() {
-        transports.reconfigure();
-        if (isActive()) {
-            Host.current().onSyncChanged(hosted);
-        }
-    }
-
     /**
      * Closes all connections and stops listening. Subscriptions stay registered, and the store keeps working.
      * Idempotent.
      */
     public void stop() {
-        MainThread.runOff(transports::stop);
-        Host.current().onSyncChanged(hosted);
+        hosted.stop();
     }
 
     /** Returns whether sync was started and has not been stopped since. */
     public boolean isActive() {
-        return database.sync().isActive();
+        return hosted.isSyncActive();
     }
 
     /**
@@ -244,7 +218,7 @@ public final class DittoSync {
 
     void closeAll() {
         arrivals.close();
-        stop();
+        hosted.close();
         subscriptions.forEach(DittoSyncSubscription::cancel);
     }
 }

@@ -2,6 +2,7 @@ package io.ibid;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.query.plan.StatementKind;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Path;
@@ -46,24 +47,31 @@ final class StoreStatements {
             // for the transaction's end is rejected.
             return stages.submitBeside(() -> database.asPartOfTransaction(() -> run(query, arguments)), then);
         }
-        if (beginsWith(query, "ALTER", "SHOW")) {
+        StatementKind kind;
+        try {
+            kind = database.engine()
+                    .runner()
+                    .prepare(query, ExecuteOptions.STANDARD)
+                    .kind();
+        } catch (IbidException invalid) {
+            // The run fails in the same way, and is recorded in the history of requests.
+            return stages.submit(() -> run(query, arguments), then);
+        }
+        return switch (kind.needs()) {
             // Parameters must take effect before the call returns, so that they apply to every later call.
-            return stages.submitHere(() -> run(query, arguments), then);
-        }
-        if (beginsWith(query, "EXECUTE")) {
+            case SETTINGS -> stages.submitHere(() -> run(query, arguments), then);
             // A function may run for seconds. It starts in order, but later statements do not wait for its end.
-            return stages.submitAside(begun -> {
-                begun.run();
-                return then.apply(run(query, arguments));
-            });
-        }
-        if (beginsWith(query, "SELECT")) {
-            return submitSelect(query, arguments, then);
-        }
-        return beginsWith(query, "INSERT", "UPDATE", "DELETE", "EVICT")
-                ? stages.<Execution, R>submitAhead(
-                        ended -> begin(query, arguments, ended), execution -> then.apply(closed(query, execution)))
-                : stages.submit(() -> run(query, arguments), then);
+            case PROCEDURES ->
+                stages.submitAside(begun -> {
+                    begun.run();
+                    return then.apply(run(query, arguments));
+                });
+            case SOURCE -> submitSelect(query, arguments, then);
+            case TARGET ->
+                stages.<Execution, R>submitAhead(
+                        ended -> begin(query, arguments, ended), execution -> then.apply(closed(query, execution)));
+            case SCHEMA, ADVISED_SCHEMA -> stages.submit(() -> run(query, arguments), then);
+        };
     }
 
     /** Cancelling the future stops the query, so that it does not delay the statements behind it. */
@@ -104,16 +112,6 @@ final class StoreStatements {
                     }
                 },
                 values -> values.stream().map(Values::wrapped).toList());
-    }
-
-    private static boolean beginsWith(String query, String... words) {
-        String text = query.stripLeading();
-        for (String word : words) {
-            if (text.regionMatches(true, 0, word, 0, word.length())) {
-                return true;
-            }
-        }
-        return false;
     }
 
     private void begin(

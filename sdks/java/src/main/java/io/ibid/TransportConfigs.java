@@ -1,9 +1,9 @@
 package io.ibid;
 
-import io.ibid.peer.app.TransportConditions;
-import io.ibid.peer.app.TransportSettings;
 import io.ibid.peer.sdk.PublicRadio;
 import io.ibid.runtime.radio.Radio;
+import io.ibid.runtime.sync.TransportConditions;
+import io.ibid.runtime.sync.TransportConfig;
 import io.ibid.transports.DittoBluetoothLeConfig;
 import io.ibid.transports.DittoConnect;
 import io.ibid.transports.DittoHttpListenConfig;
@@ -14,25 +14,25 @@ import io.ibid.transports.DittoTransportConfig;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Converts between the transport types of the API and those of the host. */
+/** Converts between the transport types of the API and those of the runtime. */
 final class TransportConfigs {
     private TransportConfigs() {}
 
-    static TransportSettings settings(DittoTransportConfig config) {
+    static TransportConfig of(DittoTransportConfig config) {
         DittoPeerToPeer mesh = config.getPeerToPeer();
         DittoConnect connect = config.getConnect();
         DittoTcpListenConfig tcp = config.getListen().getTcp();
-        return new TransportSettings(
-                new TransportSettings.PeerToPeer(
+        return new TransportConfig(
+                new TransportConfig.PeerToPeer(
                         mesh.getLan().isEnabled(),
                         mesh.getLan().isMdnsEnabled(),
                         bluetooth(mesh.getBluetoothLe()),
                         mesh.getWifiAware().isEnabled()),
-                new TransportSettings.Connect(
+                new TransportConfig.Connect(
                         List.copyOf(connect.getTcpServers()),
                         List.copyOf(connect.getWebsocketUrls()),
                         connect.getRetryIntervalMs()),
-                tcp.isEnabled() ? new TransportSettings.Tcp(tcp.getInterfaceIp(), tcp.getPort()) : null,
+                tcp.isEnabled() ? new TransportConfig.Tcp(tcp.getInterfaceIp(), tcp.getPort()) : null,
                 http(config.getListen().getHttp()),
                 config.getGlobal().getSyncGroup(),
                 config.getGlobal().getRoutingHint());
@@ -45,9 +45,9 @@ final class TransportConfigs {
                 : null;
     }
 
-    private static TransportSettings.@Nullable Http http(DittoHttpListenConfig config) {
+    private static TransportConfig.@Nullable Http http(DittoHttpListenConfig config) {
         return config.isEnabled()
-                ? new TransportSettings.Http(
+                ? new TransportConfig.Http(
                         config.getInterfaceIp(),
                         config.getPort(),
                         config.isWebsocketSync(),

@@ -7,6 +7,8 @@ import io.ibid.core.mesh.Connection;
 import io.ibid.core.mesh.PeerDescription;
 import io.ibid.core.mesh.PresenceGraph;
 import io.ibid.core.value.Value;
+import io.ibid.runtime.device.Device;
+import io.ibid.runtime.sync.PresenceJson;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -29,12 +31,7 @@ class PresenceGraphJsonTest {
         List<Connection> links = List.of(new Connection(PeerKey.parse(TILL), transport));
         PresenceGraph mesh = new PresenceGraph(
                 false, List.of(), List.of(new PresenceGraph.Member(PeerKey.parse(KITCHEN), null, false, links, null)));
-        DittoPresenceGraph graph = DittoPresenceGraph.of(
-                "observer",
-                new PeerDescription("", "", "", "{}"),
-                mesh,
-                Value.Struct.EMPTY,
-                peer -> Value.Struct.EMPTY);
+        DittoPresenceGraph graph = graph("observer", new PeerDescription("", "", "", "{}"), mesh);
         assertThat(graph.getRemotePeers())
                 .flatMap(DittoPeer::getConnections)
                 .extracting(DittoConnection::getConnectionType)
@@ -53,14 +50,16 @@ class PresenceGraphJsonTest {
                         false,
                         List.of(new Connection(PeerKey.parse(TILL), "tcp")),
                         null)));
-        DittoPresenceGraph graph = DittoPresenceGraph.of(
-                TILL,
-                new PeerDescription("till-1", "Linux", "0.1.0", "{\"role\":\"till\"}"),
-                mesh,
-                Value.Struct.EMPTY,
-                peer -> Value.Struct.EMPTY);
+        DittoPresenceGraph graph =
+                graph(TILL, new PeerDescription("till-1", "Linux", "0.1.0", "{\"role\":\"till\"}"), mesh);
         try (InputStream golden = PresenceGraphJsonTest.class.getResourceAsStream("/presence-graph.json")) {
             assertThat(graph.toJson() + "\n").isEqualTo(new String(golden.readAllBytes(), StandardCharsets.UTF_8));
         }
+    }
+
+    private static DittoPresenceGraph graph(String key, PeerDescription self, PresenceGraph mesh) {
+        return DittoPresenceGraph.of(new Device.Graph(
+                new PresenceJson.Peer(key, self, Value.Struct.EMPTY, mesh.hasServer(), mesh.connections()),
+                PresenceJson.others(mesh, peer -> Value.Struct.EMPTY, 0)));
     }
 }

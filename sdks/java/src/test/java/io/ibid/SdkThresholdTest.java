@@ -25,6 +25,7 @@ import io.ibid.core.value.Value;
 import io.ibid.peer.logging.LogCollection;
 import io.ibid.peer.logging.LogRotation;
 import io.ibid.peer.logging.LogRouter;
+import io.ibid.peer.platform.Uninterruptibly;
 import io.ibid.peer.runtime.thread.DatabaseThreads;
 import io.ibid.peer.runtime.thread.ObserverThreads;
 import io.ibid.peer.sdk.Stages;
@@ -246,7 +247,7 @@ class SdkThresholdTest {
             for (int i = 0; i < listeners; i++) {
                 threads.observers().execute(() -> {
                     begun.countDown();
-                    Stages.awaitUninterruptibly(interrupted);
+                    Uninterruptibly.await(interrupted::await);
                 });
             }
             threads.workers()
@@ -275,7 +276,7 @@ class SdkThresholdTest {
             for (int i = 0; i < sharedThreads; i++) {
                 threads.execute(() -> {
                     begun.countDown();
-                    Stages.awaitUninterruptibly(released);
+                    Uninterruptibly.await(released::await);
                 });
             }
             begun.await();

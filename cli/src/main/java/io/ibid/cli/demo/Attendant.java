@@ -3,7 +3,7 @@ package io.ibid.cli.demo;
 import io.ibid.core.mesh.PresenceGraph;
 import io.ibid.core.query.data.ResultRow;
 import io.ibid.core.value.Value;
-import io.ibid.peer.runtime.Device;
+import io.ibid.peer.runtime.JvmMachine;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.sdk.PublicRadio;
 import io.ibid.runtime.radio.RadioKind;
@@ -35,7 +35,7 @@ final class Attendant {
     }
 
     void startSync() {
-        database.mesh().introduce(Device.described(name, "{\"radio\":\"simulated\"}"));
+        database.mesh().introduce(JvmMachine.described(name, "{\"radio\":\"simulated\"}"));
         database.subscribe("SELECT * FROM orders", Value.Struct.EMPTY);
         database.sync().setRadio(PublicRadio.adapt(adapter));
         database.sync().setRadioEnabled(RadioKind.BLUETOOTH, true);

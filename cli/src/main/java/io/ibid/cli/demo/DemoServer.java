@@ -1,7 +1,7 @@
 package io.ibid.cli.demo;
 
 import io.ibid.core.error.IbidException;
-import io.ibid.peer.runtime.Device;
+import io.ibid.peer.runtime.JvmMachine;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.server.Server;
@@ -24,7 +24,7 @@ record DemoServer(OpenDatabase database, Server http, String url) implements End
     static DemoServer start(Path directory, ServerOptions options, String metadata) {
         OpenDatabase database = OpenDatabase.open(DatabaseOptions.server(directory.resolve(DATABASE), DATABASE));
         try {
-            database.mesh().introduce(Device.described(NAME, metadata));
+            database.mesh().introduce(JvmMachine.described(NAME, metadata));
             database.sync().start(List.of("127.0.0.1:0"), List.of());
             Server http = Server.start(database, options);
             return new DemoServer(database, http, urlOf(http));

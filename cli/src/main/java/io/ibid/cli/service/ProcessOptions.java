@@ -6,7 +6,7 @@ import io.ibid.cli.terminal.Console;
 import io.ibid.cluster.archive.ArchiveSettings;
 import io.ibid.core.settings.Parameters;
 import io.ibid.core.value.Value;
-import io.ibid.peer.runtime.Device;
+import io.ibid.peer.runtime.JvmMachine;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.folder.ReplicaFolder;
 import io.ibid.runtime.device.DeviceName;
@@ -80,7 +80,7 @@ final class ProcessOptions {
     }
 
     String deviceName() {
-        return deviceName == null ? Device.name() : DeviceName.shortened(deviceName);
+        return deviceName == null ? JvmMachine.hostName() : DeviceName.shortened(deviceName);
     }
 
     void drain(Server server) {

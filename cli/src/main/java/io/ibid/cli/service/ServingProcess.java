@@ -6,7 +6,7 @@ import io.ibid.core.env.Logs;
 import io.ibid.core.mesh.PeerDescription;
 import io.ibid.peer.logging.LogRotation;
 import io.ibid.peer.logging.LogRouter;
-import io.ibid.peer.runtime.Device;
+import io.ibid.peer.runtime.JvmMachine;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.server.Server;
@@ -39,7 +39,7 @@ final class ServingProcess implements AutoCloseable {
         if (!options.server()) {
             keepLog(database.directory().resolve(LogRouter.FOLDER));
         }
-        database.mesh().introduce(Device.described(deviceName, PeerDescription.NO_METADATA));
+        database.mesh().introduce(JvmMachine.described(deviceName, PeerDescription.NO_METADATA));
     }
 
     /** Also writes the log to files, so that a server can request it. The output on stderr stays the same. */

@@ -11,6 +11,7 @@ import io.ibid.core.sync.subscription.Priority;
 import io.ibid.core.value.Value;
 import io.ibid.runtime.attachment.AttachmentDriver;
 import io.ibid.runtime.device.CollectionSizes;
+import io.ibid.runtime.device.Device;
 import io.ibid.runtime.device.LogUploads;
 import io.ibid.runtime.device.Machine;
 import io.ibid.runtime.device.ProcessInfo;
@@ -25,6 +26,7 @@ import io.ibid.runtime.remote.RemoteQueryRunner;
 import io.ibid.runtime.statement.Rights;
 import io.ibid.runtime.statement.SalvageRetry;
 import io.ibid.runtime.statement.StatementRunner;
+import io.ibid.runtime.sync.Acknowledgements;
 import io.ibid.runtime.sync.ConnectionGate;
 import io.ibid.runtime.sync.Dialling;
 import io.ibid.runtime.sync.Mesh;
@@ -56,6 +58,8 @@ public final class Engine {
     private final Logins logins;
     private final Dialling dialling;
     private final Mesh mesh;
+    private final Device device;
+    private final Acknowledgements acknowledgements;
     private final AttachmentDriver attachments;
     private final LogUploads logUploads;
     private final SystemInfo systemInfo;
@@ -78,7 +82,10 @@ public final class Engine {
                 database.databaseId(), host.logins(), LoginTarget.of(database), env.clock(), env.timers(), loop);
         this.dialling = new Dialling(database, logins);
         this.mesh = new Mesh(database, loop);
-        this.attachments = new AttachmentDriver(database, loop, env.timers());
+        this.device = new Device(host, database, mesh, env.timers());
+        logins.whenChanged(device.watchedGraph()::mayHaveChanged);
+        this.acknowledgements = new Acknowledgements(database, loop);
+        this.attachments = new AttachmentDriver(database, loop, env);
         this.logUploads = new LogUploads(runner, env, attachments, host::logArchive);
         this.systemInfo = registerSystemCollections(isServer);
     }
@@ -160,6 +167,14 @@ public final class Engine {
 
     public Mesh mesh() {
         return mesh;
+    }
+
+    public Device device() {
+        return device;
+    }
+
+    public Acknowledgements acknowledgements() {
+        return acknowledgements;
     }
 
     public SystemInfo systemInfo() {

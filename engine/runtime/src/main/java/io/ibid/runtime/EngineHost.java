@@ -4,9 +4,11 @@ import io.ibid.core.database.DatabaseConfig;
 import io.ibid.core.env.Env;
 import io.ibid.core.env.Offload;
 import io.ibid.core.query.execution.Procedures;
+import io.ibid.core.store.LocalState;
 import io.ibid.core.store.read.SystemCollection;
 import io.ibid.runtime.device.LogUploads;
 import io.ibid.runtime.device.Machine;
+import io.ibid.runtime.device.MetadataStore;
 import io.ibid.runtime.diagnosis.Cause;
 import io.ibid.runtime.login.LoginHost;
 import io.ibid.runtime.statement.Caller;
@@ -37,6 +39,11 @@ public interface EngineHost extends StatementHost {
 
     /** Returns the state of the host's transports. The engine first calls this after its constructor has returned. */
     SyncState syncState();
+
+    /** Returns the place of the small peer info's metadata. The engine calls this once. */
+    default MetadataStore metadataStore(LocalState localState) {
+        return MetadataStore.in(localState);
+    }
 
     /** Returns the rows of {@code system:logs}. */
     SystemCollection logs();
@@ -73,6 +80,11 @@ public interface EngineHost extends StatementHost {
      */
     default Offload readers() {
         return env().offload();
+    }
+
+    /** Returns the size of heap that the host plans with. The default is for a worker, which cannot ask for its limit. */
+    default long heapBytes() {
+        return 1L << 30;
     }
 
     /** Passes a failure that the application has not handled to the platform's handler. The engine has logged it. */

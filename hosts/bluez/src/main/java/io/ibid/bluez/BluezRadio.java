@@ -1,5 +1,6 @@
 package io.ibid.bluez;
 
+import io.ibid.core.env.Backoff;
 import io.ibid.core.env.Logs;
 import io.ibid.peer.platform.Threads;
 import io.ibid.transports.DittoByteStream;
@@ -90,17 +91,17 @@ final class BluezRadio implements DittoRadio {
             return;
         }
         List<Problem> reported = null;
-        long retryMs = RETRY_MS_MIN;
+        Backoff backoff = new Backoff(RETRY_MS_MIN, RETRY_MS_MAX);
         try {
             while (!isClosed) {
                 Outcome outcome = reconcile();
                 if (!isClosed && !outcome.problems().equals(reported)) {
                     reported = outcome.problems();
-                    retryMs = RETRY_MS_MIN;
+                    backoff.reset();
                     listener.onCondition(reported);
                 }
+                long retryMs = backoff.nextDelayMs();
                 awaitChange(outcome.needsRetry() ? retryMs : Long.MAX_VALUE);
-                retryMs = Math.min(RETRY_MS_MAX, 2 * retryMs);
             }
         } catch (InterruptedException interrupted) {
             log.warn("Bluetooth has stopped, because its thread was interrupted");

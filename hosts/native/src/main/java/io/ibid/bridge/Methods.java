@@ -18,7 +18,14 @@ final class Methods {
 
     /** The watches in which every event describes the whole state. A queue keeps only the latest event. */
     static final Set<String> STATES = Set.of(
-            "auth.observe", "disk.observe", "discovery.serve", "presence.observe", "sync.arrival", "sync.connection");
+            "auth.observe",
+            "disk.observe",
+            "discovery.serve",
+            "presence.observe",
+            "smallPeerInfo.observe",
+            "sync.arrival",
+            "sync.connection",
+            "sync.observe");
 
     /** The other watches. */
     static final Set<String> STREAMS = Set.of(

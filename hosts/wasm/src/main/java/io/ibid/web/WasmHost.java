@@ -38,7 +38,7 @@ import io.ibid.web.engine.RestingExecutor;
 import io.ibid.web.sync.Network;
 import io.ibid.web.sync.ServerClient;
 import io.ibid.web.sync.ServerLinks;
-import io.ibid.web.tabs.TabFailover;
+import io.ibid.web.tabs.LastLogout;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -47,9 +47,6 @@ import org.slf4j.Logger;
 /** Runs an {@link Engine} and its calls on the single thread of a worker. */
 public final class WasmHost implements EngineHost {
     private static final Logger LOG = Logs.of(WasmHost.class);
-
-    /** The size of heap from which the memory budget is derived. A worker cannot ask for its real limit. */
-    private static final long HEAP_BYTES = 1L << 30;
 
     /** The usual remedies of these causes name options of the command line. */
     private static final Map<Cause, String> REMEDIES = Map.of(
@@ -90,7 +87,7 @@ public final class WasmHost implements EngineHost {
         this.server = options.server();
         this.client = new ServerClient(network);
         byte[] encryptionKey = options.encryptionKey();
-        this.folder = new DatabaseFolder(files, crypto, databaseId, encryptionKey, loop, new MemoryBudget(HEAP_BYTES));
+        this.folder = new DatabaseFolder(files, crypto, databaseId, encryptionKey, loop, new MemoryBudget(heapBytes()));
         this.machine = new HostMachine(options.machine(), folder);
         try {
             this.engine = new Engine(this);
@@ -98,10 +95,9 @@ public final class WasmHost implements EngineHost {
             folder.watch(database);
             database.sync().peers().saveAcknowledgementsPromptly();
             this.links = new ServerLinks(loop, client, engine.logins(), engine.dialling());
-            TabFailover tabs = new TabFailover(engine, folder.lastLogout());
-            this.engineCalls = new EngineCalls(engine, calls, server, tabs, () -> {});
-            WebCalls.register(calls, engine, server, tabs.lastLogout(), log);
-            tabs.register(calls);
+            engine.device().open();
+            LastLogout lastLogout = new LastLogout(folder.lastLogout(), loop);
+            this.engineCalls = WebCalls.register(calls, engine, options, lastLogout, log);
             loop.onFailure(engine::onTaskFailed);
             loop.execute(engine::start);
         } catch (DamagedFileException damage) {

@@ -9,6 +9,7 @@ import io.ibid.testkit.Checkout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -17,12 +18,12 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Keeps {@code docs/reference/calls.md} equal to the calls of the Wasm host. */
+/** Keeps the reference and {@code docs/internals/web.md} equal to the calls of the Wasm host. */
 @Tag("slow")
 class CallsPageTest {
     private static final Pattern ROW =
             Pattern.compile("^\\| `([a-zA-Z]+\\.[a-zA-Z]+)` \\| (?:request|watch) \\|", Pattern.MULTILINE);
-    private static final Pattern NAME = Pattern.compile("`([a-zA-Z]+\\.[a-zA-Z]+)`");
+    private static final Pattern NAME = Pattern.compile("`([a-zA-Z]+\\.[a-zA-Z*]+)`");
     private static final Pattern FIELD = Pattern.compile(
             "\\.(?:has|text|optionalText|texts|integer|bytes|flag|struct|get|put|with)\\(\\s*\"([a-zA-Z]+)\"|inArgument\\(\\w+, \"(\\w+)\"");
 
@@ -30,28 +31,25 @@ class CallsPageTest {
     private static final Value.Struct OPTIONS = (Value.Struct) Json.parse("""
             {"callsVersion": %d, "databaseID": "shop", "connect": {"mode": "server", "url": "https://server.invalid"}}""".formatted(Calls.VERSION));
 
-    private static String hostsPage() throws IOException {
-        return Files.readString(Checkout.ROOT.resolve("docs/internals/calls.md"));
+    private static String page(String name) throws IOException {
+        return Files.readString(Checkout.ROOT.resolve("docs/" + name));
     }
 
-    private static String reference() throws IOException {
-        return Files.readString(Checkout.ROOT.resolve("docs/reference/calls.md"));
-    }
-
-    /** Returns the calls of the Wasm's tables, and those that both hosts have. */
-    private static List<String> callsIn(String page) {
-        String section = page.substring(page.indexOf("\n## The Wasm\n"));
-        String shared = section.substring(section.indexOf("Both hosts have"), section.indexOf("as specified above"));
-        return Stream.concat(
-                        ROW.matcher(section).results(), NAME.matcher(shared).results())
-                .map(found -> found.group(1))
-                .toList();
+    private static List<String> rowsOf(String page) {
+        return ROW.matcher(page).results().map(found -> found.group(1)).toList();
     }
 
     @Test
-    void theWasmHostHasAllCallsOfThePage() throws IOException {
+    void eachCallHasOneRow() throws IOException {
+        String reference = page("reference/calls.md");
+        Set<String> nativeOnly = new TreeSet<>();
+        String list = reference.substring(reference.indexOf("The Wasm lacks"), reference.indexOf("It adds [the calls"));
+        NAME.matcher(list).results().forEach(found -> nativeOnly.add(found.group(1)));
+        List<String> rows = new ArrayList<>(rowsOf(reference));
+        rows.removeIf(call -> nativeOnly.contains(call) || nativeOnly.contains(call.replaceAll("\\..*", ".*")));
+        rows.addAll(rowsOf(page("internals/web.md")));
         try (TestEngine engine = new TestEngine(OPTIONS)) {
-            assertThat(callsIn(reference()))
+            assertThat(rows)
                     .containsExactlyInAnyOrderElementsOf(engine.page.calls().names());
         }
     }
@@ -69,10 +67,10 @@ class CallsPageTest {
                 }
             }
         }
-        String page = hostsPage() + reference();
+        String page = page("internals/calls.md") + page("reference/calls.md") + page("internals/web.md");
         assertThat(fields).hasSizeGreaterThan(50);
         assertThat(fields)
-                .filteredOn(field -> !page.contains("`" + field + "`"))
+                .filteredOn(field -> !page.contains("`" + field + "`") && !page.contains('"' + field + '"'))
                 .isEmpty();
     }
 

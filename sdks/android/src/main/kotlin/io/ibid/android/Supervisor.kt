@@ -10,8 +10,8 @@ import io.ibid.kotlin.transports.DittoForegroundService
 import io.ibid.kotlin.transports.DittoSyncPermissions
 import io.ibid.peer.engine.ProcessMemory
 import io.ibid.peer.platform.HostedDatabase
-import io.ibid.peer.platform.HostedDatabase.PowerState
 import io.ibid.peer.platform.Platform
+import io.ibid.runtime.sync.PowerState
 import java.util.concurrent.atomic.AtomicBoolean
 
 /**

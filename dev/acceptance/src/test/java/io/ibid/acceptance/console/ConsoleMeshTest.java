@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.acceptance.processes.Child;
 import io.ibid.core.value.Value;
-import io.ibid.peer.runtime.Device;
+import io.ibid.peer.runtime.JvmMachine;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.runtime.link.ServerAddress;
@@ -49,7 +49,7 @@ class ConsoleMeshTest {
         OpenDatabase device = OpenDatabase.open(DatabaseOptions.peer(null, databaseId));
         devices.add(device);
         String url = site.url().toString();
-        device.mesh().introduce(Device.described(name, "{}"));
+        device.mesh().introduce(JvmMachine.described(name, "{}"));
         device.subscribe("SELECT * FROM cars", Value.Struct.EMPTY);
         device.sync().logins().use(ServerAddress.parse(url), Logins.DEVELOPMENT, "any");
         device.sync().start(List.of(), List.of(url));

@@ -3,7 +3,7 @@ package io.ibid.acceptance.mesh;
 import io.ibid.core.mesh.PeerDescription;
 import io.ibid.core.value.Value;
 import io.ibid.peer.discovery.InterfaceFilter;
-import io.ibid.peer.runtime.Device;
+import io.ibid.peer.runtime.JvmMachine;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.sync.LanMode;
@@ -38,7 +38,7 @@ public final class Fixture implements AutoCloseable {
         private Member(String name, DatabaseOptions options) {
             database = OpenDatabase.open(options);
             open.push(database);
-            database.mesh().introduce(Device.described(name, PeerDescription.NO_METADATA));
+            database.mesh().introduce(JvmMachine.described(name, PeerDescription.NO_METADATA));
             database.sync().setRetryIntervalMs(200);
         }
 

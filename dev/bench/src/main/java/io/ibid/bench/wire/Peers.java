@@ -6,7 +6,7 @@ import io.ibid.core.mesh.PeerDescription;
 import io.ibid.core.mesh.PresenceGraph;
 import io.ibid.core.query.plan.StatementOptions;
 import io.ibid.core.value.Value;
-import io.ibid.peer.runtime.Device;
+import io.ibid.peer.runtime.JvmMachine;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.runtime.statement.ExecuteOptions;
@@ -63,7 +63,7 @@ final class Peers implements AutoCloseable {
         List<Candidate> candidates = new ArrayList<>();
         for (int i = 0; i < size; i++) {
             OpenDatabase peer = open();
-            peer.mesh().introduce(Device.described("peer " + i, PeerDescription.NO_METADATA));
+            peer.mesh().introduce(JvmMachine.described("peer " + i, PeerDescription.NO_METADATA));
             mesh.add(peer);
             candidates.add(Candidate.onLan(peer.sync().listening(), peer.peerKey()));
             peer.sync().setDiscovered("benchmark", candidates);

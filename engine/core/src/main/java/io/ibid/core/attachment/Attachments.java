@@ -186,6 +186,11 @@ public final class Attachments implements SideChannel {
         return delivery.tooLarge();
     }
 
+    /** Adds a listener that runs when a blob joins the {@link #damaged} ones. */
+    public void whenDamaged(Runnable listener) {
+        inventory.damaged.listen((id, damage) -> listener.run());
+    }
+
     /** Returns the blobs whose files this process has found damaged. Any thread. */
     public Set<AttachmentId> damaged() {
         return inventory.damaged.ids();

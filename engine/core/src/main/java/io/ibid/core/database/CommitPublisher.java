@@ -16,6 +16,7 @@ sealed class CommitPublisher implements CommitPipeline.Publisher permits Prematu
     private final ReadFailures readFailures;
     private final Consumer<Commit> observers;
     private final List<Consumer<Commit>> listeners = new ArrayList<>();
+    private final List<Runnable> stateListeners = new ArrayList<>();
     private final Consumer<Commit> sessions;
 
     CommitPublisher(Store store, ReadFailures readFailures, Consumer<Commit> observers, Consumer<Commit> sessions) {
@@ -29,12 +30,18 @@ sealed class CommitPublisher implements CommitPipeline.Publisher permits Prematu
         listeners.add(listener);
     }
 
+    /** Adds a listener for each published state, also for one that only changes side tables. */
+    void whenPublished(Runnable listener) {
+        stateListeners.add(listener);
+    }
+
     @Override
     public void publish(Commit commit) {
         store.publish(commit);
         notifyListener(observers, commit);
         listeners.forEach(listener -> notifyListener(listener, commit));
         notifyListener(sessions, commit);
+        stateListeners.forEach(Runnable::run);
     }
 
     private void notifyListener(Consumer<Commit> listener, Commit commit) {
@@ -44,6 +51,7 @@ sealed class CommitPublisher implements CommitPipeline.Publisher permits Prematu
     @Override
     public void publish(Published state) {
         store.show(state);
+        stateListeners.forEach(Runnable::run);
     }
 
     /** Returns the snapshot from which remote peers are served. The caller closes it. Thread-safe. */

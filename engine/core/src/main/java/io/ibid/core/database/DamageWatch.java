@@ -1,5 +1,6 @@
 package io.ibid.core.database;
 
+import io.ibid.core.env.Backoff;
 import io.ibid.core.env.Env;
 import io.ibid.core.env.Logs;
 import io.ibid.core.error.IbidException;
@@ -30,7 +31,7 @@ public final class DamageWatch {
     private volatile @Nullable IbidException lastFailure;
 
     /** Doubles with each salvage, so that a disk that keeps failing does not occupy the device. */
-    private long pauseMs;
+    private final Backoff backoff = new Backoff(FIRST_PAUSE_MS, PAUSE_MS_MAX);
 
     private long notBeforeMs = Long.MIN_VALUE;
     private boolean isSalvaging;
@@ -140,7 +141,10 @@ public final class DamageWatch {
     private void pause() {
         long nowMs = env.clock().monotonicMs();
         boolean wasQuiet = notBeforeMs == Long.MIN_VALUE || nowMs - notBeforeMs > PAUSE_MS_MAX;
-        pauseMs = wasQuiet ? FIRST_PAUSE_MS : Math.min(2 * pauseMs, PAUSE_MS_MAX);
+        if (wasQuiet) {
+            backoff.reset();
+        }
+        long pauseMs = backoff.nextDelayMs();
         notBeforeMs = nowMs + pauseMs;
         env.timers().after(pauseMs + 1, this::schedule);
     }

@@ -311,6 +311,13 @@ public final class Database {
         publisher.listen(listener);
     }
 
+    /** Loop. Calls the listener whenever a commit may have arrived at a remote peer, or ceased to be held back. */
+    public void whenDeliveryChanged(Runnable listener) {
+        sync.status().whenRefreshed(listener);
+        publisher.whenPublished(listener);
+        attachments.whenDamaged(listener);
+    }
+
     /** Returns the watchdog for long transactions. Loop only. */
     public TransactionWatch transactionWatch() {
         return writer.watch();

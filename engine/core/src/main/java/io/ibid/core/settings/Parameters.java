@@ -26,6 +26,7 @@ public final class Parameters implements Settings {
     private static final Logger LOG = Logs.of(Parameters.class);
 
     private final boolean server;
+    private final Map<String, Value> configured;
     private final ParameterValues initial;
     private final AtomicReference<ParameterValues> current;
 
@@ -52,9 +53,15 @@ public final class Parameters implements Settings {
         }
         // In sorted order, the current name of a parameter follows its older name, and so wins.
         new TreeMap<>(environment).forEach((variable, text) -> readVariable(variable, text, values));
-        fromConfiguration(configured).forEach((name, value) -> keep(name, value, values));
+        this.configured = fromConfiguration(configured);
+        this.configured.forEach((name, value) -> keep(name, value, values));
         initial = new ParameterValues(values);
         current = new AtomicReference<>(initial);
+    }
+
+    /** Returns whether the database's configuration sets the parameter. */
+    public boolean isConfigured(Parameter<?> parameter) {
+        return configured.containsKey(parameter.name());
     }
 
     private static Map<String, Value> fromConfiguration(Value.Struct configured) {

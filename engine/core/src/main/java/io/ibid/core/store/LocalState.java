@@ -81,7 +81,8 @@ public final class LocalState {
      */
     public void update(Update update, Consumer<@Nullable Throwable> done) {
         List<SidePut> writes = List.copyOf(update.writes.values());
-        writer.submit(
+        // The setters of a client wait for this write, and an open transaction may be waiting for them.
+        writer.submitBlob(
                 head -> decide(head, writes),
                 decided -> done.accept(decided instanceof Decided.Failed(Throwable cause) ? cause : null));
     }

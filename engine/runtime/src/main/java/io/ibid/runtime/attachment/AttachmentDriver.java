@@ -3,6 +3,9 @@ package io.ibid.runtime.attachment;
 import io.ibid.core.attachment.Attachments;
 import io.ibid.core.attachment.store.Blob;
 import io.ibid.core.database.Database;
+import io.ibid.core.env.Env;
+import io.ibid.core.env.Logs;
+import io.ibid.core.env.Offload;
 import io.ibid.core.env.Timers;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
@@ -10,19 +13,24 @@ import io.ibid.core.store.record.AttachmentId;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /** Adds, finds and fetches attachments for an application on any host. Loop only, unless a method says otherwise. */
 public final class AttachmentDriver {
+    private static final Logger LOG = Logs.of(AttachmentDriver.class);
+
     private final Database database;
     private final Attachments attachments;
     private final Executor loop;
     private final Timers timers;
+    private final Offload offload;
 
-    public AttachmentDriver(Database database, Executor loop, Timers timers) {
+    public AttachmentDriver(Database database, Executor loop, Env env) {
         this.database = database;
         this.attachments = database.attachments();
         this.loop = loop;
-        this.timers = timers;
+        this.timers = env.timers();
+        this.offload = env.offload();
     }
 
     /** Begins a new attachment. Any thread. */
@@ -36,6 +44,15 @@ public final class AttachmentDriver {
             switch (added) {
                 case Attachments.Added.Kept(Blob blob) -> done.accept(new PinnedBlob(blob, attachments, loop));
                 case Attachments.Added.Failed(Throwable cause) -> failed.accept(cause);
+            }
+        });
+    }
+
+    /** Closes an upload off the loop. */
+    public void closeSoon(BlobUpload upload) {
+        offload.run(upload::close, failure -> {
+            if (failure != null) {
+                LOG.warn("Deleting the temporary file of an upload failed: {}", failure.getMessage());
             }
         });
     }

@@ -1,6 +1,7 @@
 package io.ibid.runtime.calls;
 
 import io.ibid.core.value.Value;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One call of a client. A request ends with {@link #reply} or {@link #fail}. A watch has events, until it fails or is
@@ -17,6 +18,15 @@ public interface Call extends Fields {
 
     /** Sends the code and message of an {@link IbidException}, and the code {@code internal} for any other failure. */
     void fail(Throwable cause);
+
+    /** Replies with null, or fails if there is a failure. */
+    default void end(@Nullable Throwable failure) {
+        if (failure == null) {
+            reply(Value.NULL);
+        } else {
+            fail(failure);
+        }
+    }
 
     void emit(Value event);
 

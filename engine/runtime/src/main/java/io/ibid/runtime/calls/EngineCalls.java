@@ -2,39 +2,70 @@ package io.ibid.runtime.calls;
 
 import io.ibid.runtime.Engine;
 import io.ibid.runtime.link.ServerAddress;
+import io.ibid.runtime.sync.SyncLifecycle;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Registers the calls that every host has, and ends them when the database closes. Loop only. */
 public final class EngineCalls {
     private final Calls calls;
     private final StoreCalls store;
+    private final AttachmentHandles handles;
+    private final SyncCalls sync;
 
     /** The tasks that wait for the kept login to take effect; null once it has. */
     private @Nullable List<Runnable> held = new ArrayList<>();
 
     /**
-     * @param server the server at which the application logs in; null if the database has none
+     * The host's part in the shared calls.
+     *
+     * @param directory the place of the database, as {@code device.get} reports it
+     * @param order that of {@code sync}
+     * @param handlerResult see {@link io.ibid.runtime.login.ExpirationHandler#resultName}
+     * @param onInertSetting receives the name of each transport setting that is kept but has no effect
      * @param onParametersChanged runs after the core has applied an ALTER SYSTEM
      */
-    public EngineCalls(
-            Engine engine,
-            Calls calls,
-            @Nullable ServerAddress server,
+    public record Setup(
+            String directory,
+            SetterOrder order,
+            SyncLifecycle sync,
             Failover failover,
-            Runnable onParametersChanged) {
+            String handlerResult,
+            Consumer<String> onInertSetting,
+            Runnable onParametersChanged) {}
+
+    /** The host must {@linkplain io.ibid.runtime.device.Device#open open the device} before the first call. */
+    public EngineCalls(Engine engine, Calls calls, Setup setup) {
         this.calls = calls;
-        this.store = new StoreCalls(engine, failover, onParametersChanged);
+        this.store = new StoreCalls(engine, setup.failover(), setup.onParametersChanged());
         store.register(calls);
+        this.handles = new AttachmentHandles(engine.host().heapBytes());
+        new AttachmentCalls(engine, handles).register(calls);
         new SubscriptionCalls(engine).register(calls);
         new ConnectionRequests(engine).register(calls);
+        new DeviceCalls(engine, setup.order(), setup.directory()).register(calls);
+        AuthCalls auth = new AuthCalls(engine, setup.sync(), setup.order(), setup.handlerResult());
+        auth.register(calls);
+        this.sync = new SyncCalls(setup.sync(), setup.order(), auth::hasHandler, setup.onInertSetting());
+        sync.register(calls);
+        ServerAddress server = setup.sync().server();
         if (server != null) {
-            engine.database().sync().deliveries().expectServer();
             engine.logins().expect(server);
         }
         engine.logins().whenApplied(failure -> release());
+    }
+
+    /** Returns the handles of attachments, for the calls that a host adds. */
+    public AttachmentHandles handles() {
+        return handles;
+    }
+
+    /** Returns the calls of sync, for a host that combines the configurations of its clients. */
+    public SyncCalls sync() {
+        return sync;
     }
 
     /**

@@ -3,7 +3,10 @@ package io.ibid.runtime.calls;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Value;
+import io.ibid.runtime.logging.Excerpt;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the fields of an object that a client has sent. A field of another type is a {@code validation/invalid}. */
@@ -50,6 +53,44 @@ public interface Fields {
 
     default long integer(String name, long absent) {
         return has(name) ? integer(name) : absent;
+    }
+
+    default long integer(String name, long min, long max) {
+        long value = integer(name);
+        if (value < min || value > max) {
+            throw invalid(name, "from " + min + " to " + max + ", not " + value);
+        }
+        return value;
+    }
+
+    /** Returns the constant that has the field's text as its {@link #nameOf name}. */
+    default <E extends Enum<E>> E choice(String name, E[] constants) {
+        return choice(name, constants, Fields::nameOf);
+    }
+
+    default <E> E choice(String name, E[] constants, Function<E, String> naming) {
+        String text = text(name);
+        List<String> names = new ArrayList<>();
+        for (E constant : constants) {
+            if (naming.apply(constant).equals(text)) {
+                return constant;
+            }
+            names.add(naming.apply(constant));
+        }
+        throw invalid(name, "one of " + String.join(", ", names) + ", not " + Excerpt.of(text));
+    }
+
+    /** Returns the name of a constant in the calls, such as {@code LowPower} for {@code LOW_POWER}. */
+    static String nameOf(Enum<?> constant) {
+        StringBuilder name = new StringBuilder();
+        boolean beginsWord = true;
+        for (char letter : constant.name().toCharArray()) {
+            if (letter != '_') {
+                name.append(beginsWord ? letter : Character.toLowerCase(letter));
+            }
+            beginsWord = letter == '_';
+        }
+        return name.toString();
     }
 
     default byte[] bytes(String name) {

@@ -1,11 +1,30 @@
 package io.ibid.runtime.calls;
 
 import io.ibid.core.value.Value;
+import java.util.function.BiConsumer;
 import org.slf4j.event.Level;
 
-/** Sends each line of a host's log to the watch {@code log.observe}. Any thread. */
-public record LogEvents(Call watch) {
-    public void send(Level level, String message) {
+/** The watch {@code log.observe}, which gets each line of a host's log. */
+public final class LogEvents {
+    /** The log of a host. */
+    public interface Source {
+        /**
+         * Adds a listener, which any thread may call, and returns the action that removes it.
+         *
+         * @param isVerbose whether a log that has no minimum level of its own passes on the level TRACE
+         */
+        Runnable watch(boolean isVerbose, BiConsumer<Level, String> listener);
+    }
+
+    private LogEvents() {}
+
+    public static void register(Calls calls, Source log) {
+        calls.register(
+                "log.observe",
+                watch -> watch.onCancel(log.watch(watch.flag("isVerbose"), (level, line) -> send(watch, level, line))));
+    }
+
+    private static void send(Call watch, Level level, String message) {
         watch.emit(Value.Struct.EMPTY.with("level", Value.of(nameOf(level))).with("message", Value.of(message)));
     }
 

@@ -1,36 +1,29 @@
 package io.ibid.runtime.calls;
 
-import io.ibid.core.env.Timers;
 import io.ibid.core.query.plan.StatementOptions;
 import io.ibid.core.sync.status.AddressStatus;
 import io.ibid.core.sync.status.SyncStatus;
 import io.ibid.core.sync.subscription.Priority;
 import io.ibid.core.value.Value;
 import io.ibid.runtime.Engine;
-import io.ibid.runtime.sync.Acknowledgements;
+import io.ibid.runtime.watch.Watched;
 
 /** The watches that subscribe to documents, and those that report connections and the arrival of a commit. */
 final class SubscriptionCalls {
-    private static final long CONNECTION_POLL_MS = 200;
-    private static final long ARRIVAL_POLL_MS = 50;
-
     private final Engine engine;
-    private final Timers timers;
     private final SyncStatus status;
-    private final Acknowledgements acknowledgements;
+    private final Watched<Value> connection;
 
     SubscriptionCalls(Engine engine) {
         this.engine = engine;
-        this.timers = engine.env().timers();
         this.status = engine.database().sync().status();
-        this.acknowledgements = new Acknowledgements(status);
+        this.connection = new Watched<>(engine.loop(), this::connection);
+        status.whenRefreshed(connection::mayHaveChanged);
     }
 
     void register(Calls calls) {
         calls.register("sync.subscribe", this::subscribe);
-        calls.register(
-                "sync.connection",
-                watch -> PolledWatch.start(watch, timers, () -> CONNECTION_POLL_MS, this::connection));
+        calls.register("sync.connection", watch -> watch.onCancel(connection.watch(watch::emit)::cancel));
         calls.register("sync.arrival", this::watchArrival);
     }
 
@@ -46,7 +39,8 @@ final class SubscriptionCalls {
     private void watchArrival(Call watch) {
         long commit = watch.integer("commit");
         String peerKey = watch.optionalText("peerKey");
-        PolledWatch.start(watch, timers, () -> ARRIVAL_POLL_MS, () -> Value.of(acknowledgements.has(commit, peerKey)));
+        StateEvents events = new StateEvents(watch);
+        watch.onCancel(engine.acknowledgements().watch(commit, peerKey, has -> events.offer(Value.of(has)))::cancel);
     }
 
     /**

@@ -38,6 +38,17 @@ public enum AppMetadata {
         return new IbidException(ErrorCode.METADATA_INVALID, "The " + title + " " + problem);
     }
 
+    /**
+     * Returns the object as compact JSON, to which the limit of the size applies. It may nest as deep as any value.
+     *
+     * @throws IbidException {@code presence/metadata-invalid} or {@code presence/metadata-too-large}
+     */
+    public String checked(String json) {
+        String compact = Json.write(parse(json));
+        checkSize(compact);
+        return compact;
+    }
+
     /** @throws IbidException {@code presence/metadata-too-large} */
     public void checkSize(String json) {
         int bytes = json.getBytes(StandardCharsets.UTF_8).length;

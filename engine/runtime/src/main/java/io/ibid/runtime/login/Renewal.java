@@ -2,8 +2,11 @@ package io.ibid.runtime.login;
 
 import static io.ibid.core.threshold.TransportThreshold.LOGIN_RENEWAL_BACKOFF_MS;
 
+import io.ibid.core.env.Backoff;
 import io.ibid.core.env.Timers;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -38,14 +41,16 @@ final class Renewal {
     private final Timers timers;
     private final Supplier<@Nullable ServerLogin> current;
     private final Request request;
+    private final List<Runnable> checkListeners = new ArrayList<>();
     private Phase phase = new Stopped();
     private long intervalMs = Logins.CHECK_INTERVAL_MS;
 
     /** The pause after the next renewal that does not succeed. */
-    private long backoffMs = Logins.CHECK_INTERVAL_MS;
+    private final Backoff renewalBackoff = new Backoff(Logins.CHECK_INTERVAL_MS, LOGIN_RENEWAL_BACKOFF_MS::cap);
 
     /** The pause after the next request that leaves nobody logged in. */
-    private long loggedOutMs = Logins.CHECK_INTERVAL_MS;
+    private final Backoff loggedOutBackoff =
+            new Backoff(Logins.CHECK_INTERVAL_MS, delayMs -> Math.min(delayMs, intervalMs));
 
     /** @param current returns the valid login, or null */
     Renewal(Timers timers, Supplier<@Nullable ServerLogin> current, Request request) {
@@ -57,8 +62,8 @@ final class Renewal {
     /** Has no effect if the renewal runs already. */
     void start() {
         if (phase instanceof Stopped) {
-            backoffMs = Logins.CHECK_INTERVAL_MS;
-            loggedOutMs = Logins.CHECK_INTERVAL_MS;
+            renewalBackoff.reset();
+            loggedOutBackoff.reset();
             check();
         }
     }
@@ -83,7 +88,7 @@ final class Renewal {
 
     /** Resets the backoff, and skips the present pause or the next one. */
     void retryNow() {
-        loggedOutMs = Logins.CHECK_INTERVAL_MS;
+        loggedOutBackoff.reset();
         if (phase instanceof Requesting requesting) {
             requesting.isRetryDue = true;
         }
@@ -98,11 +103,17 @@ final class Renewal {
         }
     }
 
+    /** See {@link Logins#whenAgeChecked}. */
+    void whenChecked(Runnable listener) {
+        checkListeners.add(listener);
+    }
+
     private void check() {
+        checkListeners.forEach(Runnable::run);
         ServerLogin login = current.get();
         if (login != null && !login.isHalfOver()) {
-            backoffMs = Logins.CHECK_INTERVAL_MS;
-            loggedOutMs = Logins.CHECK_INTERVAL_MS;
+            renewalBackoff.reset();
+            loggedOutBackoff.reset();
             // A timer does not count the machine's sleep, so the login's age is checked periodically.
             pause(login, Math.min(intervalMs, login.untilHalf().toMillis() + 1));
             return;
@@ -121,14 +132,10 @@ final class Renewal {
     /** Returns the pause that follows a request which has not replaced this login, and doubles the next pause. */
     private long backOff(@Nullable ServerLogin login) {
         if (login == null) {
-            long delayMs = loggedOutMs;
-            loggedOutMs = Math.min(2 * delayMs, intervalMs);
-            return delayMs;
+            return loggedOutBackoff.nextDelayMs();
         }
-        loggedOutMs = Logins.CHECK_INTERVAL_MS;
-        long delayMs = LOGIN_RENEWAL_BACKOFF_MS.cap(backoffMs);
-        backoffMs = 2 * delayMs;
-        return Math.min(delayMs, Math.max(login.left().toMillis() / 2, MIN_DELAY_MS));
+        loggedOutBackoff.reset();
+        return Math.min(renewalBackoff.nextDelayMs(), Math.max(login.left().toMillis() / 2, MIN_DELAY_MS));
     }
 
     private void pause(@Nullable ServerLogin login, long delayMs) {

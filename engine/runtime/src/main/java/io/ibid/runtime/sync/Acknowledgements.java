@@ -1,45 +1,37 @@
 package io.ibid.runtime.sync;
 
-import io.ibid.core.store.read.SystemCollection;
+import io.ibid.core.database.Database;
 import io.ibid.core.sync.status.SyncStatus;
-import io.ibid.core.value.Value;
-import java.util.List;
+import io.ibid.runtime.watch.Watched;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Reports which local commits the remote peers have stored. Any thread. */
+/** Reports when remote peers have stored local commits. Loop only. */
 public final class Acknowledgements {
     private final SyncStatus status;
-    private final SystemCollection remotePeers;
 
-    public Acknowledgements(SyncStatus status) {
-        this.status = status;
-        this.remotePeers = status.systemCollections().stream()
-                .filter(collection -> collection.name().equals("sync_peers"))
-                .findFirst()
-                .orElseThrow();
-    }
+    /** Counts the events after which a watch must look again. All watches thus share one task for each event. */
+    private final Watched<Long> revisions;
 
-    public List<Value.Struct> remotePeers() {
-        return remotePeers.rows();
+    private long revision;
+
+    public Acknowledgements(Database database, Executor loop) {
+        this.status = database.sync().status();
+        this.revisions = new Watched<>(loop, () -> revision);
+        database.whenDeliveryChanged(() -> {
+            revision++;
+            revisions.mayHaveChanged();
+        });
     }
 
     /**
-     * Returns whether a remote peer has a commit. A server's acknowledged commit id also advances past other users'
-     * commits that the server has not received, so for a server the commit must be delivered too.
+     * Passes {@link SyncStatus#hasArrived} to a listener before this method returns, and again whenever it may have
+     * changed.
      *
      * @param peerKey null for any server
      */
-    public boolean has(long commit, @Nullable String peerKey) {
-        for (Value.Struct remote : remotePeers()) {
-            boolean isServer = remote.get("role").equals(Value.of("server"));
-            boolean isMeant = peerKey == null ? isServer : remote.get("_id").equals(Value.of(peerKey));
-            if (isMeant
-                    && remote.get("last_commit_acked") instanceof Value.Int(long acked)
-                    && acked >= commit
-                    && (!isServer || status.isDelivered(commit))) {
-                return true;
-            }
-        }
-        return false;
+    public Watched.Registration watch(long commit, @Nullable String peerKey, Consumer<Boolean> listener) {
+        return revisions.watch(any -> listener.accept(status.hasArrived(commit, peerKey)));
     }
 }

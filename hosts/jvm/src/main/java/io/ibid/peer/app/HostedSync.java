@@ -1,29 +1,52 @@
 package io.ibid.peer.app;
 
-import io.ibid.core.settings.Catalogue;
-import io.ibid.core.value.Value;
+import io.ibid.peer.platform.Host;
 import io.ibid.peer.platform.HostedDatabase;
+import io.ibid.peer.platform.MainThread;
+import io.ibid.peer.platform.Uninterruptibly;
+import io.ibid.peer.runtime.HttpListener;
 import io.ibid.peer.runtime.OpenDatabase;
+import io.ibid.runtime.calls.SetterOrder;
+import io.ibid.runtime.link.ServerAddress;
+import io.ibid.runtime.statement.Thrown;
+import io.ibid.runtime.sync.PowerState;
+import io.ibid.runtime.sync.SyncLifecycle;
+import io.ibid.runtime.sync.TransportConditions;
+import io.ibid.runtime.sync.TransportConfig;
 import java.nio.file.Path;
-import java.util.stream.IntStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
-/** Applies the host's reports about power and networks to the sync of one database. Thread-safe. */
+/**
+ * The {@link SyncLifecycle} of a database for threads that may block: those of a Java application and of its
+ * {@link Host}. A method returns once its change has taken effect, and throws its failure. The caller opens and closes the
+ * ports itself, so no further thread is needed. Any thread but the loop's.
+ */
 public final class HostedSync implements HostedDatabase {
     private final OpenDatabase database;
-    private final Transports transports;
+    private final SyncLifecycle lifecycle;
 
-    /** False if the application configures {@code power_profile}, and so manages it by itself. */
-    private final boolean followsHost;
+    /** The work that the loop hands to the caller which holds the monitor. */
+    private final BlockingQueue<Runnable> work = new LinkedBlockingQueue<>();
 
-    private PowerState state = PowerState.FOREGROUND;
+    // Guarded by the monitor.
+    private int changesInFlight;
+    private boolean isClosed;
 
-    public HostedSync(OpenDatabase database, Transports transports) {
+    /** @param server the server at which the application logs in; null if the database has none */
+    public HostedSync(OpenDatabase database, @Nullable ServerAddress server) {
         this.database = database;
-        this.transports = transports;
-        Value.Struct configured = database.options().parameters();
-        this.followsHost = IntStream.range(0, configured.size())
-                .mapToObj(configured::name)
-                .noneMatch(Catalogue.POWER_PROFILE.name()::equalsIgnoreCase);
+        Transports transports = new Transports(database, server != null, HttpListener::find, work::add);
+        this.lifecycle = new SyncLifecycle(database.engine(), server, transports, new SetterOrder());
+    }
+
+    public TransportConditions conditions() {
+        return lifecycle.conditions();
     }
 
     @Override
@@ -33,28 +56,90 @@ public final class HostedSync implements HostedDatabase {
 
     @Override
     public boolean isSyncActive() {
-        return database.sync().isActive();
+        return lifecycle.isActive();
     }
 
     @Override
     public boolean needsMulticast() {
-        return isSyncActive() && transports.isMdnsEnabled();
+        return isSyncActive() && lifecycle.config().peerToPeer().discoversByMdns();
+    }
+
+    /** See {@link SyncLifecycle#start}. Returns false if sync is closed. */
+    public boolean tryStart(boolean hasExpirationHandler) {
+        return tryChange(() -> done -> lifecycle.start(hasExpirationHandler, done));
+    }
+
+    /** @param latest is read in this change's turn, so that the last of several concurrent configurations wins */
+    public void configure(Supplier<TransportConfig> latest) {
+        tryChange(() -> {
+            TransportConfig config = latest.get();
+            return done -> lifecycle.configure(config, done);
+        });
+    }
+
+    public void stop() {
+        tryChange(() -> lifecycle::stop);
+    }
+
+    /** See {@link SyncLifecycle#logOut}. Works after closing too. */
+    public void logOut() {
+        if (!tryChange(() -> lifecycle::logOut)) {
+            database.sync().logins().logOut(Objects.requireNonNull(lifecycle.server()));
+        }
     }
 
     @Override
-    public synchronized void setPowerState(PowerState next) {
-        if (followsHost && next != state) {
-            transports.stretchRetryInterval(next.retryIntervalMs);
-            database.sync().setBackground(next != PowerState.FOREGROUND);
-        }
-        if (next.retryIntervalMs < state.retryIntervalMs) {
-            reconnect();
-        }
-        state = next;
+    public void setPowerState(PowerState state) {
+        tryAwait(() -> done -> lifecycle.setPowerState(state, done));
     }
 
     @Override
     public void reconnect() {
-        database.sync().reconnect();
+        tryAwait(() -> lifecycle::reconnect);
+    }
+
+    /** Stops sync for good. Call it before the database closes, since no later call may wait for the loop. */
+    public void close() {
+        tryChange(() -> {
+            isClosed = true;
+            return lifecycle::close;
+        });
+    }
+
+    private boolean tryChange(Supplier<SetterOrder.Setter> change) {
+        boolean isOpen = MainThread.callOff(() -> tryAwait(change));
+        Host.current().onSyncChanged(this);
+        return isOpen;
+    }
+
+    /** Begins a change on the loop, and runs its work until it has ended. Returns false if sync is closed. */
+    private synchronized boolean tryAwait(Supplier<SetterOrder.Setter> next) {
+        if (isClosed || database.isClosed()) {
+            return false;
+        }
+        SetterOrder.Setter change = next.get();
+        List<Throwable> failures = new ArrayList<>();
+        database.loop()
+                .execute(() -> change.start(failure -> work.add(() -> {
+                    changesInFlight--;
+                    if (failure != null) {
+                        failures.add(failure);
+                    }
+                })));
+        // The work may run code of the application, such as a stream's close. A change from there cannot wait for the
+        // present one, whose caller completes both.
+        if (++changesInFlight == 1) {
+            runWork();
+        }
+        if (!failures.isEmpty()) {
+            throw Thrown.again(failures.getFirst());
+        }
+        return true;
+    }
+
+    private void runWork() {
+        while (changesInFlight > 0) {
+            Uninterruptibly.<Runnable, RuntimeException>get(work::take).run();
+        }
     }
 }

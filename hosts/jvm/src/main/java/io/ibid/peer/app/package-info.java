@@ -1,6 +1,6 @@
 /**
- * The rules of an application's database that the Java SDK and the native library share: its directory, its transport
- * configuration, its metadata and its disk usage. Each SDK only converts its own types to these.
+ * The effects of an application's database that the Java SDK and the native library share: its directory, its ports and
+ * radios, and its disk usage. The rules are in {@code io.ibid.runtime}.
  */
 @NullMarked
 package io.ibid.peer.app;

@@ -1,5 +1,6 @@
 package io.ibid.peer.platform;
 
+import io.ibid.runtime.sync.PowerState;
 import java.nio.file.Path;
 
 /**
@@ -7,22 +8,6 @@ import java.nio.file.Path;
  * Thread-safe.
  */
 public interface HostedDatabase {
-    /** How strongly a database should save power. */
-    enum PowerState {
-        FOREGROUND(0),
-        BACKGROUND(60_000),
-
-        /** The system withholds the network, as Android's Doze does. */
-        SUSPENDED(15 * 60_000);
-
-        /** The delay to which the backoff of dials and logins grows; 0 for the default. */
-        public final long retryIntervalMs;
-
-        PowerState(long retryIntervalMs) {
-            this.retryIntervalMs = retryIntervalMs;
-        }
-    }
-
     Path directory();
 
     boolean isSyncActive();

@@ -22,24 +22,13 @@ public final class MainThread {
         }
         FutureTask<T> task = new FutureTask<>(work::get);
         Platform.current().startIo("ibid-for-main", task);
-        boolean wasInterrupted = false;
         try {
-            while (true) {
-                try {
-                    return task.get();
-                } catch (InterruptedException e) {
-                    wasInterrupted = true;
-                }
-            }
+            return Uninterruptibly.get(task::get);
         } catch (ExecutionException e) {
             Throwable failure = Objects.requireNonNull(e.getCause());
             failure.addSuppressed(
                     new Exception("called on the main thread")); // a crash report needs the caller's stack
             throw rethrow(failure);
-        } finally {
-            if (wasInterrupted) {
-                Thread.currentThread().interrupt();
-            }
         }
     }
 

@@ -1,5 +1,6 @@
 package io.ibid.peer.radio;
 
+import io.ibid.core.env.Backoff;
 import io.ibid.core.env.Logs;
 import io.ibid.peer.platform.Threads;
 import io.ibid.peer.platform.Watchdog;
@@ -124,15 +125,14 @@ final class DriverThread {
     private void run(CountDownLatch adapterFreed) {
         try {
             boolean unused = adapterFreed.await(RadioThreshold.RADIO_CALL_MS.value(), TimeUnit.MILLISECONDS);
-            long backoffMs = 0;
-            while (!closing.await(backoffMs, TimeUnit.MILLISECONDS)) {
+            Backoff backoff = new Backoff(FIRST_BACKOFF_MS, RadioThreshold.RADIO_REOPEN_MS::cap);
+            for (long delayMs = 0; !closing.await(delayMs, TimeUnit.MILLISECONDS); delayMs = backoff.nextDelayMs()) {
                 long openedNs = System.nanoTime();
                 new Attempt().run();
                 if (RadioThreshold.RADIO_REOPEN_MS.isReachedBy(
                         TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - openedNs))) {
-                    backoffMs = 0;
+                    backoff.reset();
                 }
-                backoffMs = RadioThreshold.RADIO_REOPEN_MS.cap(Math.max(FIRST_BACKOFF_MS, 2 * backoffMs));
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

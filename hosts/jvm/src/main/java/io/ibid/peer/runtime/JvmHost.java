@@ -4,6 +4,7 @@ import io.ibid.core.database.DatabaseConfig;
 import io.ibid.core.env.Env;
 import io.ibid.core.env.Offload;
 import io.ibid.core.query.execution.Procedures;
+import io.ibid.core.store.LocalState;
 import io.ibid.core.store.read.SystemCollection;
 import io.ibid.peer.logging.LogCollection;
 import io.ibid.peer.logging.LogRouter;
@@ -11,6 +12,7 @@ import io.ibid.peer.platform.Host;
 import io.ibid.peer.runtime.folder.DatabaseDirectory;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.folder.LoginFile;
+import io.ibid.peer.runtime.folder.MetadataFile;
 import io.ibid.peer.runtime.thread.DatabaseThreads;
 import io.ibid.peer.runtime.thread.SecureRandomness;
 import io.ibid.peer.runtime.thread.StatementThread;
@@ -19,6 +21,7 @@ import io.ibid.peer.transport.Transport;
 import io.ibid.runtime.EngineHost;
 import io.ibid.runtime.device.LogUploads;
 import io.ibid.runtime.device.Machine;
+import io.ibid.runtime.device.MetadataStore;
 import io.ibid.runtime.login.LoginHost;
 import io.ibid.runtime.statement.Caller;
 import io.ibid.runtime.sync.SyncState;
@@ -92,6 +95,11 @@ final class JvmHost implements EngineHost {
     }
 
     @Override
+    public MetadataStore metadataStore(LocalState localState) {
+        return new MetadataFile(directory, threads.workers());
+    }
+
+    @Override
     public SystemCollection logs() {
         return new LogCollection();
     }
@@ -114,6 +122,11 @@ final class JvmHost implements EngineHost {
     @Override
     public Executor observerExecutor() {
         return threads.observers();
+    }
+
+    @Override
+    public long heapBytes() {
+        return Runtime.getRuntime().maxMemory();
     }
 
     @Override

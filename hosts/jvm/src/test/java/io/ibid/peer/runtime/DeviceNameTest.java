@@ -15,7 +15,7 @@ class DeviceNameTest {
     @EnabledOnOs(OS.LINUX)
     void without_a_hostname_file_the_system_is_asked(@TempDir Path directory) throws IOException {
         Path file = directory.resolve("hostname");
-        assertThat(Files.readString(Path.of("/proc/sys/kernel/hostname"))).startsWith(Device.systemName(file));
-        assertThat(Device.systemName(Files.writeString(file, "till-1\n"))).isEqualTo("till-1");
+        assertThat(Files.readString(Path.of("/proc/sys/kernel/hostname"))).startsWith(JvmMachine.systemName(file));
+        assertThat(JvmMachine.systemName(Files.writeString(file, "till-1\n"))).isEqualTo("till-1");
     }
 }

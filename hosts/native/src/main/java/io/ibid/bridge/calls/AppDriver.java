@@ -2,6 +2,7 @@ package io.ibid.bridge.calls;
 
 import io.ibid.core.value.Value;
 import io.ibid.runtime.calls.Call;
+import io.ibid.runtime.calls.Fields;
 import io.ibid.runtime.radio.Radio;
 import io.ibid.runtime.radio.RadioKind;
 import java.util.List;
@@ -31,8 +32,8 @@ final class AppDriver implements Radio.Driver {
         AppRadio radio = new AppRadio(watch, listener);
         last = radio;
         watch.emit(AppRadio.command("Open")
-                .with("advertisementPower", Value.of(Arguments.nameOf(settings.advertisementPower())))
-                .with("advertisementInterval", Value.of(Arguments.nameOf(settings.advertisementInterval())))
+                .with("advertisementPower", Value.of(Fields.nameOf(settings.advertisementPower())))
+                .with("advertisementInterval", Value.of(Fields.nameOf(settings.advertisementInterval())))
                 .with("mtuRequest", Value.of(settings.mtuRequest())));
         if (isWithdrawn) {
             withdraw();

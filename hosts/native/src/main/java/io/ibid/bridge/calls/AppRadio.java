@@ -64,7 +64,7 @@ final class AppRadio implements Radio {
 
     @Override
     public void scan(ScanMode mode) {
-        send(command("Scan").with("mode", Value.of(Arguments.nameOf(mode))));
+        send(command("Scan").with("mode", Value.of(Fields.nameOf(mode))));
     }
 
     @Override

@@ -17,7 +17,6 @@ import io.ibid.peer.transport.tls.SharedKey;
 import io.ibid.peer.transport.tls.TrustedCertificates;
 import io.ibid.runtime.calls.Calls;
 import io.ibid.runtime.calls.EngineCalls;
-import io.ibid.runtime.calls.Failover;
 import io.ibid.runtime.calls.OpenOptions;
 import io.ibid.runtime.encryption.EncryptionKey;
 import io.ibid.runtime.statement.Thrown;
@@ -137,7 +136,7 @@ public final class CallHost implements CallLoop {
         CompletableFuture<EngineCalls> ready = new CompletableFuture<>();
         loop.runSoon(() -> {
             try {
-                EngineCalls registered = register(options);
+                EngineCalls registered = databaseCalls.register(calls);
                 registered.whenReady(() -> ready.complete(registered));
             } catch (RuntimeException | Error e) {
                 ready.completeExceptionally(e);
@@ -148,12 +147,6 @@ public final class CallHost implements CallLoop {
         } catch (CompletionException e) {
             throw Thrown.again(Objects.requireNonNull(e.getCause()));
         }
-    }
-
-    private EngineCalls register(OpenOptions options) {
-        databaseCalls.register(calls);
-        return new EngineCalls(
-                database.engine(), calls, options.server(), Failover.NONE, databaseCalls::onParametersChanged);
     }
 
     /** Returns the database, for statements that run on their caller's thread. */

@@ -1,19 +1,29 @@
 package io.ibid.bridge.calls;
 
+import io.ibid.core.env.Logs;
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+import io.ibid.peer.app.SettingWarnings;
+import io.ibid.peer.app.Transports;
+import io.ibid.peer.runtime.HttpListener;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.runtime.calls.Calls;
+import io.ibid.runtime.calls.EngineCalls;
+import io.ibid.runtime.calls.Failover;
+import io.ibid.runtime.calls.SetterOrder;
 import io.ibid.runtime.link.ServerAddress;
+import io.ibid.runtime.sync.SyncLifecycle;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /** The calls of one open database that only the native library has. */
 final class DatabaseCalls {
-    private final OpenDatabase database;
-    private final Workers workers;
-    private final DeviceCalls device;
-    private final SyncCalls sync;
+    private static final Logger LOG = Logs.of(DatabaseCalls.class);
 
-    /** Null if the database has no server. */
-    private final @Nullable AuthCalls auth;
+    private final OpenDatabase database;
+    private final SetterOrder order = new SetterOrder();
+    private final Workers workers;
+    private final SyncLifecycle sync;
 
     /**
      * Reads the small peer info, so the loop must not call this constructor.
@@ -22,34 +32,47 @@ final class DatabaseCalls {
      */
     DatabaseCalls(OpenDatabase database, @Nullable ServerAddress server) {
         this.database = database;
-        this.workers = new Workers(database.engine());
-        this.device = new DeviceCalls(database, workers);
-        this.auth = server == null ? null : new AuthCalls(database, server, workers);
-        this.sync =
-                new SyncCalls(database, server, workers, () -> auth != null && auth.hasHandler(), device::announceName);
+        this.workers = new Workers(database.engine(), order);
+        database.engine().device().open();
+        Transports transports = new Transports(database, server != null, DatabaseCalls::rejectHttp, workers.settings());
+        this.sync = new SyncLifecycle(database.engine(), server, transports, order);
     }
 
-    /** Loop only. */
-    void register(Calls calls) {
-        device.register(calls);
-        sync.register(calls);
-        if (auth == null) {
-            AuthCalls.registerUnsupported(calls);
-        } else {
-            auth.register(calls, sync::stop);
-        }
-        new AttachmentCalls(database, workers).register(calls);
+    private static HttpListener rejectHttp() {
+        throw new IbidException(
+                ErrorCode.SDK_UNSUPPORTED,
+                "Cannot listen for HTTP: the native library has no web server. Disable listen.http, and listen for peers with listen.tcp");
+    }
+
+    /** Registers these calls and the engine's. Loop only. */
+    EngineCalls register(Calls calls) {
+        EngineCalls.Setup setup = new EngineCalls.Setup(
+                database.directory().toString(),
+                order,
+                sync,
+                Failover.NONE,
+                "task",
+                SettingWarnings::ofInert,
+                this::onParametersChanged);
+        EngineCalls shared = new EngineCalls(database.engine(), calls, setup);
+        new DiskCalls(database, workers).register(calls);
+        new AttachmentFileCalls(database, shared.handles(), workers).register(calls);
         new DiscoveryCalls(database.sync(), workers).register(calls);
         new RadioCalls(database, workers).register(calls);
+        return shared;
     }
 
     /** See {@link CallHost#endSync}. Loop only. */
     void endSync() {
-        sync.end();
+        sync.close(failure -> {
+            if (failure != null) {
+                LOG.error("Stopping the sync of the database {} failed", database.databaseId(), failure);
+            }
+        });
     }
 
     /** Applies an ALTER SYSTEM to discovery and the radios. Loop only. */
-    void onParametersChanged() {
+    private void onParametersChanged() {
         workers.post(database.sync()::parametersChanged);
     }
 

@@ -94,7 +94,7 @@ final class DiscoveryCalls {
         for (int i = 0; i < given.size(); i++) {
             attributes.put(given.name(i), texts.text(given.name(i)));
         }
-        long ttlMs = Arguments.integer(request, "ttlMs", 0, Long.MAX_VALUE);
+        long ttlMs = request.integer("ttlMs", 0, Long.MAX_VALUE);
         served().onFound(request.text("network"), request.text("name"), attributes, ttlMs);
         request.reply(Value.NULL);
     }

@@ -22,7 +22,7 @@ final class LogCalls {
         Logs.install(LogRouter.INSTANCE);
         calls.register("log.get", LogCalls::get);
         calls.register("log.set", LogCalls::set);
-        calls.register("log.observe", LogCalls::observe);
+        LogEvents.register(calls, (isVerbose, listener) -> LogRouter.INSTANCE.watch(listener));
         calls.register("log.write", LogCalls::write);
         calls.register("log.export", request -> {
             Path file = Arguments.path(request, "path");
@@ -52,16 +52,12 @@ final class LogCalls {
         request.reply(Value.NULL);
     }
 
-    private static void observe(Call watch) {
-        watch.onCancel(LogRouter.INSTANCE.watch(new LogEvents(watch)::send));
-    }
-
     private static void write(Call request) {
         LogRouter.INSTANCE.log(APPLICATION, levelIn(request, "level"), request.text("message"), null);
         request.reply(Value.NULL);
     }
 
     private static Level levelIn(Call request, String name) {
-        return Arguments.choice(request, name, Level.values(), LogEvents::nameOf);
+        return request.choice(name, Level.values(), LogEvents::nameOf);
     }
 }

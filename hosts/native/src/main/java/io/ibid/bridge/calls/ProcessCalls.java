@@ -11,6 +11,7 @@ import io.ibid.runtime.calls.Call;
 import io.ibid.runtime.calls.Calls;
 import io.ibid.runtime.calls.Fields;
 import io.ibid.runtime.calls.OpenOptions;
+import io.ibid.runtime.calls.TransportFields;
 import io.ibid.runtime.encryption.EncryptionKey;
 import io.ibid.runtime.login.Logins;
 import io.ibid.runtime.version.Release;
@@ -37,7 +38,7 @@ public final class ProcessCalls {
         calls.register("process.trimMemory", request -> process.runOffLoop(request, ProcessCalls::trimMemory));
         calls.register(
                 "transports.defaults",
-                request -> request.reply(TransportConfig.of(Value.Struct.EMPTY).fields()));
+                request -> request.reply(TransportFields.of(Value.Struct.EMPTY).fields()));
         calls.register("database.delete", process::delete);
         calls.register("database.changeKey", process::changeKey);
         ValueCalls.register(calls, offload);

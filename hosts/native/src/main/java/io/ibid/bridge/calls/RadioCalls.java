@@ -49,7 +49,7 @@ final class RadioCalls {
 
     /** The end of the watch does not bring the platform's driver back, which the application has chosen not to use. */
     private void serve(Call watch) {
-        RadioKind kind = Arguments.choice(watch, "kind", RadioKind.values());
+        RadioKind kind = watch.choice("kind", RadioKind.values());
         if (drivers.values().stream().anyMatch(driver -> driver.kind() == kind)) {
             throw new IbidException(ErrorCode.VALIDATION, "Another watch serves " + kind.title() + "; cancel it first");
         }
@@ -85,14 +85,13 @@ final class RadioCalls {
     }
 
     private static Problem problem(Fields fields) {
-        return new Problem(
-                Arguments.choice(fields, "kind", Problem.Kind.values()), fields.text("cause"), fields.text("remedy"));
+        return new Problem(fields.choice("kind", Problem.Kind.values()), fields.text("cause"), fields.text("remedy"));
     }
 
     private void onSeen(Call request) {
         String address = request.text("address");
         byte[] advertisement = request.bytes("advertisement");
-        int rssi = (int) Arguments.integer(request, "rssi", Byte.MIN_VALUE, Byte.MAX_VALUE);
+        int rssi = (int) request.integer("rssi", Byte.MIN_VALUE, Byte.MAX_VALUE);
         AppRadio radio = radioOf(request);
         if (radio != null) {
             radio.listener().onSeen(address, advertisement, rssi);

@@ -6,7 +6,10 @@ import io.ibid.core.value.Value;
 import io.ibid.peer.platform.Threads;
 import io.ibid.runtime.Engine;
 import io.ibid.runtime.calls.Call;
+import io.ibid.runtime.calls.SetterOrder;
 import io.ibid.runtime.threshold.SdkThreshold;
+import java.util.Objects;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -27,14 +30,16 @@ final class Workers {
 
     private final Executor loop;
     private final Timers timers;
+    private final SetterOrder order;
     private final ExecutorService settings;
     private final ExecutorService files;
     private final ExecutorService polls;
 
-    Workers(Engine engine) {
+    Workers(Engine engine, SetterOrder order) {
         String name = "ibid-" + engine.database().databaseId();
         this.loop = engine.loop();
         this.timers = engine.env().timers();
+        this.order = order;
         this.settings = newPool(name + "-settings", 1);
         this.files = newPool(name + "-files", FILE_THREADS);
         this.polls = newPool(name + "-watches", 1);
@@ -52,9 +57,15 @@ final class Workers {
         return pool;
     }
 
+    /** Returns the thread on which setters block. */
+    Executor settings() {
+        return settings;
+    }
+
     /** Runs a getter after all earlier setters, and replies with its value. */
     void get(Call request, Supplier<Value> getter) {
-        run(settings, request, getter, request::reply);
+        AtomicReference<Value> value = new AtomicReference<>(Value.NULL);
+        setThen(request, () -> value.set(getter.get()), () -> request.reply(Objects.requireNonNull(value.get())));
     }
 
     /** Runs a setter after all earlier ones, also if its request is cancelled, and replies with null. */
@@ -64,23 +75,35 @@ final class Workers {
 
     /** Runs a setter after all earlier ones, and then a task on the loop. A failure of the setter fails the call. */
     void setThen(Call call, Runnable setter, Runnable then) {
-        run(
-                settings,
-                call,
-                () -> {
-                    setter.run();
-                    return true;
-                },
-                done -> then.run());
+        order.add(offLoop(setter), failure -> {
+            try {
+                if (failure == null) {
+                    then.run();
+                } else {
+                    call.fail(failure);
+                }
+            } catch (RuntimeException | Error e) {
+                call.fail(e);
+            }
+        });
     }
 
     /** Runs a setter that no call waits for, after all earlier ones. */
     void post(Runnable setter) {
-        settings.execute(() -> {
+        order.add(offLoop(setter), failure -> {
+            if (failure != null) {
+                LOG.error("Applying a changed setting failed", failure);
+            }
+        });
+    }
+
+    private SetterOrder.Setter offLoop(Runnable setter) {
+        return done -> settings.execute(() -> {
             try {
                 setter.run();
-            } catch (RuntimeException e) {
-                LOG.error("Applying a changed setting failed", e);
+                loop.execute(() -> done.accept(null));
+            } catch (RuntimeException | Error e) {
+                loop.execute(() -> done.accept(e));
             }
         });
     }
@@ -90,19 +113,9 @@ final class Workers {
         run(files, request, work, done);
     }
 
-    /** Sends the first value of a source to a watch, and then each change. */
+    /** Reads a source off the loop, at once and after each interval, and sends a watch its changes. */
     void watch(Call watch, long intervalMs, Supplier<Value> source) {
-        AtomicReference<Value> sent = new AtomicReference<>(Value.MISSING);
-        poll(watch, intervalMs, source, now -> {
-            if (!now.equals(sent.getAndSet(now))) {
-                watch.emit(now);
-            }
-        });
-    }
-
-    /** Reads a source off the loop, at once and after each interval, until the watch is cancelled. */
-    <T> void poll(Call watch, long intervalMs, Supplier<T> source, Consumer<T> onRead) {
-        Poll<T> poll = new Poll<>(watch, intervalMs, source, onRead);
+        Poll poll = new Poll(watch, intervalMs, source);
         poll.read();
         watch.onCancel(poll::cancel);
     }
@@ -136,32 +149,35 @@ final class Workers {
     void close() throws InterruptedException {
         polls.shutdown();
         files.shutdown();
-        settings.shutdown();
-        if (!settings.awaitTermination(SdkThreshold.CLOSE_DRAIN_MS.value(), TimeUnit.MILLISECONDS)) {
+        CountDownLatch idle = new CountDownLatch(1);
+        loop.execute(() -> order.whenIdle(idle::countDown));
+        if (!idle.await(SdkThreshold.CLOSE_DRAIN_MS.value(), TimeUnit.MILLISECONDS)) {
             LOG.warn("Closing the database cancels the changes of settings that are still running");
-            settings.shutdownNow();
         }
+        settings.shutdownNow();
     }
 
-    private final class Poll<T> {
+    private final class Poll {
         private final Call watch;
         private final long intervalMs;
-        private final Supplier<T> source;
-        private final Consumer<T> onRead;
+        private final Supplier<Value> source;
+        private Value sent = Value.MISSING;
         private Timers.Timer timer = () -> {};
         private boolean isCancelled;
 
-        Poll(Call watch, long intervalMs, Supplier<T> source, Consumer<T> onRead) {
+        Poll(Call watch, long intervalMs, Supplier<Value> source) {
             this.watch = watch;
             this.intervalMs = intervalMs;
             this.source = source;
-            this.onRead = onRead;
         }
 
         void read() {
             run(polls, watch, source, value -> {
                 if (!isCancelled) {
-                    onRead.accept(value);
+                    if (!value.equals(sent)) {
+                        sent = value;
+                        watch.emit(value);
+                    }
                     timer = timers.after(intervalMs, this::read);
                 }
             });

@@ -122,7 +122,9 @@ class CallHostTest {
                     .isEqualTo(Value.of("presence/metadata-too-large"));
             till.send("a", "presence.set", metadata(nested(253))).reply();
             assertThat(Json.write(till.send("presence.graph", "{}").reply())).contains(nested(253));
-            assertThat(till.send("a", "presence.set", metadata(nested(254)))
+            till.send("a", "presence.set", metadata(nested(256))).reply();
+            assertThat(Json.write(till.send("presence.graph", "{}").reply())).contains("\"peerMetadata\":{}");
+            assertThat(till.send("a", "presence.set", metadata(nested(257)))
                             .error()
                             .get("code"))
                     .isEqualTo(Value.of("presence/metadata-invalid"));

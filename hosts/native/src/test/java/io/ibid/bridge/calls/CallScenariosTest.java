@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -37,10 +38,33 @@ class CallScenariosTest {
     static Stream<Named<Value>> scenarios() throws IOException {
         Value all = Json.parse(
                 Files.readString(Checkout.ROOT.resolve("engine/runtime/src/test/resources/call-scenarios.json")));
-        return ((Value.Array) all)
+        return ((Value.Array) expanded(all))
                 .elements().stream()
                         .filter(scenario -> !Devices.field(scenario, "host").equals(Value.of("wasm")))
                         .map(scenario -> Named.of(text((Value.Struct) scenario, "name"), scenario));
+    }
+
+    /** Replaces each {@code $repeat} by its string. */
+    private static Value expanded(Value value) {
+        if (value instanceof Value.Array(List<Value> elements)) {
+            return new Value.Array(
+                    elements.stream().map(CallScenariosTest::expanded).toList());
+        }
+        if (!(value instanceof Value.Struct struct)) {
+            return value;
+        }
+        if (struct.get("$repeat") instanceof Value.Array(List<Value> parts)) {
+            StringBuilder text = new StringBuilder();
+            for (int i = 0; i < parts.size(); i += 2) {
+                text.repeat(((Value.Text) parts.get(i)).value(), (int) ((Value.Int) parts.get(i + 1)).value());
+            }
+            return Value.of(text.toString());
+        }
+        Value.Struct.Builder fields = Value.Struct.builder();
+        for (int i = 0; i < struct.size(); i++) {
+            fields.put(struct.name(i), expanded(struct.value(i)));
+        }
+        return fields.build();
     }
 
     private static String text(Value.Struct struct, String name) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.runtime.calls.Calls;
+import io.ibid.runtime.calls.TransportFields;
 import io.ibid.testkit.Checkout;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,11 +26,9 @@ class CallsReferenceTest {
     private static final Pattern ROW =
             Pattern.compile("^\\| `([a-zA-Z]+\\.[a-zA-Z]+)` \\| (?:request|watch) \\|", Pattern.MULTILINE);
     private static final Pattern FIELD = Pattern.compile(
-            "(?:\\.(?:has|text|optionalText|texts|integer|bytes|flag|struct|get|put|with)\\(\\s*|(?:inArgument|Arguments\\.\\w+)\\(\\w+, )\"(\\w+)\"");
+            "(?:\\.(?:has|text|optionalText|texts|integer|bytes|flag|struct|choice|get|put|with)\\(\\s*|(?:inArgument|Arguments\\.\\w+)\\(\\w+, )\"(\\w+)\"");
 
-    /** The page without its last section, which has the calls of the Wasm. */
-    private final String page =
-            Files.readString(Checkout.ROOT.resolve("docs/reference/calls.md")).split("\n## The Wasm\n", 2)[0];
+    private final String page = Files.readString(Checkout.ROOT.resolve("docs/reference/calls.md"));
 
     CallsReferenceTest() throws IOException {}
 
@@ -50,12 +49,16 @@ class CallsReferenceTest {
     @Test
     void thePageNamesEveryFieldThatAHandlerReadsOrWrites() throws IOException {
         Set<String> fields = new TreeSet<>();
-        try (Stream<Path> sources =
-                Files.list(Checkout.ROOT.resolve("hosts/native/src/main/java/io/ibid/bridge/calls"))) {
-            for (Path source : sources.toList()) {
-                FIELD.matcher(Files.readString(source)).results().forEach(field -> fields.add(field.group(1)));
+        for (String folder : List.of(
+                "hosts/native/src/main/java/io/ibid/bridge/calls",
+                "engine/runtime/src/main/java/io/ibid/runtime/calls")) {
+            try (Stream<Path> sources = Files.list(Checkout.ROOT.resolve(folder))) {
+                for (Path source : sources.toList()) {
+                    FIELD.matcher(Files.readString(source)).results().forEach(field -> fields.add(field.group(1)));
+                }
             }
         }
+        fields.removeAll(List.of("part", "earlier", "isStreamed", "machine")); // no caller of the library sees these
 
         assertThat(fields).hasSizeGreaterThan(50);
         assertThat(fields)
@@ -67,6 +70,6 @@ class CallsReferenceTest {
     void thePageShowsTheDefaultsOfTheTransports() {
         int start = page.indexOf("{\"peerToPeer\"");
         assertThat(Json.parse(page.substring(start, page.indexOf("```", start))))
-                .isEqualTo(TransportConfig.of(Value.Struct.EMPTY).fields());
+                .isEqualTo(TransportFields.of(Value.Struct.EMPTY).fields());
     }
 }

@@ -1,6 +1,5 @@
 package io.ibid.web.calls;
 
-import io.ibid.core.env.Logs;
 import io.ibid.core.env.Offload;
 import io.ibid.core.store.record.AttachmentToken;
 import io.ibid.core.value.Value;
@@ -15,7 +14,6 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Queue;
 import java.util.function.BiConsumer;
-import org.slf4j.Logger;
 
 /**
  * The calls that add an attachment. A client opens a watch, sends the chunks as requests, and finishes. The watch then
@@ -23,8 +21,6 @@ import org.slf4j.Logger;
  * replies with null, and the client starts over. Loop only.
  */
 final class UploadCalls {
-    private static final Logger LOG = Logs.of(UploadCalls.class);
-
     private final AttachmentDriver attachments;
     private final Offload offload;
     private final Map<WatchKey, Receiving> receiving = new LinkedHashMap<>();
@@ -129,11 +125,7 @@ final class UploadCalls {
         }
 
         private void close() {
-            offload.run(upload::close, failure -> {
-                if (failure != null) {
-                    LOG.warn("Deleting the temporary file of an upload failed: {}", failure.getMessage());
-                }
-            });
+            attachments.closeSoon(upload);
         }
     }
 }

@@ -1,27 +1,43 @@
 package io.ibid.web.calls;
 
+import io.ibid.core.value.Value;
 import io.ibid.runtime.Engine;
 import io.ibid.runtime.calls.Calls;
+import io.ibid.runtime.calls.EngineCalls;
 import io.ibid.runtime.calls.LogEvents;
-import io.ibid.runtime.link.ServerAddress;
+import io.ibid.runtime.calls.OpenOptions;
+import io.ibid.runtime.calls.SetterOrder;
+import io.ibid.runtime.sync.DialOnlyTransports;
+import io.ibid.runtime.sync.SyncLifecycle;
 import io.ibid.web.device.EngineLog;
+import io.ibid.web.tabs.AttachmentPins;
 import io.ibid.web.tabs.LastLogout;
-import org.jspecify.annotations.Nullable;
+import io.ibid.web.tabs.TabAddresses;
+import io.ibid.web.tabs.TabFailover;
+import io.ibid.web.tabs.TabSync;
 
-/** Registers the calls for attachments, sync, logins, the device and its log. */
+/** Registers the engine's calls, and those for uploads, the storage and tabs. */
 public final class WebCalls {
     private WebCalls() {}
 
-    /** @param server the server at which the application logs in; null if the database has none */
-    public static void register(
-            Calls calls, Engine engine, @Nullable ServerAddress server, LastLogout lastLogout, EngineLog log) {
-        new AttachmentCalls(engine).register(calls);
+    public static EngineCalls register(
+            Calls calls, Engine engine, OpenOptions options, LastLogout lastLogout, EngineLog log) {
+        SetterOrder order = new SetterOrder();
+        DialOnlyTransports transports = new DialOnlyTransports(engine.database(), engine.dialling());
+        SyncLifecycle sync = new SyncLifecycle(engine, options.server(), transports, order);
+        TabFailover failover = new TabFailover(engine);
+        String directory = options.fields().get("directory") instanceof Value.Text(String name) ? name : "";
+        // The SDK warns of the transports that a page lacks, and the core applies the parameters to all that it has.
+        EngineCalls.Setup setup =
+                new EngineCalls.Setup(directory, order, sync, failover, "promise", name -> {}, () -> {});
+        EngineCalls shared = new EngineCalls(engine, calls, setup);
+        LogEvents.register(calls, log::watch);
         new UploadCalls(engine).register(calls);
-        new PresenceCalls(engine).register(calls);
-        new SmallPeerInfoCalls(engine.database()).register(calls);
         new StorageCalls(engine.host().machine(), engine.env().offload()).register(calls);
-        new SyncCalls(engine, lastLogout, server).register(calls);
-        calls.register(
-                "log.observe", watch -> watch.onCancel(log.watch(watch.flag("isVerbose"), new LogEvents(watch)::send)));
+        failover.register(calls);
+        new TabSync(sync, order, lastLogout, engine.env().timers()).register(calls);
+        new TabAddresses(shared.sync()).register(calls);
+        new AttachmentPins(engine.attachments(), shared.handles()).register(calls);
+        return shared;
     }
 }

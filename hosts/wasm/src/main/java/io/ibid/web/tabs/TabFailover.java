@@ -18,7 +18,6 @@ import io.ibid.runtime.calls.Calls;
 import io.ibid.runtime.calls.Failover;
 import io.ibid.runtime.calls.Replies;
 import io.ibid.runtime.calls.StatementWrite;
-import io.ibid.runtime.login.LoginStore;
 import io.ibid.runtime.statement.IndexChanges;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,7 +37,6 @@ public final class TabFailover implements Failover {
     private final Database database;
     private final Offload offload;
     private final SharedSettings settings;
-    private final LastLogout lastLogout;
     private final PagePings pings = new PagePings();
 
     /** Null until the first write, so that the first read of a page does not wait for them. */
@@ -47,8 +45,7 @@ public final class TabFailover implements Failover {
     /** The state on which the lock holder has decided a change with stored replies; null if it has not. */
     private @Nullable Published decidedOn;
 
-    public TabFailover(Engine engine, LoginStore logoutStore) {
-        this.lastLogout = new LastLogout(logoutStore, engine.env().clock());
+    public TabFailover(Engine engine) {
         this.database = engine.database();
         this.offload = engine.env().offload();
         this.settings = new SharedSettings(database, engine.env().clock());
@@ -224,9 +221,5 @@ public final class TabFailover implements Failover {
     @Override
     public void onDisconnect(Predicate<String> hasQueuedCalls) {
         replies().trim(hasQueuedCalls);
-    }
-
-    public LastLogout lastLogout() {
-        return lastLogout;
     }
 }

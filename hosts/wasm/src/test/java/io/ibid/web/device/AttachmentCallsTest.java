@@ -34,7 +34,7 @@ class AttachmentCallsTest {
     void aHandleKeepsItsContentFromTheCollectorOfTheNextLeader() {
         Value.Struct token = add();
         killLeader();
-        Sent pin = pin(token);
+        pin(token);
 
         leader.engine
                 .database()
@@ -42,23 +42,40 @@ class AttachmentCallsTest {
                 .discardUnreferenced(failure -> assertThat(failure).isNull());
         collectGarbage();
 
-        assertThat(read(pin)).isEqualTo(new Value.Binary(photo));
-        assertThat(leader.page.send("attachments.fetch", token).events())
-                .containsExactly(Value.Struct.EMPTY.with("type", Value.of("Completed")));
+        assertThat(read().reply()).isEqualTo(new Value.Binary(photo));
+        assertThat(fetch(2, token).events())
+                .containsExactly(
+                        Value.Struct.EMPTY.with("type", Value.of("Completed")).with("token", token));
+    }
+
+    @Test
+    void aPinTakesOverTheHandleOfAFetchAndReleasesIt() {
+        Value.Struct token = add();
+        leader.page.disconnect(TestCalls.CLIENT);
+        Sent fetch = fetch(1, token);
+        assertThat(fetch.events()).hasSize(1);
+        Sent pin = pin(token);
+        fetch.cancel();
+        collectGarbage();
+        assertThat(read().reply()).isEqualTo(new Value.Binary(photo));
+
+        pin.cancel();
+        collectGarbage();
+        assertThat(pin(token).error()).startsWith("store/attachment-not-found");
     }
 
     @Test
     void aClientThatHasGoneLeavesNoPin() {
         Value.Struct token = add();
         pin(token);
-        leader.page.send("attachments.fetch", token);
+        fetch(2, token);
 
         leader.page.disconnect(TestCalls.CLIENT);
         collectGarbage();
 
         Sent late = pin(token);
         assertThat(late.error()).startsWith("store/attachment-not-found");
-        assertThat(read(late)).isEqualTo(Value.NULL);
+        assertThat(read().error()).startsWith("store/attachment-not-found");
     }
 
     @Test
@@ -86,7 +103,8 @@ class AttachmentCallsTest {
         upload.cancel();
 
         files.quotaBytes = Long.MAX_VALUE;
-        assertThat(read(pin(add()))).isEqualTo(new Value.Binary(photo));
+        pin(add());
+        assertThat(read().reply()).isEqualTo(new Value.Binary(photo));
     }
 
     private Value.Struct add() {
@@ -105,15 +123,21 @@ class AttachmentCallsTest {
     }
 
     private Sent pin(Value.Struct token) {
-        Sent pin = leader.page.send("attachments.pin", token.with("wasAdded", Value.TRUE));
+        Sent pin = leader.page.send("attachments.pin", handle(1, token).with("wasAdded", Value.TRUE));
         leader.host.settle();
         return pin;
     }
 
-    private Value read(Sent pin) {
-        return leader.page
-                .send("attachments.read", "{\"pin\": " + pin.id() + ", \"offset\": 0, \"count\": 1048576}")
-                .reply();
+    private Sent fetch(int handle, Value.Struct token) {
+        return leader.page.send("attachments.fetch", handle(handle, token));
+    }
+
+    private static Value.Struct handle(int handle, Value.Struct token) {
+        return Value.Struct.EMPTY.with("handle", Value.of(handle)).with("token", token);
+    }
+
+    private Sent read() {
+        return leader.page.send("attachments.read", "{\"handle\": 1}");
     }
 
     private void killLeader() {

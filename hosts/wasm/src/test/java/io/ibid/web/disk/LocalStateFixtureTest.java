@@ -31,9 +31,9 @@ class LocalStateFixtureTest {
             }
         }
         try (TestEngine engine = new TestEngine(OPTIONS, files)) {
-            assertThat(firstEvent(engine, "smallPeerInfo.observe").get("metadata"))
+            assertThat(firstEvent(engine, "smallPeerInfo.observe").get("metadataJson"))
                     .isEqualTo(Value.of("{\"till\":7}"));
-            assertThat(firstEvent(engine, "auth.status").get("logoutMs")).isEqualTo(Value.of(1_700_000_000_000L));
+            assertThat(firstEvent(engine, "page.logouts").get("logoutMs")).isEqualTo(Value.of(1_700_000_000_000L));
             assertThat(engine.page.send("till", 1, "store.execute", INSERT).fails())
                     .isFalse();
             assertThat(engine.page.send("other", 1, "store.execute", INSERT).fails())

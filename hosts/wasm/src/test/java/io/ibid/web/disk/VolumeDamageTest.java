@@ -159,7 +159,7 @@ class VolumeDamageTest {
             }
             Value metadata = Value.of("{\"till\": \"at the door" + ".".repeat(20_000) + "\"}"); // a block of its own
             engine.page
-                    .send("smallPeerInfo.setMetadata", Value.Struct.EMPTY.with("value", metadata))
+                    .send("smallPeerInfo.set", Value.Struct.EMPTY.with("metadataJson", metadata))
                     .reply();
         }
         int at = new String(files.file(HostFiles.PAGES).cached, ISO_8859_1).indexOf("at the door");

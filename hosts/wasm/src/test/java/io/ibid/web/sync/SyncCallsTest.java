@@ -15,6 +15,7 @@ import io.ibid.web.engine.TestCalls.Sent;
 import io.ibid.web.tabs.LastLogout;
 import java.nio.ByteBuffer;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,7 +44,17 @@ class SyncCallsTest {
     }
 
     private Sent start(String page) {
-        return call(page, "sync.start", "{'sinceMs': " + Long.MAX_VALUE + "}");
+        return call(page, "sync.start", "{'hasHandler': true, 'sinceMs': " + Long.MAX_VALUE + "}");
+    }
+
+    private static Value logout(long logoutMs, @Nullable Long stoppedSinceMs) {
+        return struct("{'logoutMs': " + logoutMs + ", 'stoppedSinceMs': " + stoppedSinceMs + "}");
+    }
+
+    private static Value status(@Nullable String user) {
+        return Value.Struct.EMPTY
+                .with("userID", user == null ? Value.NULL : Value.of(user))
+                .with("isAuthenticated", Value.of(user != null));
     }
 
     private void respond(String json) {
@@ -115,13 +126,14 @@ class SyncCallsTest {
     @Test
     void a_logout_stops_all_pages_and_discards_a_login_in_flight() {
         logIn("ann");
-        Sent started = start("b");
+        Sent logouts = call("b", "page.logouts", "{}");
+        start("b");
         Sent handler = call("b", "auth.handler", "{}");
         Sent late = beginLogin();
-        call("a", "auth.logout", "{'sinceMs': 1}");
+        call("a", "auth.logout", "{'sinceMs': 1, 'removesHandlers': true}");
         respond(acceptance("ann"));
-        assertThat(Json.write(late.events().getFirst())).contains("the login was discarded");
-        assertThat(started.events()).hasSize(1);
+        assertThat(Json.write(late.reply())).contains("the login was discarded");
+        assertThat(logouts.events()).containsExactly(logout(0, null), logout(1, Long.MAX_VALUE));
         start("a");
         engine.host.advance(60_000);
         assertThat(handler.events()).isEmpty();
@@ -133,21 +145,28 @@ class SyncCallsTest {
         String logout = "{'sinceMs': 50, 'seenLogoutMs': 0}";
         call("a", "auth.logout", logout);
         logIn("ben");
-        Sent missed = call("b", "sync.start", "{'sinceMs': 49, 'seenLogoutMs': 0}");
-        Sent later = call("a", "sync.start", "{'sinceMs': 50, 'seenLogoutMs': 0}");
-        Sent withClockSetBack = call("c", "sync.start", "{'sinceMs': 1, 'seenLogoutMs': 50}");
+        Sent missed = call("b", "page.logouts", "{}");
+        Sent later = call("a", "page.logouts", "{}");
+        Sent withClockSetBack = call("c", "page.logouts", "{}");
+        call("b", "sync.start", "{'hasHandler': true, 'sinceMs': 49, 'seenLogoutMs': 0}");
+        call("a", "sync.start", "{'hasHandler': true, 'sinceMs': 50, 'seenLogoutMs': 0}");
+        call("c", "sync.start", "{'hasHandler': true, 'sinceMs': 1, 'seenLogoutMs': 50}");
         call("a", "auth.logout", logout).reply();
 
-        assertThat(missed.events()).hasSize(1);
-        assertThat(later.events()).isEmpty();
-        assertThat(withClockSetBack.events()).isEmpty();
-        assertThat(Json.write(call("a", "auth.status", "{}").events().getFirst()))
-                .contains("ben");
+        Sent stale = call("b", "auth.login", "{'provider': 'staff', 'token': 't', 'sinceMs': 49, 'seenLogoutMs': 0}");
+
+        assertThat(missed.events()).containsExactly(logout(50, null), logout(50, 49L));
+        assertThat(later.events()).containsExactly(logout(50, null));
+        assertThat(withClockSetBack.events()).containsExactly(logout(50, null));
+        assertThat(Json.write(stale.reply())).contains("the login was discarded");
+        assertThat(call("a", "auth.status", "{}").reply()).isEqualTo(status("ben"));
+        engine.host.advance(LastLogout.TAKEOVER_MS);
+        assertThat(call("a", "sync.isActive", "{}").reply()).isEqualTo(Value.TRUE);
     }
 
     @Test
     void the_status_shows_a_login_its_expiry_and_a_logout_without_waiting_for_a_periodic_check() {
-        Sent status = call("b", "auth.status", "{}");
+        Sent status = call("b", "auth.observe", "{}");
         beginLogin();
         respond("{'jwt': 'jwt-of-ann', 'userID': 'ann', 'expirationSeconds': 62}");
         assertThat(status.events()).hasSize(2);
@@ -157,24 +176,16 @@ class SyncCallsTest {
         call("a", "auth.logout", "{'sinceMs': 7}");
 
         assertThat(status.events())
-                .containsExactly(
-                        struct("{'userID': null, 'logoutMs': 0}"),
-                        struct("{'userID': 'ann', 'logoutMs': 0}"),
-                        struct("{'userID': null, 'logoutMs': 0}"),
-                        struct("{'userID': 'ben', 'logoutMs': 0}"),
-                        struct("{'userID': null, 'logoutMs': 7}"));
+                .containsExactly(status(null), status("ann"), status(null), status("ben"), status(null));
     }
 
     @Test
     void a_watch_of_the_status_does_not_wake_a_client_without_a_login() {
         engine.host.advance(60_000);
         long unwatched = turnsOfAMinute();
-        Sent status = call("b", "auth.status", "{}");
+        Sent status = call("b", "auth.observe", "{}");
         assertThat(turnsOfAMinute()).isLessThanOrEqualTo(unwatched + 1);
-
-        call("a", "auth.logout", "{'sinceMs': 7}");
-        assertThat(status.events())
-                .containsExactly(struct("{'userID': null, 'logoutMs': 0}"), struct("{'userID': null, 'logoutMs': 7}"));
+        assertThat(status.events()).containsExactly(status(null));
     }
 
     private long turnsOfAMinute() {
@@ -191,7 +202,7 @@ class SyncCallsTest {
         logIn("ben");
         slow.respond(200, Json.write(struct(acceptance("ann"))));
         engine.host.settle();
-        assertThat(Json.write(renewal.events().getFirst())).contains("the login was discarded");
+        assertThat(Json.write(renewal.reply())).contains("the login was discarded");
     }
 
     @Test
@@ -209,12 +220,12 @@ class SyncCallsTest {
     void a_new_leader_waits_for_all_pages_and_syncs_until_the_last_stops() {
         call(
                 "a",
-                "sync.configure",
-                "{'urls': ['ws://localhost/'], 'routingHint': 7, 'syncGroup': 0, 'retryIntervalMs': 0}");
+                "transports.set",
+                "{'connect': {'websocketUrls': ['ws://localhost/']}, 'global': {'routingHint': 7}}");
         logIn("ann");
-        Sent first = call("a", "sync.start", "{'sinceMs': 0}");
+        call("a", "sync.start", "{'hasHandler': true, 'sinceMs': 0}");
         engine.host.advance(LastLogout.TAKEOVER_MS - 1);
-        Sent second = call("b", "sync.start", "{'sinceMs': 0}");
+        call("b", "sync.start", "{'hasHandler': true, 'sinceMs': 0}");
         assertThat(network.sockets).isEmpty();
         engine.host.advance(1_000);
         assertThat(network.sockets)
@@ -223,10 +234,46 @@ class SyncCallsTest {
         assertThat(network.requests)
                 .hasSize(2)
                 .allMatch(request -> request.url().endsWith("?routing_hint=7"));
-        first.cancel();
+        call("a", "sync.stop", "{}").reply();
         assertThat(network.sockets.getLast().isClosed).isFalse();
-        second.cancel();
+        engine.page.disconnect("b");
         assertThat(network.sockets.getLast().isClosed).isTrue();
+    }
+
+    @Test
+    void a_start_that_is_stopped_while_a_new_leader_waits_has_no_effect() {
+        logIn("ann");
+        Sent start = call("a", "sync.start", "{'hasHandler': true, 'sinceMs': 0}");
+        call("a", "sync.stop", "{}");
+        engine.host.advance(LastLogout.TAKEOVER_MS);
+        assertThat(start.reply()).isEqualTo(Value.NULL);
+        assertThat(network.sockets).isEmpty();
+    }
+
+    @Test
+    void the_urls_of_all_pages_add_up_until_they_leave() {
+        start("a");
+        call("a", "transports.set", "{'connect': {'websocketUrls': ['ws://localhost:1']}}");
+        call("b", "transports.set", "{'connect': {'websocketUrls': ['ws://localhost:2']}}");
+        assertThat(call("b", "transports.set", "{'connect': {'websocketUrls': 7}}")
+                        .error())
+                .startsWith("validation/invalid");
+        assertThat(engine.engine.engine().dialling().addresses().toString()).contains("localhost:1", "localhost:2");
+        engine.page.disconnect("b");
+        assertThat(engine.engine.engine().dialling().addresses().toString())
+                .contains("localhost:1")
+                .doesNotContain("localhost:2");
+    }
+
+    @Test
+    void a_setter_takes_effect_before_the_next_statement_although_metadata_is_being_stored() {
+        engine.page.send("smallPeerInfo.set", struct("{'metadata': {'shop': 7}}"));
+        engine.page.send("sync.start", struct("{'hasHandler': true}"));
+        Sent stopped = engine.page.send(
+                "store.execute",
+                Value.Struct.EMPTY.with(
+                        "query", Value.of("SELECT cause FROM system:sync_diagnosis WHERE cause = 'sync_stopped'")));
+        assertThat(((Value.Struct) stopped.reply()).get("rows")).isEqualTo(new Value.Binary(new byte[0]));
     }
 
     @Test
@@ -235,10 +282,10 @@ class SyncCallsTest {
                 + " ".repeat(LOGIN_RESPONSE_BYTES.intValue() - acceptance("ann").length());
         Sent accepted = beginLogin();
         respond(longest);
-        assertThat(Json.write(accepted.events().getFirst())).contains("\"error\":null");
+        assertThat(Json.write(accepted.reply())).contains("\"error\":null");
         Sent rejected = beginLogin();
         respond(longest + " ");
-        assertThat(Json.write(rejected.events().getFirst())).contains("is longer than");
+        assertThat(Json.write(rejected.reply())).contains("is longer than");
     }
 
     @Test

@@ -79,10 +79,9 @@ class ContentWritesTest {
     }
 
     private Value read(Value token) {
-        Sent pin = tabs.send("a", "attachments.pin", (Value.Struct) token);
-        Value.Struct all = Value.Struct.EMPTY.with("offset", Value.of(0)).with("count", Value.of(1 << 20));
-        return tabs.send("a", "attachments.read", all.with("pin", Value.of(pin.id())))
-                .reply();
+        Value.Struct handle = Value.Struct.EMPTY.with("handle", Value.of(1));
+        tabs.send("a", "attachments.pin", handle.with("token", token));
+        return tabs.send("a", "attachments.read", handle).reply();
     }
 
     private void execute(Value transaction, String text, Value argument) {

@@ -4,6 +4,7 @@ import static io.ibid.runtime.threshold.SdkThreshold.IDLE_THREAD_MS;
 import static io.ibid.runtime.threshold.SdkThreshold.PIPELINED_WRITES;
 
 import io.ibid.peer.platform.Threads;
+import io.ibid.peer.platform.Uninterruptibly;
 import io.ibid.peer.runtime.thread.StatementThread;
 import java.util.Objects;
 import java.util.concurrent.Callable;
@@ -170,7 +171,7 @@ public final class Stages implements AutoCloseable {
                         begun.countDown();
                     }
                 });
-                awaitUninterruptibly(begun);
+                Uninterruptibly.await(begun::await);
             });
         }
         return stage;
@@ -188,7 +189,7 @@ public final class Stages implements AutoCloseable {
             awaitAhead();
             reached.countDown();
         });
-        awaitUninterruptibly(reached);
+        Uninterruptibly.await(reached::await);
     }
 
     /** Runs long work on a separate thread, independently of all other work. */
@@ -246,21 +247,11 @@ public final class Stages implements AutoCloseable {
     /** Waits until no work is left. Returns false on a timeout. */
     public synchronized boolean awaitIdle(long timeoutMs) {
         long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
-        boolean interrupted = false;
-        while (pending > 0) {
-            long leftNs = deadlineNs - System.nanoTime();
-            if (leftNs <= 0) {
-                break;
+        Uninterruptibly.await(() -> {
+            while (pending > 0 && deadlineNs - System.nanoTime() > 0) {
+                TimeUnit.NANOSECONDS.timedWait(this, deadlineNs - System.nanoTime());
             }
-            try {
-                TimeUnit.NANOSECONDS.timedWait(this, leftNs);
-            } catch (InterruptedException e) {
-                interrupted = true;
-            }
-        }
-        if (interrupted) {
-            Thread.currentThread().interrupt();
-        }
+        });
         return pending == 0;
     }
 
@@ -270,20 +261,5 @@ public final class Stages implements AutoCloseable {
         refuseNew();
         statementThread.shutdown();
         pool.shutdown();
-    }
-
-    /** Waits for the latch. An interrupt is restored afterwards. */
-    public static void awaitUninterruptibly(CountDownLatch latch) {
-        boolean interrupted = false;
-        while (latch.getCount() > 0) {
-            try {
-                latch.await();
-            } catch (InterruptedException e) {
-                interrupted = true;
-            }
-        }
-        if (interrupted) {
-            Thread.currentThread().interrupt();
-        }
     }
 }

@@ -2,9 +2,11 @@ package io.ibid.peer.sdk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.runtime.watch.Watched;
 import io.ibid.testkit.Wait;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Flow;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -15,7 +17,7 @@ class WatchesTest {
         AtomicInteger checks = new AtomicInteger();
         List<Integer> states = new CopyOnWriteArrayList<>();
         try (Stages stages = new Stages("test", IllegalStateException::new);
-                Watches watches = new Watches("test", stages)) {
+                Watches watches = new Watches("test", stages, Runnable::run)) {
             watches.<Integer>watch(1, () -> Math.min(checks.getAndIncrement() / 3, 2), states::add);
 
             Wait.until(() -> states.contains(2));
@@ -25,10 +27,35 @@ class WatchesTest {
     }
 
     @Test
+    void a_busy_listener_then_receives_only_the_newest_notified_state() {
+        AtomicInteger value = new AtomicInteger();
+        Watched<Integer> watched = new Watched<>(Runnable::run, value::get);
+        List<String> states = new CopyOnWriteArrayList<>();
+        CountDownLatch release = new CountDownLatch(1);
+        try (Stages stages = new Stages("test", IllegalStateException::new);
+                Watches watches = new Watches("test", stages, Runnable::run)) {
+            watches.<Integer, String>watch(watched, Object::toString, state -> {
+                states.add(state);
+                release.await();
+            });
+            Wait.until(() -> states.contains("0"));
+            for (int i = 1; i <= 3; i++) {
+                value.set(i);
+                watched.mayHaveChanged();
+            }
+            release.countDown();
+
+            Wait.until(() -> states.contains("3"));
+        }
+
+        assertThat(states).containsExactly("0", "3");
+    }
+
+    @Test
     void a_stream_that_is_subscribed_after_the_close_completes() {
         List<String> events = new CopyOnWriteArrayList<>();
         try (Stages stages = new Stages("test", IllegalStateException::new)) {
-            Watches watches = new Watches("test", stages);
+            Watches watches = new Watches("test", stages, Runnable::run);
             Flow.Publisher<String> states = watches.publisher(1, () -> "state");
             watches.close();
 

@@ -9,7 +9,6 @@ import io.ibid.testkit.Programs;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,7 +21,6 @@ final class CppTest extends ScenarioSuite {
     }
 
     @Test
-    @Tag("long")
     void the_tests_of_the_sdk_pass_as_cpp20_under_the_sanitizers(@TempDir Path folder) throws Exception {
         Programs.requireFile("/usr/include/doctest/doctest.h");
         Path tests = folder.resolve("tests");

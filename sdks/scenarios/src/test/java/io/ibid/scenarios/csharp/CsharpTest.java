@@ -10,7 +10,6 @@ import io.ibid.testkit.Command;
 import io.ibid.testkit.FreePort;
 import io.ibid.testkit.Programs;
 import java.nio.file.Path;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,7 +30,6 @@ final class CsharpTest extends ScenarioSuite {
     }
 
     @Test
-    @Tag("long")
     void the_tests_of_the_sdk_pass(@TempDir Path folder) throws Exception {
         DriverProgram driver = sdk.driver();
         String output = Command.of(driver.words().subList(0, 2))

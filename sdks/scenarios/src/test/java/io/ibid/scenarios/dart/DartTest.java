@@ -36,7 +36,6 @@ final class DartTest extends ScenarioSuite {
     }
 
     @Test
-    @Tag("long")
     void the_tests_pass_and_their_program_ends_by_itself(@TempDir Path folder) throws Exception {
         Path tests = folder.resolve("tests.dill");
         dart.dart("compile", "kernel", "test/main.dart", "-o", tests).output();

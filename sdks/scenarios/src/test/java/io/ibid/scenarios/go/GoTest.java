@@ -28,7 +28,6 @@ final class GoTest extends ScenarioSuite {
     }
 
     @Test
-    @Tag("long")
     void the_tests_and_the_examples_pass() throws Exception {
         assertThat(ownTests().output()).contains("ok  \tibid/ditto");
     }

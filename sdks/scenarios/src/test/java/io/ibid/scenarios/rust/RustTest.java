@@ -52,10 +52,20 @@ final class RustTest extends ScenarioSuite {
     }
 
     @Test
+    void the_tests_pass() throws Exception {
+        assertThat(rust.cargo("test", "--tests")
+                        .with("IBID_TEST_PORT", FreePort.choose())
+                        .output())
+                .contains("test callbacks::");
+    }
+
+    @Test
     @Tag("long")
-    void the_tests_pass_and_the_guide_compiles() throws Exception {
-        assertThat(rust.cargo("test").with("IBID_TEST_PORT", FreePort.choose()).output())
-                .contains("test callbacks::", "Guide (line");
+    void the_guide_compiles() throws Exception {
+        assertThat(rust.cargo("test", "--doc")
+                        .with("IBID_TEST_PORT", FreePort.choose())
+                        .output())
+                .contains("Guide (line");
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.ibid.cluster.archive;
 
+import io.ibid.core.env.Backoff;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.server.database.DatabaseArchive;
@@ -45,7 +46,7 @@ final class ChainVerifier {
 
     private @Nullable Pass pass;
     private long requests;
-    private long backoffMs = RETRY_MS;
+    private final Backoff backoff = new Backoff(RETRY_MS, delayMs -> Math.min(delayMs, intervalMs()));
 
     // These times are readings of the monotonic clock.
     private final Map<VerificationLog.Damage, Long> expiryCheckDueMs = new HashMap<>();
@@ -105,8 +106,7 @@ final class ChainVerifier {
             read(untilMs);
         } catch (RuntimeException | OutOfMemoryError e) {
             endPass();
-            notBeforeMs = ArchiveClock.monotonicMs() + Math.min(backoffMs, intervalMs());
-            backoffMs = Math.min(2 * backoffMs, Math.max(RETRY_MS, intervalMs()));
+            notBeforeMs = ArchiveClock.monotonicMs() + backoff.nextDelayMs();
             report(e);
         }
     }
@@ -133,7 +133,7 @@ final class ChainVerifier {
         }
         endPass();
         inherited.remove(suspected);
-        backoffMs = RETRY_MS;
+        backoff.reset();
         failure = null;
     }
 

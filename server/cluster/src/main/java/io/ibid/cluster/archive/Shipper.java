@@ -1,5 +1,6 @@
 package io.ibid.cluster.archive;
 
+import io.ibid.core.env.Backoff;
 import io.ibid.core.env.Blobs;
 import io.ibid.core.storage.Batch;
 import io.ibid.peer.runtime.backup.BackupSource;
@@ -32,8 +33,8 @@ final class Shipper {
     /** The least time between two rewrites of a descriptor for new writes. Some stores limit the rewrites of one key. */
     private static final long DESCRIPTOR_INTERVAL_US = TimeUnit.SECONDS.toMicros(5);
 
-    private static final long FIRST_BACKOFF_US = TimeUnit.SECONDS.toMicros(1);
-    private static final long MAX_BACKOFF_US = TimeUnit.MINUTES.toMicros(5);
+    private static final long FIRST_BACKOFF_MS = TimeUnit.SECONDS.toMillis(1);
+    private static final long MAX_BACKOFF_MS = TimeUnit.MINUTES.toMillis(5);
 
     /** In place of the time of an event, makes its repetition due. */
     private static final long NEVER = Long.MIN_VALUE;
@@ -94,7 +95,7 @@ final class Shipper {
     private volatile @Nullable Instant lastBase;
     private volatile @Nullable ChainEnd newestChain;
     private @Nullable String baseFailure;
-    private long backoffUs = FIRST_BACKOFF_US;
+    private final Backoff baseBackoff = new Backoff(FIRST_BACKOFF_MS, MAX_BACKOFF_MS);
     private long archivedKeysMs;
     private volatile boolean hasBegun;
 
@@ -159,7 +160,7 @@ final class Shipper {
         if (phase instanceof Phase.Shipping shipping && !isLast) {
             checkChain(shipping);
         }
-        if (phase instanceof Phase.NeedsBase && hasPassed(baseFailedMs, backoffUs)) {
+        if (phase instanceof Phase.NeedsBase && hasBaseBackoffPassed()) {
             claim(); // before the snapshot, which an outage must not keep open
             beginAfterGap(storage.cutForBase());
         }
@@ -280,7 +281,7 @@ final class Shipper {
         if (failure != null) {
             shipping.upload = null;
             baseFailure = "cannot write a base: " + failure;
-            backoffUs = Math.min(2 * backoffUs, MAX_BACKOFF_US);
+            baseBackoff.increase();
             baseFailedMs = ArchiveClock.monotonicMs();
             if (shipping.base == null) {
                 needBase();
@@ -295,7 +296,7 @@ final class Shipper {
             chainCheckedMs = NEVER;
             lastBase = Micros.toInstant(shipping.generation.start().timeUs());
             baseFailure = null;
-            backoffUs = FIRST_BACKOFF_US;
+            baseBackoff.reset();
             LOG.info("The archive has a new base of the database {}, as of {}", files.id(), lastBase);
         }
     }
@@ -375,7 +376,7 @@ final class Shipper {
 
     private boolean isBaseDue(Phase.Shipping shipping) {
         Generation base = shipping.base;
-        if (base == null || shipping.upload != null || !hasPassed(baseFailedMs, backoffUs)) {
+        if (base == null || shipping.upload != null || !hasBaseBackoffPassed()) {
             return false;
         }
         if (!base.timeline().equals(session.timeline())) {
@@ -569,6 +570,10 @@ final class Shipper {
         phase = new Phase.NeedsBase();
         newestChain = null;
         storage.abandonSpool();
+    }
+
+    private boolean hasBaseBackoffPassed() {
+        return hasPassed(baseFailedMs, TimeUnit.MILLISECONDS.toMicros(baseBackoff.delayMs()));
     }
 
     private static boolean hasPassed(long sinceMs, long intervalUs) {

@@ -3,7 +3,7 @@ package io.ibid.cluster.node;
 import io.ibid.cluster.replica.Replica;
 import io.ibid.cluster.replica.ReplicaStatus;
 import io.ibid.core.mesh.PeerDescription;
-import io.ibid.peer.runtime.Device;
+import io.ibid.peer.runtime.JvmMachine;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.Leadership;
 import io.ibid.server.forward.Barrier;
@@ -40,7 +40,7 @@ record ServingListener(Member server, NodeOptions options, BooleanSupplier hasOl
         server.serve(
                 database,
                 new TermBarrier(Objects.requireNonNull(database.options().leadership())));
-        database.mesh().introduce(Device.described(options.name(), PeerDescription.NO_METADATA));
+        database.mesh().introduce(JvmMachine.described(options.name(), PeerDescription.NO_METADATA));
         if (!upstream.addresses().isEmpty()) {
             database.sync()
                     .change(

@@ -1,5 +1,6 @@
 package io.ibid.cluster.objects;
 
+import io.ibid.core.env.Backoff;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import java.time.Duration;
@@ -15,8 +16,8 @@ final class PeriodicTask implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PeriodicTask.class);
 
     private static final Duration PERIOD = Duration.ofMillis(250);
-    private static final Duration FIRST_BACKOFF = Duration.ofSeconds(1);
-    private static final Duration MAX_BACKOFF = Duration.ofMinutes(1);
+    private static final long FIRST_BACKOFF_MS = 1_000;
+    private static final long MAX_BACKOFF_MS = 60_000;
 
     private final String description;
     private final Runnable task;
@@ -26,7 +27,7 @@ final class PeriodicTask implements AutoCloseable {
     private final Object running = new Object();
 
     private long notBeforeNanos = System.nanoTime();
-    private Duration backoff = FIRST_BACKOFF;
+    private final Backoff backoff = new Backoff(FIRST_BACKOFF_MS, MAX_BACKOFF_MS);
     private volatile boolean closed;
     private final AtomicLong failures = new AtomicLong();
 
@@ -54,7 +55,7 @@ final class PeriodicTask implements AutoCloseable {
     private Duration attempt() {
         try {
             task.run();
-            backoff = FIRST_BACKOFF;
+            backoff.reset();
             return Duration.ZERO;
         } catch (IbidException e) {
             if (closed || e.code() == ErrorCode.STORE_CLOSED) {
@@ -67,9 +68,7 @@ final class PeriodicTask implements AutoCloseable {
             failures.incrementAndGet();
             LOG.error("Cannot {}, and will try again", description, e);
         }
-        Duration pause = backoff;
-        backoff = Duration.ofMillis(Math.min(2 * pause.toMillis(), MAX_BACKOFF.toMillis()));
-        return pause;
+        return Duration.ofMillis(backoff.nextDelayMs());
     }
 
     long failures() {

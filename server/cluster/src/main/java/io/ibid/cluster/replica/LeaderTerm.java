@@ -7,6 +7,7 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.replication.Replication;
 import io.ibid.core.replication.Term;
 import io.ibid.core.storage.Storage;
+import io.ibid.peer.platform.Uninterruptibly;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.folder.Leadership;
@@ -205,7 +206,7 @@ final class LeaderTerm {
     void stop() {
         isStopped = true;
         wakeups.release();
-        Replica.join(thread);
+        Uninterruptibly.await(thread::join);
     }
 
     /** The storage, the blobs and the read barrier with which the database of one {@link Term} is opened. */

@@ -6,6 +6,7 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.replication.DivergenceException;
 import io.ibid.core.replication.Replication;
 import io.ibid.core.storage.Batch;
+import io.ibid.peer.platform.Uninterruptibly;
 import io.ibid.peer.runtime.folder.ReplicaFolder;
 import java.time.Duration;
 import java.util.List;
@@ -356,6 +357,6 @@ final class LogFollower {
         isStopped = true;
         log.wake();
         LockSupport.unpark(thread);
-        Replica.join(thread);
+        Uninterruptibly.await(thread::join);
     }
 }

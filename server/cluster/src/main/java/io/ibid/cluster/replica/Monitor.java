@@ -3,6 +3,7 @@ package io.ibid.cluster.replica;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.replication.Replication;
+import io.ibid.peer.platform.Uninterruptibly;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
@@ -67,21 +68,15 @@ final class Monitor {
      * unknown.
      */
     void awaitUninterruptibly(BooleanSupplier condition) {
-        boolean interrupted = false;
         lock.lock();
         try {
-            while (!condition.getAsBoolean()) {
-                try {
+            Uninterruptibly.await(() -> {
+                while (!condition.getAsBoolean()) {
                     awaitChange();
-                } catch (InterruptedException e) {
-                    interrupted = true;
                 }
-            }
+            });
         } finally {
             lock.unlock();
-            if (interrupted) {
-                Thread.currentThread().interrupt();
-            }
         }
     }
 

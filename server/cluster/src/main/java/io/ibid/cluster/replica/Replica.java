@@ -255,18 +255,4 @@ public final class Replica implements AutoCloseable {
         long deadlineNs = System.nanoTime() + RESIGNATION_WAIT.toNanos();
         monitor.awaitUninterruptibly(() -> status().term() != term || System.nanoTime() - deadlineNs >= 0);
     }
-
-    static void join(Thread thread) {
-        boolean interrupted = false;
-        while (thread.isAlive()) {
-            try {
-                thread.join();
-            } catch (InterruptedException e) {
-                interrupted = true;
-            }
-        }
-        if (interrupted) {
-            Thread.currentThread().interrupt();
-        }
-    }
 }

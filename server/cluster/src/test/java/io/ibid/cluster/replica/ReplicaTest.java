@@ -28,6 +28,7 @@ import io.ibid.core.storage.Cursor;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.storage.Storage;
 import io.ibid.core.threshold.Tuning;
+import io.ibid.peer.platform.Uninterruptibly;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseDirectory;
 import io.ibid.peer.runtime.folder.Inspection;
@@ -107,7 +108,7 @@ class ReplicaTest {
                 TestReplica next = round % 2 == 0 ? b : a;
                 next.await(() -> outcomes.size() > before + 20);
                 database = next.lead();
-                writers.forEach(Replica::join);
+                writers.forEach(writer -> Uninterruptibly.await(writer::join));
                 deposed.await(FOLLOWING);
             }
             for (Map.Entry<String, String> write : outcomes.entrySet()) {

@@ -6,7 +6,7 @@ import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.mesh.PeerDescription;
 import io.ibid.core.value.Value;
-import io.ibid.peer.runtime.Device;
+import io.ibid.peer.runtime.JvmMachine;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.backup.BackupSource;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
@@ -205,7 +205,7 @@ public abstract class Databases implements AutoCloseable {
         HostedDatabase database = new HostedDatabase(opened, dropsOf(opened.databaseId()));
         try {
             features.forEach(feature -> feature.openFor(database));
-            opened.mesh().introduce(Device.described(Device.name(), PeerDescription.NO_METADATA));
+            opened.mesh().introduce(JvmMachine.described(JvmMachine.hostName(), PeerDescription.NO_METADATA));
             opened.sync().start(List.of(), List.of());
         } catch (RuntimeException e) {
             database.closeStates();

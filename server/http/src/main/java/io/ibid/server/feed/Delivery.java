@@ -3,6 +3,7 @@ package io.ibid.server.feed;
 import static io.ibid.core.threshold.StoreThreshold.FEED_ACKNOWLEDGE_MS;
 import static io.ibid.core.threshold.StoreThreshold.FEED_BACKOFF_MS;
 
+import io.ibid.core.env.Backoff;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.store.image.FeedDefinition;
 import io.ibid.core.store.image.FeedEvent;
@@ -64,7 +65,7 @@ final class Delivery {
 
     // The open sink. This field and those below are confined to the delivery's thread.
     private @Nullable Sink sink;
-    private long backoffMs = FIRST_BACKOFF_MS;
+    private final Backoff backoff = new Backoff(FIRST_BACKOFF_MS, FEED_BACKOFF_MS::cap);
     private @Nullable FailedEvent failed;
 
     /** The sink has all events before this position. The stored position lags behind it. */
@@ -295,14 +296,15 @@ final class Delivery {
     }
 
     private void backOff() throws InterruptedException {
-        boolean hasSkipped = skips.tryAcquire(backoffMs, TimeUnit.MILLISECONDS);
-        backoffMs = hasSkipped ? FIRST_BACKOFF_MS : FEED_BACKOFF_MS.cap(2 * backoffMs);
+        if (skips.tryAcquire(backoff.nextDelayMs(), TimeUnit.MILLISECONDS)) {
+            backoff.reset();
+        }
     }
 
     private void recover() {
         if (problem != null) {
             problem = null;
-            backoffMs = FIRST_BACKOFF_MS;
+            backoff.reset();
             LOG.info("The feed {} of database {} is delivered again", definition.name(), database.databaseId());
         }
     }

@@ -3,7 +3,7 @@ package io.ibid.server.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.value.Value;
-import io.ibid.peer.runtime.Device;
+import io.ibid.peer.runtime.JvmMachine;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.runtime.statement.ExecuteOptions;
@@ -23,7 +23,7 @@ class DevicesHandlerTest {
     void a_forgotten_device_stays_forgotten_after_a_restart_and_syncs_again_when_it_returns(@TempDir Path folder) {
         try (OpenDatabase device = OpenDatabase.open(DatabaseOptions.peer(null, "demo"))) {
             String path = "/api/v5/mesh/" + device.peerKey();
-            device.mesh().introduce(Device.described("till", "{}"));
+            device.mesh().introduce(JvmMachine.described("till", "{}"));
             try (RealServer server = new RealServer(folder)) {
                 device.sync().start(List.of(), server.database.sync().listening());
                 Wait.until(() -> server.execute(REPORTS).body().contains("till"));

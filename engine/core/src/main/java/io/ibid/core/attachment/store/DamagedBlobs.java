@@ -41,7 +41,7 @@ public final class DamagedBlobs {
     }
 
     public void listen(BiConsumer<AttachmentId, IbidException> onDamaged) {
-        listener = onDamaged;
+        listener = listener.andThen(onDamaged);
     }
 
     /** Returns a live view. Any thread. */

@@ -111,7 +111,7 @@ final class CheckpointOffers {
     }
 
     /** Keeps later sessions from offering these backfills again. The sender may still accept them in this session. */
-    void forbidResume() {
+    void onEviction() {
         offers.replaceAll((position, offer) ->
                 offer.lane.isLive() ? offer : new Offer(offer.lane.withoutQueries(), offer.queryIds));
     }

@@ -1,5 +1,6 @@
 package io.ibid.core.sync.receive;
 
+import io.ibid.core.env.Backoff;
 import io.ibid.core.env.Env;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.threshold.SyncThreshold;
@@ -48,7 +49,7 @@ final class LazyPush {
     private Mode mode = Mode.EAGER;
     private Wait wait = Wait.NONE;
     private long timeoutMs = TIMEOUT_MS_MIN;
-    private long eagerMs = EAGER_MS_MIN;
+    private final Backoff eagerPeriod = new Backoff(EAGER_MS_MIN, SyncThreshold.EAGER_PAUSE_MS::cap);
     private long eagerUntilMs;
 
     /** The number of acknowledged units, by which a timer notices that its unit no longer waits. */
@@ -108,8 +109,7 @@ final class LazyPush {
         if (mode == Mode.LAZY && SyncThreshold.LAZY_MISSES.isReachedBy(misses + 1)) {
             hasSentNeed = false;
             misses = 0;
-            eagerUntilMs = context.monotonicMs() + eagerMs;
-            eagerMs = SyncThreshold.EAGER_PAUSE_MS.cap(2 * eagerMs);
+            eagerUntilMs = context.monotonicMs() + eagerPeriod.nextDelayMs();
             switchTo(Mode.EAGER);
         }
         return false;

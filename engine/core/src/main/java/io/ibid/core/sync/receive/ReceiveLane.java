@@ -45,17 +45,18 @@ final class ReceiveLane {
         }
     }
 
-    /**
-     * The checkpoints from which another session could resume the backfill. A lane only ever moves to a later constant.
-     */
-    private enum Resumable {
-        FROM_ANY_CHECKPOINT,
-        /**
-         * The sender has rewound the lane. The checkpoints of earlier segments may hold for fewer queries, or for
-         * another filter.
-         */
-        FROM_LAST_CHECKPOINT,
-        NEVER
+    /** Why no later session may resume a backfill. */
+    enum NoResume {
+        /** The lane carries only the collections whose sync scope has opened. */
+        REOPENED_COLLECTIONS,
+        /** The lane carries only a part of what its queries select; the rest is live. */
+        PARTLY_LIVE,
+        /** The lane continues from a checkpoint or a parked position that we named before an eviction. */
+        POSITION_BEFORE_EVICTION,
+        /** Documents that the sender believes we hold were evicted. */
+        EVICTION,
+        /** The next session must reconcile, and a backfill that resumes is not reconciled. */
+        MUST_RECONCILE
     }
 
     private final int number;
@@ -64,7 +65,16 @@ final class ReceiveLane {
     private final LanePriority priority = new LanePriority();
 
     private Phase phase = Phase.NEW;
-    private Resumable resumable = Resumable.FROM_ANY_CHECKPOINT;
+
+    /** The first reason that has forbidden resuming; null while a later session may resume the backfill. */
+    private @Nullable NoResume noResume;
+
+    /**
+     * Whether the sender has rewound the lane. Only the last checkpoint is valid then, because those of earlier
+     * segments may hold for fewer queries, or for another filter.
+     */
+    private boolean isRewound;
+
     private SortedSet<Long> queries = Collections.emptySortedSet();
 
     /** The sender's filter tags at the last checkpoint. */
@@ -154,14 +164,14 @@ final class ReceiveLane {
     }
 
     private void noteRewind() {
-        if (staging.checkpoint() != null && resumable == Resumable.FROM_ANY_CHECKPOINT) {
-            resumable = Resumable.FROM_LAST_CHECKPOINT;
-        }
+        isRewound |= staging.checkpoint() != null;
     }
 
     /** Makes the backfill start over if the session ends before its CUT. */
-    void forbidResume() {
-        resumable = Resumable.NEVER;
+    void forbidResume(NoResume reason) {
+        if (noResume == null) {
+            noResume = reason;
+        }
     }
 
     /**
@@ -174,8 +184,7 @@ final class ReceiveLane {
 
     /** Returns the progress that the resume token records once all segments up to this one are committed. */
     ResumeToken.Partial progressAfter(Segment last, SortedSet<QueryKey> keys) {
-        return new ResumeToken.Partial(
-                keys, resumable == Resumable.FROM_ANY_CHECKPOINT ? last.checkpoint() : null, tags);
+        return new ResumeToken.Partial(keys, noResume == null && !isRewound ? last.checkpoint() : null, tags);
     }
 
     /** Takes back a progressive batch that could not be committed. The rest of the backfill waits for the CUT. */
@@ -200,7 +209,7 @@ final class ReceiveLane {
     InterruptedLane complete(SortedSet<QueryKey> keys, Message.Cut cut, SortedMap<String, Long> currentTags) {
         phase = phase.transitionTo(Phase.COMPLETE, this);
         return new InterruptedLane(
-                resumable == Resumable.NEVER ? Collections.emptySortedSet() : keys,
+                noResume != null ? Collections.emptySortedSet() : keys,
                 new ArrayList<>(staging.takeAll()),
                 checkpointOf(cut),
                 currentTags,
@@ -248,7 +257,7 @@ final class ReceiveLane {
     @Nullable
     InterruptedLane interrupt(SortedSet<QueryKey> keys) {
         Message.Checkpoint checkpoint = staging.checkpoint();
-        if (checkpoint == null || resumable == Resumable.NEVER || phase == Phase.ABANDONED || keys.isEmpty()) {
+        if (checkpoint == null || noResume != null || phase == Phase.ABANDONED || keys.isEmpty()) {
             return null;
         }
         phase = phase.transitionTo(Phase.INTERRUPTED, this);
@@ -259,6 +268,7 @@ final class ReceiveLane {
     public String toString() {
         Message.Checkpoint checkpoint = staging.checkpoint();
         return "lane " + number + " " + phase + " queries=" + queries.size() + " staged=" + staging.bytes()
-                + (checkpoint == null ? "" : " checkpoint=" + checkpoint.commit());
+                + (checkpoint == null ? "" : " checkpoint=" + checkpoint.commit())
+                + (noResume == null ? "" : " noResume=" + noResume);
     }
 }

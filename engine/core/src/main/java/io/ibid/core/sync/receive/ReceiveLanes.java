@@ -2,6 +2,7 @@ package io.ibid.core.sync.receive;
 
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.sync.progress.ResumeToken;
+import io.ibid.core.sync.receive.ReceiveLane.NoResume;
 import io.ibid.core.sync.wire.ByLane;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;
@@ -56,8 +57,7 @@ final class ReceiveLanes {
         lane.open(ok, isProgressive);
         if (lane.queries().contains(Message.Query.EVERYTHING)) {
             if (hasOpenedEverything) {
-                // This time the lane carries only the collections whose sync scope has opened.
-                lane.forbidResume();
+                lane.forbidResume(NoResume.REOPENED_COLLECTIONS);
             }
             hasOpenedEverything = true;
         }
@@ -198,9 +198,9 @@ final class ReceiveLanes {
 
     // ---- the end of the session
 
-    /** Voids the checkpoints of all backfills, because documents that the sender believes we hold were evicted. */
-    void forbidResume() {
-        backfills().forEach(ReceiveLane::forbidResume);
+    /** Voids the checkpoints of all backfills. */
+    void forbidResume(NoResume reason) {
+        backfills().forEach(lane -> lane.forbidResume(reason));
         unitBackfills =
                 unitBackfills.stream().map(InterruptedLane::withoutQueries).toList();
     }

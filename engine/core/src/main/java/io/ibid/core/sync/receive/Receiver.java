@@ -12,6 +12,7 @@ import io.ibid.core.sync.context.SyncHost;
 import io.ibid.core.sync.peer.RemotePeer;
 import io.ibid.core.sync.progress.EvictionPosition;
 import io.ibid.core.sync.progress.ResumeToken;
+import io.ibid.core.sync.receive.ReceiveLane.NoResume;
 import io.ibid.core.sync.subscription.QueryKey;
 import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.sync.wire.FrameReader;
@@ -372,12 +373,10 @@ public final class Receiver {
         }
         ReceiveLane lane = lanes.open(ok, progressive.isAllowedFor(ok));
         if (!Collections.disjoint(ok.returning(), completeQueries())) {
-            // The lane carries only a part of what these queries select; the rest is live.
-            lane.forbidResume();
+            lane.forbidResume(NoResume.PARTLY_LIVE);
         }
         if (!ok.returning().isEmpty() && ok.revision() <= revisionAtEviction) {
-            // The lane continues from a checkpoint or a parked position that we named before the eviction.
-            lane.forbidResume();
+            lane.forbidResume(NoResume.POSITION_BEFORE_EVICTION);
         }
         InterruptedLane accepted = offers.takeAccepted(ok);
         if (accepted != null) {
@@ -605,8 +604,8 @@ public final class Receiver {
         if (commit.evicts() && !(phase instanceof Phase.Closed)) {
             List<DocumentKey> evicted = EvictionReporter.evictedBy(commit);
             if (!evicted.isEmpty()) {
-                lanes.forbidResume();
-                offers.forbidResume();
+                lanes.forbidResume(NoResume.EVICTION);
+                offers.onEviction();
                 revisionAtEviction = queries.revision();
                 reportEvicted(evicted, commit.id());
             }
@@ -655,7 +654,7 @@ public final class Receiver {
             return;
         }
         if (mustReconcileAgain()) {
-            lanes.forbidResume(); // a backfill that resumes is not reconciled
+            lanes.forbidResume(NoResume.MUST_RECONCILE);
         }
         phase = phase.transitionTo(new Phase.Closed(), this);
         flowControl.close();

@@ -1,5 +1,6 @@
 package io.ibid.core.sync.receive;
 
+import io.ibid.core.env.Backoff;
 import io.ibid.core.env.Logs;
 import io.ibid.core.env.Timers;
 import io.ibid.core.storage.Batch;
@@ -30,8 +31,8 @@ final class StagingSaver {
     /** The partial entries of the last save. They stay in the store until their longer successors are there. */
     private List<Segment> partialEntries = List.of();
 
-    /** The pause before the next save; 0 until the transfer's first save. */
-    private long pauseMs;
+    /** The pause before the next save, which doubles with each save of a transfer. */
+    private final Backoff backoff = new Backoff(SyncThreshold.STAGING_SAVE_MS.value(), PAUSE_MS_MAX);
 
     private Timers.@Nullable Timer timer;
 
@@ -61,20 +62,20 @@ final class StagingSaver {
     /** Schedules a save, because changes have arrived. */
     void onStaged() {
         if (timer == null && isEnabled() && !context.session().isEnded()) {
-            long delayMs = Math.max(pauseMs, SyncThreshold.STAGING_SAVE_MS.startTimer());
+            long delayMs = Math.max(backoff.delayMs(), SyncThreshold.STAGING_SAVE_MS.startTimer());
             timer = context.env()
                     .timers()
-                    .after(delayMs, () -> context.session().event(() -> onTimer(delayMs)));
+                    .after(delayMs, () -> context.session().event(this::onTimer));
         }
     }
 
-    private void onTimer(long delayMs) {
+    private void onTimer() {
         SyncThreshold.STAGING_SAVE_MS.expired();
         timer = null;
         if (unit.isCommitting()) {
             onStaged(); // a save would queue behind the commit that makes it needless
         } else {
-            pauseMs = Math.min(2 * delayMs, PAUSE_MS_MAX);
+            backoff.increase();
             save(staged.get());
         }
     }
@@ -85,7 +86,7 @@ final class StagingSaver {
             timer.cancel();
             timer = null;
         }
-        pauseMs = 0;
+        backoff.reset();
         partialEntries.forEach(Segment::discard);
         partialEntries = List.of();
     }

@@ -57,6 +57,9 @@ final class LaneSubscriptions {
     // ---- membership
 
     void addAll(List<RemoteSubscription> added) {
+        if (added.isEmpty()) {
+            return;
+        }
         SortedMap<Long, RemoteSubscription> byId = new TreeMap<>();
         all.forEach(subscription -> byId.put(subscription.id(), subscription));
         added.forEach(subscription -> byId.put(subscription.id(), subscription));

@@ -2,6 +2,7 @@ package io.ibid.core.sync.send;
 
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.crdt.Known;
+import io.ibid.core.env.Backoff;
 import io.ibid.core.env.CoalescingTimer;
 import io.ibid.core.store.change.Refusals;
 import io.ibid.core.store.decision.OwnChanges;
@@ -77,7 +78,7 @@ final class RetainedOffers {
     private final List<DocumentKey> postponed = new ArrayList<>();
 
     private long askedBytes;
-    private long retryMs = FIRST_RETRY_MS;
+    private final Backoff backoff = new Backoff(FIRST_RETRY_MS, RETRY_MS_MAX);
     private final CoalescingTimer retryTimer;
 
     private enum Scan {
@@ -355,8 +356,7 @@ final class RetainedOffers {
         long documents =
                 remote.isServer() && !retryTimer.isPending() ? toRetry().count() : 0;
         if (documents > 0) {
-            retryTimer.schedule(Math.max(retryMs, documents * RETRY_MS_PER_DOCUMENT));
-            retryMs = Math.min(2 * retryMs, RETRY_MS_MAX);
+            retryTimer.schedule(Math.max(backoff.nextDelayMs(), documents * RETRY_MS_PER_DOCUMENT));
         }
     }
 

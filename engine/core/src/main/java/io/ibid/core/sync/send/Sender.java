@@ -1,6 +1,7 @@
 package io.ibid.core.sync.send;
 
 import io.ibid.core.env.CheckedPhase;
+import io.ibid.core.env.Logs;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.store.Commit;
 import io.ibid.core.store.Decided;
@@ -24,9 +25,11 @@ import io.ibid.core.threshold.Ablation;
 import io.ibid.core.threshold.SyncThreshold;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
  * The sending direction of one session. Handles the remote peer's messages and our own commits, and opens lanes;
@@ -39,6 +42,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The sender reads only published snapshots, so it never sends a change that a power cut could undo. Loop only.
  */
 public final class Sender {
+    private static final Logger log = Logs.of(Sender.class);
+
     private enum Phase implements CheckedPhase<Phase> {
         /** Only SUBS, REFUSED, STAGED and RESUME are legal. */
         AWAITING_RESUME,
@@ -195,22 +200,24 @@ public final class Sender {
                 loadRepairs();
             }
             resume.evicted().forEach(lanes::enqueueEvicted);
-            if (!isTokenIntact || reopened != null || !resumeLiveLane(resume, snapshot)) {
-                openLane(lanes.live(), snapshot);
-            }
-            if (reopened != null) {
-                // They share one lane, so that the reopened collection does not arrive before the documents that it
-                // depends on.
-                reopened.subscriptions().addAll(subscriptions.withoutLane());
-                openLane(reopened, snapshot);
-            } else if (!repeatsCompleteQuery(resume)) {
-                resumeBackfills(resume.backfills(), 1, snapshot);
-            } else if (remote.resumesTransfers() && !context.setAside().isFindingUnlisted()) {
-                // The remote peer presents its rejected token in every session, until the backfill replaces it.
-                resumeBackfills(resume.backfills(), subscriptions.withoutLane().size(), snapshot);
-            }
-            if (!subscriptions.withoutLane().isEmpty()) {
-                openLaneForNewSubscriptions(snapshot);
+            List<ResumePlan.Start> plan = new ResumePlan(
+                            resume,
+                            lanes.live().subscriptions().all(),
+                            subscriptions.withoutLane(),
+                            !isTokenIntact,
+                            reopened != null,
+                            remote.resumesTransfers(),
+                            context.setAside().isFindingUnlisted(),
+                            (offer, members) -> mayResume(offer, members, snapshot))
+                    .lanes();
+            log.debug("The lanes to {} start as {}", remote.peerKey(), plan);
+            for (ResumePlan.Start start : plan) {
+                SendLane lane = switch (start.lane()) {
+                    case LIVE -> lanes.live();
+                    case REOPENED -> Objects.requireNonNull(reopened);
+                    case BACKFILL -> lanes.allocateBackfill();
+                };
+                startLane(lane, start, resume, snapshot);
             }
         }
         context.setAside()
@@ -270,53 +277,14 @@ public final class Sender {
         return reset == null;
     }
 
-    /**
-     * Returns whether RESET has hit a complete subscription. All backfills then share one lane, so that none finishes
-     * before that subscription.
-     */
-    private boolean repeatsCompleteQuery(Message.Resume resume) {
-        return subscriptions.withoutLane().stream()
-                .anyMatch(subscription -> resume.queries().contains(subscription.id()));
-    }
-
-    /**
-     * Opens the live lane at the checkpoint that the remote peer offers for it. Returns false if there is no valid one.
-     */
-    private boolean resumeLiveLane(Message.Resume resume, Published snapshot) {
-        SendLane live = lanes.live();
-        for (Message.BackfillOffer offer : resume.backfills()) {
-            if (remote.resumesTransfers()
-                    && offer.queries().isEmpty()
-                    && offer.checkpoint().commit() > resume.commit()
-                    && mayResume(offer, live.subscriptions().all(), snapshot)) {
-                resume(live, offer, 0, snapshot);
-                return true;
-            }
-        }
-        return false;
-    }
-
-    /**
-     * Resumes the backfills that a broken link has interrupted, each on its own lane and from the checkpoint that the
-     * remote peer offers. The subscriptions of a backfill that cannot be resumed stay without a lane, and start like
-     * new ones.
-     *
-     * @param membersMin a backfill with fewer subscriptions is not resumed
-     */
-    private void resumeBackfills(List<Message.BackfillOffer> offered, int membersMin, Published snapshot) {
-        for (int i = 0; i < offered.size(); i++) {
-            Message.BackfillOffer backfill = offered.get(i);
-            List<RemoteSubscription> members = subscriptions.withoutLane().stream()
-                    .filter(subscription -> backfill.queries().contains(subscription.id()))
-                    .toList();
-            if (members.size() == backfill.queries().size()
-                    && members.size() >= membersMin
-                    && mayResume(backfill, members, snapshot)) {
-                SendLane lane = lanes.allocateBackfill();
-                members.forEach(RemoteSubscription::resumeBackfill);
-                lane.subscriptions().addAll(members);
-                resume(lane, backfill, i + 1, snapshot);
-            }
+    private void startLane(SendLane lane, ResumePlan.Start start, Message.Resume resume, Published snapshot) {
+        lane.subscriptions().addAll(start.joining());
+        if (start.reason() == ResumePlan.Reason.CHECKPOINT) {
+            start.joining().forEach(RemoteSubscription::resumeBackfill);
+            int resumedBackfill = lane == lanes.live() ? 0 : start.offer();
+            resume(lane, resume.backfills().get(start.offer() - 1), resumedBackfill, snapshot);
+        } else {
+            openLane(lane, snapshot);
         }
     }
 

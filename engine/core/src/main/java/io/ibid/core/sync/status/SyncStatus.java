@@ -95,6 +95,7 @@ public final class SyncStatus {
     private final SubscriptionsCollection subscriptions;
     private final Degradations degradations;
     private final UndeliveredWork undelivered = new UndeliveredWork();
+    private final List<Runnable> listeners = new ArrayList<>();
 
     // The entry of every known peer, and the newest open session of each peer that has one. Loop only.
     private final SortedMap<PeerKey, PeerEntry> entries = new TreeMap<>();
@@ -142,6 +143,12 @@ public final class SyncStatus {
                 ownAccess(host),
                 host.access().scopes(),
                 SyncTotals.of(host.peers().traffic()));
+        listeners.forEach(Runnable::run);
+    }
+
+    /** Adds a listener that runs after each refresh. Loop only. */
+    public void whenRefreshed(Runnable listener) {
+        listeners.add(listener);
     }
 
     private void refreshEntry(PeerKey key) {
@@ -228,6 +235,32 @@ public final class SyncStatus {
         }
     }
 
+    /**
+     * Returns whether a remote peer has a commit. A server's synced commit also passes other users' commits that the
+     * server has not received, so for a server the commit must be delivered too.
+     *
+     * @param peerKey null for any server
+     */
+    public boolean hasArrived(long commit, @Nullable String peerKey) {
+        for (PeerEntry entry : snapshot.entries()) {
+            PeerStatus peer = entry.status();
+            if (peer.syncedUpTo() >= commit
+                    && (peerKey == null
+                            ? peer.isServer()
+                            : peerKey.equals(peer.key().toString()))
+                    && !isHeldBack(commit, peer.isServer())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean isHeldBack(long commit, boolean isServer) {
+        try (Published now = host.published()) {
+            return undelivered.syncedUpTo(now, isServer) < commit || (isServer && undelivered.holdsBack(now, commit));
+        }
+    }
+
     /** Returns the peers, each with the synced commit that undelivered work allows. */
     private List<PeerStatus> peers(Snapshot current, Published now) {
         long atServers = undelivered.syncedUpTo(now, true);
@@ -284,7 +317,8 @@ public final class SyncStatus {
                 .toList();
     }
 
-    private List<Value.Struct> peerRows() {
+    /** Returns the rows of {@code system:sync_peers}. */
+    public List<Value.Struct> peerRows() {
         Snapshot current = snapshot;
         try (Published now = host.published()) {
             LagCounter lag = new LagCounter(now, current.scopes());

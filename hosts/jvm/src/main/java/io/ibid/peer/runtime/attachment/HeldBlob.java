@@ -56,6 +56,11 @@ public final class HeldBlob implements AutoCloseable {
         return store.hold(blob.duplicate());
     }
 
+    /** Returns a pin that outlives this handle, and that the caller must close. */
+    public PinnedBlob pin() {
+        return blob.duplicate();
+    }
+
     /**
      * Writes the bytes to a new file, and leaves no partial file behind.
      *

@@ -63,6 +63,11 @@ public final class BlockingLocalState {
     /** Starts a write of the local state on the loop, and waits until it reports null or its failure. */
     public void awaitDurable(Consumer<Consumer<@Nullable Throwable>> write) {
         refuseNesting.run();
+        await(write);
+    }
+
+    /** As {@link #awaitDurable}, for a write that needs no lock of the store. A transaction may thus call it. */
+    public void await(Consumer<Consumer<@Nullable Throwable>> write) {
         calls.enter(closed);
         try {
             CompletableFuture<Boolean> durable = new CompletableFuture<>();

@@ -7,6 +7,7 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.store.Decided;
 import io.ibid.core.store.change.Proposal;
 import io.ibid.core.store.decision.Decision;
+import io.ibid.peer.platform.Uninterruptibly;
 import io.ibid.peer.runtime.thread.FsyncExecutor;
 import io.ibid.peer.runtime.thread.Loop;
 import io.ibid.runtime.statement.Lease;
@@ -240,22 +241,27 @@ public final class LocalWriter {
 
         /** Waits until the lock is granted to the caller, or another thread has run the decision. */
         void awaitLock() {
-            boolean interrupted = false;
-            while (!granted && outcome == null) {
-                if (delegate == null) {
-                    LockSupport.parkNanos(this, LOSS_CHECK_NS);
-                } else {
-                    delegate.park();
+            Uninterruptibly.await(() -> {
+                while (!granted && outcome == null) {
+                    if (delegate == null) {
+                        LockSupport.parkNanos(this, LOSS_CHECK_NS);
+                    } else {
+                        delegate.park();
+                    }
+                    throwIfInterrupted();
+                    if (outcome == null
+                            && loop.lostWork() != null
+                            && (isDelegated || isClaimed.compareAndSet(false, true))) {
+                        giveUp();
+                    }
                 }
-                interrupted |= Thread.interrupted();
-                if (outcome == null
-                        && loop.lostWork() != null
-                        && (isDelegated || isClaimed.compareAndSet(false, true))) {
-                    giveUp();
-                }
-            }
-            if (interrupted) {
-                thread.interrupt();
+            });
+        }
+
+        /** An interrupt that stays set would end each later park at once. */
+        private void throwIfInterrupted() throws InterruptedException {
+            if (Thread.interrupted()) {
+                throw new InterruptedException();
             }
         }
 
@@ -268,22 +274,18 @@ public final class LocalWriter {
         }
 
         Outcome awaitOutcome() {
-            boolean interrupted = false;
-            Outcome result = outcome;
-            while (result == null) {
-                if (!fsyncs.help()) {
-                    LockSupport.parkNanos(this, LOSS_CHECK_NS);
-                    interrupted |= Thread.interrupted();
-                    if (outcome == null && loop.lostWork() != null) {
-                        giveUp();
+            Uninterruptibly.await(() -> {
+                while (outcome == null) {
+                    if (!fsyncs.help()) {
+                        LockSupport.parkNanos(this, LOSS_CHECK_NS);
+                        throwIfInterrupted();
+                        if (outcome == null && loop.lostWork() != null) {
+                            giveUp();
+                        }
                     }
                 }
-                result = outcome;
-            }
-            if (interrupted) {
-                thread.interrupt();
-            }
-            return result;
+            });
+            return Objects.requireNonNull(outcome);
         }
     }
 }

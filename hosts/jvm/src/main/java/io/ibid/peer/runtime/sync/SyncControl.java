@@ -8,8 +8,10 @@ import io.ibid.core.mesh.Candidate;
 import io.ibid.core.relay.VersionSigner;
 import io.ibid.core.settings.Catalogue;
 import io.ibid.core.sync.status.SyncFacts;
+import io.ibid.core.sync.status.SyncStatus;
 import io.ibid.core.value.Value;
 import io.ibid.peer.discovery.Discovery;
+import io.ibid.peer.platform.Uninterruptibly;
 import io.ibid.peer.radio.RadioContext;
 import io.ibid.peer.radio.RadioMode;
 import io.ibid.peer.radio.RadioTransport;
@@ -30,7 +32,6 @@ import io.ibid.runtime.link.ServerAddress;
 import io.ibid.runtime.radio.Radio;
 import io.ibid.runtime.radio.RadioKind;
 import io.ibid.runtime.radio.RadioStatus;
-import io.ibid.runtime.sync.Acknowledgements;
 import io.ibid.runtime.sync.ConnectionApprover;
 import io.ibid.runtime.sync.ConnectionGate;
 import io.ibid.runtime.sync.Dialling;
@@ -74,7 +75,7 @@ public final class SyncControl implements SyncState {
     private final Runnable onStart;
     private final Lan lan;
     private final Map<RadioKind, RadioTransport> radios = new EnumMap<>(RadioKind.class);
-    private final Acknowledgements acknowledgements;
+    private final SyncStatus status;
     /** The open ports by address; empty unless sync is active. */
     private final Map<String, Transport.Listener> listeners = new LinkedHashMap<>();
 
@@ -104,7 +105,7 @@ public final class SyncControl implements SyncState {
         for (RadioKind kind : RadioKind.values()) {
             radios.put(kind, new RadioTransport(kind, context, lan::membership));
         }
-        this.acknowledgements = new Acknowledgements(database.sync().status());
+        this.status = database.sync().status();
         dialling.whenChanged(() -> transport.setConfiguredAddresses(dialling.addresses()));
         transport.followPrivacySetting(() -> database.parameters().current().get(Catalogue.TRANSPORTS_STRICT_PRIVACY));
         transport.whenCredentialChanges(this::onCredentialChanged);
@@ -117,9 +118,9 @@ public final class SyncControl implements SyncState {
         radios.values().forEach(RadioTransport::wakeUp);
     }
 
-    /** See {@link Acknowledgements#has}. */
+    /** See {@link SyncStatus#hasArrived}. */
     public boolean hasArrived(long commit, @Nullable String peerKey) {
-        return acknowledgements.has(commit, peerKey);
+        return status.hasArrived(commit, peerKey);
     }
 
     /**
@@ -230,7 +231,7 @@ public final class SyncControl implements SyncState {
 
     /** Returns the rows of {@code system:sync_peers}, one for every known remote peer, connected or not. */
     public List<Value.Struct> remotePeers() {
-        return acknowledgements.remotePeers();
+        return status.peerRows();
     }
 
     /** Records that this server has rejected a device's login, for {@code system:sync_diagnosis}. */
@@ -498,15 +499,6 @@ public final class SyncControl implements SyncState {
         radios.values().forEach(RadioTransport::reconcile);
     }
 
-    /** Sets {@code power_profile}, unless the database is closed. */
-    public synchronized void setBackground(boolean isInBackground) {
-        if (phase != Phase.CLOSED) {
-            database.parameters()
-                    .set(Catalogue.POWER_PROFILE.name(), Value.of(isInBackground ? "BACKGROUND" : "FOREGROUND"));
-            parametersChanged();
-        }
-    }
-
     /** Dials without backoff, probes the open links, and restarts discovery. No effect while inactive. */
     public synchronized void reconnect() {
         if (phase == Phase.ACTIVE) {
@@ -544,16 +536,6 @@ public final class SyncControl implements SyncState {
                 done.countDown();
             }
         });
-        boolean interrupted = false;
-        while (done.getCount() > 0) {
-            try {
-                done.await();
-            } catch (InterruptedException e) {
-                interrupted = true;
-            }
-        }
-        if (interrupted) {
-            Thread.currentThread().interrupt();
-        }
+        Uninterruptibly.await(done::await);
     }
 }

@@ -3,6 +3,7 @@ package io.ibid.peer.runtime.thread;
 import io.ibid.core.env.Offload;
 import io.ibid.peer.platform.Host;
 import io.ibid.peer.platform.Threads;
+import io.ibid.peer.platform.Uninterruptibly;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -121,16 +122,6 @@ public final class FsyncExecutor implements Offload, AutoCloseable {
             return;
         }
         LockSupport.unpark(thread);
-        boolean interrupted = false;
-        while (thread.isAlive()) {
-            try {
-                thread.join();
-            } catch (InterruptedException e) {
-                interrupted = true;
-            }
-        }
-        if (interrupted) {
-            Thread.currentThread().interrupt();
-        }
+        Uninterruptibly.await(thread::join);
     }
 }

@@ -1,5 +1,6 @@
 package io.ibid.peer.runtime.thread;
 
+import io.ibid.peer.platform.Uninterruptibly;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
@@ -56,18 +57,13 @@ public final class InFlight {
                 return false;
             }
             closed = true;
-            long leftNs = TimeUnit.MILLISECONDS.toNanos(timeoutMs);
-            boolean interrupted = false;
-            while (calls > 0 && leftNs > 0) {
-                try {
+            long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
+            Uninterruptibly.await(() -> {
+                long leftNs = deadlineNs - System.nanoTime();
+                while (calls > 0 && leftNs > 0) {
                     leftNs = ended.awaitNanos(leftNs);
-                } catch (InterruptedException e) {
-                    interrupted = true;
                 }
-            }
-            if (interrupted) {
-                Thread.currentThread().interrupt();
-            }
+            });
             return true;
         } finally {
             lock.unlock();

@@ -4,6 +4,7 @@ import static io.ibid.runtime.threshold.SdkThreshold.BORROWED_LOOP_TASKS;
 
 import io.ibid.peer.platform.Host;
 import io.ibid.peer.platform.Threads;
+import io.ibid.peer.platform.Uninterruptibly;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
@@ -207,17 +208,7 @@ public final class Loop implements Executor, AutoCloseable {
             LockSupport.unpark(thread);
         });
         if (Thread.currentThread() != thread) {
-            boolean interrupted = false;
-            while (ended.getCount() > 0) {
-                try {
-                    ended.await();
-                } catch (InterruptedException e) {
-                    interrupted = true;
-                }
-            }
-            if (interrupted) {
-                Thread.currentThread().interrupt();
-            }
+            Uninterruptibly.await(ended::await);
         }
     }
 }

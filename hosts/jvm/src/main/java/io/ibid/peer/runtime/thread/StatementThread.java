@@ -1,6 +1,7 @@
 package io.ibid.peer.runtime.thread;
 
 import io.ibid.core.query.syntax.Parser;
+import io.ibid.peer.platform.Uninterruptibly;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.ThreadFactory;
@@ -35,25 +36,13 @@ public final class StatementThread extends Thread {
         }
         FutureTask<T> task = new FutureTask<>(preparation::get);
         new StatementThread(task, "ibid-prepare").start();
-        boolean interrupted = false;
-        while (true) {
-            try {
-                T prepared = task.get();
-                if (interrupted) {
-                    Thread.currentThread().interrupt();
-                }
-                return prepared;
-            } catch (InterruptedException e) {
-                interrupted = true;
-            } catch (ExecutionException e) {
-                if (interrupted) {
-                    Thread.currentThread().interrupt();
-                }
-                if (e.getCause() instanceof RuntimeException refused) {
-                    throw refused;
-                }
-                throw new AssertionError(e.getCause());
+        try {
+            return Uninterruptibly.get(task::get);
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof RuntimeException refused) {
+                throw refused;
             }
+            throw new AssertionError(e.getCause());
         }
     }
 }

@@ -5,6 +5,7 @@ import static io.ibid.core.threshold.TransportThreshold.LOGIN_WAIT_MS;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.peer.platform.MainThread;
+import io.ibid.peer.platform.Uninterruptibly;
 import io.ibid.peer.transport.tls.Identity;
 import io.ibid.peer.transport.tls.PeerCredential;
 import io.ibid.runtime.link.ConnectionException;
@@ -253,12 +254,7 @@ public final class BlockingLogins {
     }
 
     private void awaitUninterruptibly(CompletableFuture<Boolean> done) {
-        try {
-            await(done, true);
-        } catch (InterruptedException e) {
-            awaitUninterruptibly(done);
-            Thread.currentThread().interrupt();
-        }
+        Uninterruptibly.await(() -> await(done, true));
     }
 
     /** Returns the result, or the given value if the logins are closed without one. */

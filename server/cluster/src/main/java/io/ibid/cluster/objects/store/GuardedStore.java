@@ -4,6 +4,7 @@ import static io.ibid.cluster.objects.store.ObjectThreshold.OBJECT_REQUEST_MS;
 import static io.ibid.cluster.objects.store.ObjectThreshold.OBJECT_RETRY_MS;
 import static io.ibid.cluster.objects.store.ObjectThreshold.OBJECT_THROTTLED_MS;
 
+import io.ibid.core.env.Backoff;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import java.util.concurrent.Callable;
@@ -183,7 +184,8 @@ public final class GuardedStore implements AutoCloseable {
         private <T extends @Nullable Object> T call(String operation, Callable<T> request) {
             long startMs = nowMs();
             long deadlineMs = startMs + Math.min(retryMs, OBJECT_RETRY_MS.value());
-            for (long backoffMs = FIRST_BACKOFF_MS; ; backoffMs = Math.min(2 * backoffMs, MAX_BACKOFF_MS)) {
+            Backoff backoff = new Backoff(FIRST_BACKOFF_MS, MAX_BACKOFF_MS);
+            while (true) {
                 requireAvailable();
                 long attemptMs = nowMs();
                 try {
@@ -195,6 +197,7 @@ public final class GuardedStore implements AutoCloseable {
                     } else {
                         onFailure(failure, attemptMs);
                     }
+                    long backoffMs = backoff.nextDelayMs();
                     long pauseMs = ThreadLocalRandom.current().nextLong(backoffMs / 2, backoffMs);
                     if (nowMs() + 2 * pauseMs >= deadlineMs) {
                         throw unavailable(failure.getMessage(), failure);

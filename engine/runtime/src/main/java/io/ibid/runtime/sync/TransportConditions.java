@@ -1,4 +1,4 @@
-package io.ibid.peer.app;
+package io.ibid.runtime.sync;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
@@ -7,18 +7,15 @@ import io.ibid.runtime.link.ServerAddress;
 import io.ibid.runtime.radio.Radio.Problem;
 import io.ibid.runtime.radio.RadioKind;
 import io.ibid.runtime.radio.RadioStatus;
-import io.ibid.runtime.sync.LanStatus;
-import java.util.Collections;
+import io.ibid.runtime.watch.Watched;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
-/** The conditions of the transports of one database. Thread-safe. */
+/** The conditions of the transports of one database. Loop only, except for the constructor and {@link #current}. */
 public final class TransportConditions {
-    /** How often an SDK polls {@link #current}. */
-    public static final long POLL_MS = 200;
-
     /** The names are those of Ditto's API. */
     public enum Source {
         Bluetooth,
@@ -65,37 +62,59 @@ public final class TransportConditions {
         }
     }
 
-    private final Supplier<List<AddressStatus>> addresses;
-    private volatile Map<Source, Condition> conditions = Map.of();
+    /** Why a part of the configuration cannot be used. */
+    record Failure(Source source, RuntimeException cause) {}
 
-    /** @param addresses the state of the configured addresses */
-    TransportConditions(Supplier<List<AddressStatus>> addresses) {
+    private final Supplier<List<AddressStatus>> addresses;
+    private final Map<Source, Condition> conditions = new EnumMap<>(Source.class);
+    private final Watched<Map<Source, Condition>> current;
+
+    /** @param addresses the state of the configured addresses. A change of it must notify {@link #current} */
+    TransportConditions(Executor loop, Supplier<List<AddressStatus>> addresses) {
         this.addresses = addresses;
+        this.current = new Watched<>(loop, this::withDials);
         set(Source.Bluetooth, Condition.NoBleHardware);
         set(Source.WifiAware, Condition.WifiDisabled);
     }
 
-    synchronized void set(Source source, Condition condition) {
-        Map<Source, Condition> changed = new EnumMap<>(Source.class);
-        changed.putAll(conditions);
-        changed.put(source, condition);
-        conditions = Collections.unmodifiableMap(changed);
+    /** Returns the condition of each transport that has one. */
+    public Watched<Map<Source, Condition>> current() {
+        return current;
+    }
+
+    private void set(Source source, Condition condition) {
+        conditions.put(source, condition);
+        current.mayHaveChanged();
     }
 
     /** Like {@link #set}, but a transport that has never had a condition stays without one. */
-    private synchronized void replace(Source source, Condition condition) {
+    private void replace(Source source, Condition condition) {
         if (conditions.containsKey(source)) {
             set(source, condition);
         }
     }
 
-    void setFailure(Source source, RuntimeException failure) {
-        boolean isListener =
-                failure instanceof IbidException known && known.code() == ErrorCode.TRANSPORT_LISTEN_FAILED;
-        set(source, isListener ? Condition.TcpListenFailure : Condition.GenericFailure);
+    void setOk(Source source) {
+        set(source, Condition.Ok);
     }
 
-    void setLan(LanStatus.State state) {
+    void setFailure(Failure failure) {
+        boolean isListener =
+                failure.cause() instanceof IbidException known && known.code() == ErrorCode.TRANSPORT_LISTEN_FAILED;
+        set(failure.source(), isListener ? Condition.TcpListenFailure : Condition.GenericFailure);
+    }
+
+    /** Undoes {@link #setFailure}. */
+    void clearFailures() {
+        for (Source source : List.of(Source.Tcp, Source.WebSocket)) {
+            if (conditions.get(source) != Condition.Ok) {
+                conditions.remove(source);
+            }
+        }
+        current.mayHaveChanged();
+    }
+
+    public void setLan(LanStatus.State state) {
         switch (state) {
             case ON -> set(Source.Mdns, Condition.Ok);
             case FAILED -> set(Source.Mdns, Condition.MdnsFailure);
@@ -104,7 +123,7 @@ public final class TransportConditions {
         }
     }
 
-    void setRadio(RadioStatus radio) {
+    public void setRadio(RadioStatus radio) {
         boolean isBluetooth = radio.kind() == RadioKind.BLUETOOTH;
         Source source = isBluetooth ? Source.Bluetooth : Source.WifiAware;
         Condition absent = conditionOf(Problem.Kind.NO_ADAPTER, isBluetooth);
@@ -137,7 +156,7 @@ public final class TransportConditions {
      * Returns the conditions that were set, with the outcome of dialling for each transport that has no failure of its
      * own.
      */
-    public Map<Source, Condition> current() {
+    private Map<Source, Condition> withDials() {
         Map<Source, Condition> dialled = new EnumMap<>(Source.class);
         for (AddressStatus status : addresses.get()) {
             Source source = ServerAddress.isUrl(status.address()) ? Source.WebSocket : Source.Tcp;
@@ -147,9 +166,9 @@ public final class TransportConditions {
                 dialled.putIfAbsent(source, Condition.CannotEstablishConnection);
             }
         }
-        Map<Source, Condition> current = new EnumMap<>(conditions);
-        dialled.forEach((source, outcome) ->
-                current.merge(source, outcome, (set, unused) -> set == Condition.Ok ? outcome : set));
-        return current;
+        Map<Source, Condition> all = new EnumMap<>(conditions);
+        dialled.forEach(
+                (source, outcome) -> all.merge(source, outcome, (set, unused) -> set == Condition.Ok ? outcome : set));
+        return all;
     }
 }

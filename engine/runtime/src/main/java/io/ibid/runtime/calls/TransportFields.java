@@ -1,24 +1,23 @@
-package io.ibid.bridge.calls;
+package io.ibid.runtime.calls;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
-import io.ibid.peer.app.SettingWarnings;
-import io.ibid.peer.app.TransportSettings;
-import io.ibid.runtime.calls.Fields;
 import io.ibid.runtime.logging.Excerpt;
 import io.ibid.runtime.radio.Radio;
+import io.ibid.runtime.sync.TransportConfig;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A valid transport configuration.
+ * A valid transport configuration of the calls.
  *
  * @param fields all of its fields, as clients see them
  */
-record TransportConfig(Value.Struct fields, TransportSettings settings) {
+public record TransportFields(Value.Struct fields, TransportConfig config) {
     private static final int PORT_MAX = 0xffff;
     private static final long SYNC_GROUP_MAX = 0xffff_ffffL;
 
@@ -37,7 +36,7 @@ record TransportConfig(Value.Struct fields, TransportSettings settings) {
              "global": {"syncGroup": 0, "routingHint": 0}}""");
 
     /** Returns the configuration that a database starts with, in which all transports that discover peers are on. */
-    static TransportConfig standard() {
+    static TransportFields standard() {
         Value.Struct enabled = Value.Struct.EMPTY.with("enabled", Value.TRUE);
         Value.Struct.Builder all = Value.Struct.builder();
         List.of("bluetoothLe", "lan", "awdl", "wifiAware").forEach(transport -> all.put(transport, enabled));
@@ -45,20 +44,20 @@ record TransportConfig(Value.Struct fields, TransportSettings settings) {
     }
 
     /** Fills in the absent fields, or throws {@code validation/invalid}. */
-    static TransportConfig of(Value.Struct given) {
+    public static TransportFields of(Value.Struct given) {
         Value.Struct fields = withDefaults(given, DEFAULTS, "");
         Fields all = () -> fields;
         Fields listen = part(all, "listen");
         Fields global = part(all, "global");
-        return new TransportConfig(
+        return new TransportFields(
                 fields,
-                new TransportSettings(
+                new TransportConfig(
                         peerToPeer(part(all, "peerToPeer")),
                         connect(part(all, "connect")),
                         tcp(part(listen, "tcp")),
                         http(part(listen, "http")),
-                        Arguments.integer(global, "syncGroup", 0, SYNC_GROUP_MAX),
-                        Arguments.integer(global, "routingHint", 0, Long.MAX_VALUE)));
+                        global.integer("syncGroup", 0, SYNC_GROUP_MAX),
+                        global.integer("routingHint", 0, Long.MAX_VALUE)));
     }
 
     private static Value.Struct withDefaults(Value.Struct given, Value.Struct defaults, String prefix) {
@@ -95,45 +94,53 @@ record TransportConfig(Value.Struct fields, TransportSettings settings) {
         return () -> parent.struct(name);
     }
 
-    private static TransportSettings.PeerToPeer peerToPeer(Fields mesh) {
+    /** Returns the names of the settings that have no effect, although the application seems to rely on them. */
+    List<String> inertSettings() {
+        List<String> inert = new ArrayList<>();
+        Fields mesh = part(() -> fields, "peerToPeer");
         Fields lan = part(mesh, "lan");
         if (lan.flag("enabled") && lan.flag("multicastEnabled") != lan.flag("mdnsEnabled")) {
-            SettingWarnings.ofInert("peerToPeer.lan.multicastEnabled");
+            inert.add("peerToPeer.lan.multicastEnabled");
         }
         // AWDL is on by default, so its absence matters only to an application that has turned the others off.
         if (part(mesh, "awdl").flag("enabled")
                 && Stream.of("bluetoothLe", "lan", "wifiAware")
                         .noneMatch(transport -> part(mesh, transport).flag("enabled"))) {
-            SettingWarnings.ofInert("peerToPeer.awdl");
+            inert.add("peerToPeer.awdl");
         }
+        return inert;
+    }
+
+    private static TransportConfig.PeerToPeer peerToPeer(Fields mesh) {
+        Fields lan = part(mesh, "lan");
         Fields bluetooth = part(mesh, "bluetoothLe");
         Radio.Settings radio = new Radio.Settings(
-                Arguments.choice(bluetooth, "advertisementPower", Radio.Power.values()),
-                Arguments.choice(bluetooth, "advertisementInterval", Radio.Frequency.values()),
-                (int) Arguments.integer(bluetooth, "mtuRequest", Radio.Settings.MTU_MIN, Radio.Settings.MTU_MAX));
-        return new TransportSettings.PeerToPeer(
+                bluetooth.choice("advertisementPower", Radio.Power.values()),
+                bluetooth.choice("advertisementInterval", Radio.Frequency.values()),
+                (int) bluetooth.integer("mtuRequest", Radio.Settings.MTU_MIN, Radio.Settings.MTU_MAX));
+        return new TransportConfig.PeerToPeer(
                 lan.flag("enabled"),
                 lan.flag("mdnsEnabled"),
                 bluetooth.flag("enabled") ? radio : null,
                 part(mesh, "wifiAware").flag("enabled"));
     }
 
-    private static TransportSettings.Connect connect(Fields connect) {
-        return new TransportSettings.Connect(
+    private static TransportConfig.Connect connect(Fields connect) {
+        return new TransportConfig.Connect(
                 connect.texts("tcpServers"),
                 connect.texts("websocketUrls"),
-                Arguments.integer(connect, "retryIntervalMs", 0, Integer.MAX_VALUE));
+                connect.integer("retryIntervalMs", 0, Integer.MAX_VALUE));
     }
 
-    private static TransportSettings.@Nullable Tcp tcp(Fields tcp) {
-        int port = (int) Arguments.integer(tcp, "port", 0, PORT_MAX);
-        return tcp.flag("enabled") ? new TransportSettings.Tcp(tcp.text("interfaceIp"), port) : null;
+    private static TransportConfig.@Nullable Tcp tcp(Fields tcp) {
+        int port = (int) tcp.integer("port", 0, PORT_MAX);
+        return tcp.flag("enabled") ? new TransportConfig.Tcp(tcp.text("interfaceIp"), port) : null;
     }
 
-    private static TransportSettings.@Nullable Http http(Fields http) {
-        int port = (int) Arguments.integer(http, "port", 0, PORT_MAX);
+    private static TransportConfig.@Nullable Http http(Fields http) {
+        int port = (int) http.integer("port", 0, PORT_MAX);
         return http.flag("enabled")
-                ? new TransportSettings.Http(
+                ? new TransportConfig.Http(
                         http.text("interfaceIp"),
                         port,
                         http.flag("websocketSync"),

@@ -1,0 +1,91 @@
+package io.ibid.runtime.calls;
+
+import io.ibid.core.value.Value;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets getters and setters take effect in the order of their calls, although a setter may wait for a port or for the
+ * disk. A setter also runs if its request is cancelled. The bound on the open calls bounds the queue. Loop only.
+ */
+public final class SetterOrder {
+    /** A setter that may end later. */
+    public interface Setter {
+        /** @param done must be called once, on the loop, with the failure or with null. This method may throw instead */
+        void start(Consumer<@Nullable Throwable> done);
+    }
+
+    private record Turn(Setter setter, Consumer<@Nullable Throwable> done) {}
+
+    private final Queue<Turn> turns = new ArrayDeque<>();
+    private boolean isSetterInFlight;
+    private boolean isAdvancing;
+
+    /** Replies with the value of a getter. */
+    public void get(Call request, Supplier<Value> getter) {
+        begin(request, () -> request.reply(getter.get()));
+    }
+
+    /** Runs a setter, and replies with null. */
+    public void set(Call request, Setter setter) {
+        add(setter, request::end);
+    }
+
+    /** Runs an action after the earlier setters. Later ones do not wait for what it begins. An exception fails the call. */
+    public void begin(Call call, Runnable action) {
+        add(
+                done -> {
+                    action.run();
+                    done.accept(null);
+                },
+                failure -> {
+                    if (failure != null) {
+                        call.fail(failure);
+                    }
+                });
+    }
+
+    /** Runs a setter, and then passes its failure or null to {@code done}, which must not throw. */
+    public void add(Setter setter, Consumer<@Nullable Throwable> done) {
+        turns.add(new Turn(setter, done));
+        advance();
+    }
+
+    /** Runs an action once the setters so far have ended. */
+    public void whenIdle(Runnable action) {
+        add(done -> done.accept(null), none -> action.run());
+    }
+
+    /** A loop, since a long queue of setters that end at once would overflow the stack. */
+    private void advance() {
+        if (isAdvancing) {
+            return;
+        }
+        isAdvancing = true;
+        try {
+            while (!isSetterInFlight && !turns.isEmpty()) {
+                start(turns.remove());
+            }
+        } finally {
+            isAdvancing = false;
+        }
+    }
+
+    private void start(Turn turn) {
+        isSetterInFlight = true;
+        try {
+            turn.setter.start(failure -> finish(turn, failure));
+        } catch (RuntimeException | Error e) {
+            finish(turn, e);
+        }
+    }
+
+    private void finish(Turn turn, @Nullable Throwable failure) {
+        isSetterInFlight = false;
+        turn.done.accept(failure);
+        advance();
+    }
+}

@@ -1,0 +1,33 @@
+package io.ibid.runtime.calls;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+
+class SetterOrderTest {
+    private final SetterOrder order = new SetterOrder();
+    private final List<String> ended = new ArrayList<>();
+
+    @Test
+    void setters_wait_for_one_in_flight_and_a_failure_ends_only_its_own() {
+        List<Consumer<Throwable>> inFlight = new ArrayList<>();
+        order.add(inFlight::add, failure -> ended.add("slow"));
+        order.add(
+                done -> {
+                    throw new IllegalStateException("broken");
+                },
+                failure -> ended.add(failure.getMessage()));
+        for (int i = 0; i < 100_000; i++) {
+            order.whenIdle(() -> {});
+        }
+        order.whenIdle(() -> ended.add("idle"));
+        assertThat(ended).isEmpty();
+
+        inFlight.getFirst().accept(null);
+
+        assertThat(ended).containsExactly("slow", "broken", "idle");
+    }
+}
