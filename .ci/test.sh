@@ -49,6 +49,7 @@ long_coverage='
 ^hosts/native/                                      native languages swift
 ^hosts/bluez/|^hosts/jvm/.*/radio/                  radio
 ^sdks/(cpp|csharp|dart|go|rust)/                    native languages
+^sdks/node/|^sdks/js/src/|^hosts/wasm/.*/disk/      native
 ^sdks/swift/                                        swift languages
 ^sdks/(android|kotlin)                              android
 ^sdks/java-rocksdb/                                 disk rocksdb
@@ -411,6 +412,8 @@ choose_path() {
   path=${absolute#"$root"/}
   # The tests of the npm package need the Wasm and a server, so a test of the Wasm host runs them.
   case $path/ in sdks/js/*) path=hosts/wasm/src/test/java/io/ibid/web/NpmPackageTest.java ;; esac
+  # Node on the native library needs the Wasm too.
+  case $path/ in sdks/node/*) path=sdks/scenarios/src/test/java/io/ibid/scenarios/node ;; esac
   # An SDK on the native library and its example are tested by its classes in sdks/scenarios, which then need neither Kotlin nor the Wasm.
   case $path in
     sdks/* | examples/*)

@@ -19,7 +19,7 @@ and ibid-VERSION.zip, which hold the command line, the server, the manual and th
   --npm        Build the package for browsers and Node. Needs Node and npm.
   --native     Build the library for C. Needs Linux on x86-64, JDK 25 or GRAALVM_HOME, and gcc.
                The first build takes about 10 minutes of processor time.
-  --sdk NAME   Build the package of an SDK on that library: cpp, csharp, dart, go, rust or swift.
+  --sdk NAME   Build the package of an SDK on that library: cpp, csharp, dart, go, node, rust or swift.
 
 Example: ./ibid package --all --out ~/ibid-release
 END

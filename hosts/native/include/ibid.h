@@ -97,6 +97,18 @@ typedef bool (*ibid_dart_post)(int64_t port, void *message);
  * closed port closes the queue. Returns IBID_ERROR if post is NULL or no thread can start. */
 int32_t ibid_post_next(ibid_queue queue, ibid_dart_post post, int64_t port);
 
+/* For an event loop, such as Node's. Opens a queue as ibid_queue_open does, and returns a socket that stands for it.
+ * Closing the socket closes the queue. After a shutdown for writing, the library closes its end once the queue is closed.
+ *
+ * A frame has a header of 13 bytes: the length of its body in 4 and an id in 8, both big-endian, and one more byte.
+ *
+ *   to the library    That byte is the length of the method's name, which precedes the body. The frame acts as
+ *                     ibid_send, or without a name as ibid_cancel.
+ *   from the library  That byte is IBID_REPLY, IBID_ERROR or IBID_EVENT, and the body is the message.
+ *
+ * Keep reading while you write, because the library may stop reading until its frames are taken. */
+int32_t ibid_stream_open(int *socket, ibid_bytes *error);
+
 /* Frees the data of an answer or a message. NULL is ignored. */
 void ibid_free(void *data);
 

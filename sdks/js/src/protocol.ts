@@ -50,7 +50,8 @@ export interface Compiled {
 
 /** The first message of a client to its worker. */
 export interface Start {
-  task: 'open' | 'delete';
+  /** A migration converts a folder for the native library, in Node. */
+  task: 'open' | 'delete' | 'migrate';
   version: string;
   client: string;
   /** A client starts a new worker, with a new id, after a crash or a freeze. */

@@ -1,6 +1,9 @@
+import { NativeWorker } from './native.ts';
+import { nativeInstallation } from './native-library.ts';
 import { bodyOf, hasWasmFeatures, type Platform, request, WASM_REQUIREMENT } from './platform.ts';
 import { processGlobal } from './process-global.ts';
 import { joinThread } from './shared-thread.ts';
+import { runTask } from './task.ts';
 
 /** The name is a variable, so that a bundler for browsers does not copy the file. */
 function packaged(name: string): string {
@@ -8,16 +11,28 @@ function packaged(name: string): string {
   return process.getBuiltinModule('node:path').join(fileURLToPath(import.meta.url), '..', name);
 }
 
+const startThread: Platform['startWorker'] = (start, receive) =>
+  joinThread(packaged('ibid-node-worker.js'), start, receive);
+
 /** Node's modules are looked up and not imported, so that one bundle serves browsers too. */
 export const node: Platform = {
   name: 'node',
   host: 'wasm',
+
+  get host() {
+    return nativeInstallation().name === 'absent' ? 'wasm' : 'native';
+  },
 
   obstacle() {
     const isRecent = Number.parseInt(process.versions.node, 10) >= 22 && 'getBuiltinModule' in process;
     if (!isRecent) {
       return `@ibid/sdk needs Node 22.12 or newer, and this is ${process.versions.node}`;
     }
+    const installation = nativeInstallation();
+    if (installation.name === 'unusable') {
+      return installation.reason;
+    }
+    // The native library needs the Wasm too, for the folders that the Wasm has written.
     if (!hasWasmFeatures()) {
       // Many releases of Node 22 to 24 have exnref behind this flag. It holds for all threads, and only lets further modules compile.
       process.getBuiltinModule('node:v8').setFlagsFromString('--experimental-wasm-exnref');
@@ -38,5 +53,10 @@ export const node: Platform = {
     return process.getBuiltinModule('node:fs/promises').readFile(path);
   },
 
-  startWorker: (start, receive) => joinThread(packaged('ibid-node-worker.js'), start, receive),
+  startWorker(start, receive) {
+    const installation = nativeInstallation();
+    return installation.name === 'loaded'
+      ? new NativeWorker(installation.library, start, receive, (task) => runTask(startThread, task))
+      : startThread(start, receive);
+  },
 };

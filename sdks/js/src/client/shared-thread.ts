@@ -52,7 +52,7 @@ function threads(): Set<SharedThread> {
 }
 
 /** Is the same through a symbolic link, and differs for a new directory in the place of a removed one. */
-function identityOf(directory: string): string | undefined {
+export function identityOf(directory: string): string | undefined {
   try {
     const { dev, ino } = process.getBuiltinModule('node:fs').statSync(directory, { bigint: true });
     return `${dev}-${ino}`;

@@ -1,10 +1,11 @@
 import { randomUUID } from 'node:crypto';
 import * as fs from 'node:fs';
 import { dirname, join } from 'node:path';
+import { EXPORT, hasVolume, MARKER } from '../folder-format.ts';
 import { nodeCrypto } from './crypto-node.ts';
 import { NodeFile } from './file-node.ts';
 import { closeAll, type Disk, diskError, FILE_NAMES, HostFiles, type Residence } from './files.ts';
-import { ensureMarker, hasVolume, MARKER, NEW_MARKER, rejectNewerFormat, rejectOtherSdk } from './format-node.ts';
+import { ensureMarker, NEW_MARKER, rejectNewerFormat, rejectOtherSdk } from './format-node.ts';
 import { DirectoryLock, LOCK } from './lock-node.ts';
 
 const PLACE = 'ibid_place-';
@@ -22,6 +23,9 @@ export async function openDisk(path: string): Promise<Disk> {
     rejectOtherSdk(path);
     rejectNewerFormat(path);
     lock = await DirectoryLock.acquire(path);
+    // The previous owner of the lock may have migrated the folder, or have been killed during its export.
+    rejectOtherSdk(path);
+    discardExport(path);
     ensureMarker(path);
     const files = openFiles(path, lock, handles);
     syncDirectory(path);
@@ -41,12 +45,13 @@ export async function deleteDisk(path: string, erase: (files: HostFiles) => void
     rejectOtherSdk(path);
     if (!hasVolume(path) && !fs.existsSync(join(path, MARKER)) && placesIn(path).length === 0) return;
     lock = await DirectoryLock.acquire(path);
+    rejectOtherSdk(path);
+    discardExport(path);
     const files = tryToOpenFiles(path, lock, handles);
     if (files) erase(files);
     closeAll(handles);
-    for (const name of [...placesIn(path), ...FILE_NAMES, NEW_MARKER, MARKER]) {
-      fs.rmSync(join(path, name), { force: true, recursive: true });
-    }
+    removeVolume(path);
+    remove(path, MARKER);
     syncDirectory(path);
   } catch (cause) {
     throw diskError('delete', path, cause);
@@ -62,6 +67,19 @@ export async function deleteDisk(path: string, erase: (files: HostFiles) => void
   }
 }
 
+/** Removes the Wasm's files, except for the marker. */
+export function removeVolume(path: string): void {
+  for (const name of [...placesIn(path), ...FILE_NAMES, NEW_MARKER]) remove(path, name);
+}
+
+export function discardExport(path: string): void {
+  remove(path, EXPORT);
+}
+
+function remove(path: string, name: string): void {
+  fs.rmSync(join(path, name), { force: true, recursive: true });
+}
+
 /** Files that cannot be opened can still be removed. */
 function tryToOpenFiles(path: string, lock: DirectoryLock, handles: NodeFile[]): HostFiles | undefined {
   try {
@@ -75,7 +93,7 @@ function tryToOpenFiles(path: string, lock: DirectoryLock, handles: NodeFile[]):
  * Opens the files. Nothing is written or confirmed unless the path still has these files, and no other process has
  * written them.
  */
-function openFiles(path: string, lock: DirectoryLock, handles: NodeFile[]): HostFiles {
+export function openFiles(path: string, lock: DirectoryLock, handles: NodeFile[]): HostFiles {
   const check = () =>
     lock.confirm((wasLocked) => {
       for (const handle of handles) handle.check(wasLocked);
@@ -91,7 +109,7 @@ function createDirectory(path: string): void {
   syncDirectory(dirname(path));
 }
 
-function syncDirectory(path: string): void {
+export function syncDirectory(path: string): void {
   if (process.platform === 'win32') return; // Windows has no fsync of a directory
   const directory = fs.openSync(path, 'r');
   try {

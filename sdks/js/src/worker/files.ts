@@ -1,9 +1,9 @@
 import { DittoError, messageOf } from '../errors.ts';
+import { FILE_NAMES } from '../folder-format.ts';
 import type { HostCrypto } from './crypto.ts';
 import { noteProgress } from './progress.ts';
 
-/** Java's `Volume` keeps a whole database in these files. */
-export const FILE_NAMES = ['ibid_pages', 'ibid_catalog-a', 'ibid_catalog-b'] as const;
+export { FILE_NAMES };
 
 /** The parts of the host that store a database. */
 export interface Disk {
@@ -43,7 +43,7 @@ export function isNoSpace(error: unknown): boolean {
   return NO_SPACE.includes(name) || NO_SPACE.includes(code);
 }
 
-function describe(error: unknown): string {
+export function describe(error: unknown): string {
   return (isNoSpace(error) ? 'the disk is full: ' : '') + (messageOf(error) || String(error));
 }
 

@@ -6,22 +6,17 @@ import type { FromThread, Start, ToThread } from '../protocol.ts';
 import { runDeletion } from './deletion.ts';
 import { deleteDisk, openDisk } from './disk-node.ts';
 import { failureOf } from './leader.ts';
+import { migrate } from './migration-node.ts';
 import { openNetwork } from './network-node.ts';
 import { type Post, Sessions } from './sessions.ts';
-import { admission, type Join, termsOf } from './terms.ts';
-import { type Engine, openEngine } from './wasm.ts';
-
-type Applicant = Pick<Start, 'client' | 'worker' | 'version' | 'options' | 'opening'>;
+import { type Applicant, admission, joinOf } from './terms.ts';
+import { type DatabaseName, type Engine, openEngine } from './wasm.ts';
 
 const start: Start = workerData;
 const port = parentPort as MessagePort;
 
 function postTo(worker: string): (message: FromThread['message']) => void {
   return (message) => port.postMessage({ worker, message } satisfies FromThread);
-}
-
-async function joinOf({ client, worker, version, options, opening }: Applicant): Promise<Join> {
-  return { client, worker, opening, terms: { ...(await termsOf(decode(options))), version } };
 }
 
 /** Serves the first instance, and admits further ones by the rules for tabs. */
@@ -104,6 +99,11 @@ class Instances {
 
 if (start.task === 'delete') {
   runDeletion(start, ({ directory }, erase) => deleteDisk(directory, erase)).then(postTo(start.worker));
+} else if (start.task === 'migrate') {
+  migrate(decode<DatabaseName>(start.options).directory, start).then(
+    () => postTo(start.worker)({ type: 'closed' }),
+    (thrown) => postTo(start.worker)({ type: 'rejected', failure: failureOf(thrown) }),
+  );
 } else {
   // The port keeps the thread running, and holds its messages until it has a listener.
   port.ref();

@@ -1,6 +1,6 @@
 /** The rules by which a leader admits a tab, rejects it, or hands the database over to it. */
-import { encode } from '../cbor.ts';
-import { type Failure, hex, type Opening, VERSION } from '../protocol.ts';
+import { decode, encode } from '../cbor.ts';
+import { type Failure, hex, type Opening, type Start, VERSION } from '../protocol.ts';
 import type { OpenOptions } from './wasm.ts';
 
 /** The settings that all tabs of a database must agree on. Keys appear only as digests, which every version must compute alike. */
@@ -45,6 +45,12 @@ export async function termsOf(options: OpenOptions): Promise<Terms> {
       systemParameters: await digest(sorted(options.systemParameters)),
     },
   };
+}
+
+export type Applicant = Pick<Start, 'client' | 'worker' | 'version' | 'options' | 'opening'>;
+
+export async function joinOf({ client, worker, version, options, opening }: Applicant): Promise<Join> {
+  return { client, worker, opening, terms: { ...(await termsOf(decode(options))), version } };
 }
 
 /** The instance that was opened later counts as the newer release, whatever its version, so that a rollback takes over too. */

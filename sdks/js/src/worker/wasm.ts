@@ -24,10 +24,16 @@ export interface OpenOptions extends DatabaseName {
   machine: Machine;
 }
 
+/** Receives the files of an export, like Java's `FolderExport.Target`. Returns null, or the reason of a failure. */
+export interface ExportTarget {
+  append(path: string, bytes: Uint8Array): string | null;
+}
+
 /** The exports of `io.ibid.web.js.Main`. */
 interface Exports {
   open(host: object, options: Uint8Array): Uint8Array | null;
   erase(files: HostFiles, databaseID: string): Uint8Array | null;
+  exportFolder(host: object, target: ExportTarget, options: Uint8Array): Uint8Array | null;
   call(client: string, id: number, method: string, args: Uint8Array): void;
   cancel(client: string, id: number): void;
   disconnect(client: string): void;
@@ -88,6 +94,12 @@ async function startEngine(start: Start, parts: HostParts): Promise<Engine> {
 export async function loadEraser(wasm: Start['wasm'], databaseID: string): Promise<(files: HostFiles) => void> {
   const { erase } = await instantiate(wasm);
   return (files) => throwIfFailed(erase(files, databaseID));
+}
+
+/** Writes a closed database in the layout of the native library. */
+export async function exportFolder(start: Start, disk: Omit<Disk, 'close'>, target: ExportTarget): Promise<void> {
+  const exports = await instantiate(start.wasm);
+  throwIfFailed(exports.exportFolder({ loop: createLoop(), ...disk }, target, start.options));
 }
 
 function throwIfFailed(failure: Uint8Array | null): void {

@@ -178,6 +178,14 @@ const commands = {
     ditto.deviceName = name;
     return ditto.presence.setPeerMetadata(metadata);
   },
+  transports({ lan, listen, connect = [] }, ditto) {
+    ditto.updateTransportConfig((config) => {
+      config.setAllPeerToPeerEnabled(false);
+      config.peerToPeer.lan.isEnabled = Boolean(lan);
+      Object.assign(config.listen.tcp, { isEnabled: listen != null, interfaceIP: '127.0.0.1', port: listen ?? 0 });
+      config.connect.tcpServers = connect;
+    });
+  },
   presence({ id }, { presence }) {
     const observer = presence.observe(({ localPeer, remotePeers }) =>
       emit(id, { local: describePeer(localPeer), remote: remotePeers.map(describePeer) }),

@@ -14,7 +14,7 @@ import { until } from './project/scenario.mjs';
 import { findProgram, project, serve, temporaryFolder } from './project.mjs';
 
 export { until } from './project/scenario.mjs';
-export { project, serve, temporaryFolder } from './project.mjs';
+export { isNative, project, serve, temporaryFolder } from './project.mjs';
 
 /** The runtimes of this run, from IBID_RUNTIMES. */
 export const runtimes = (process.env.IBID_RUNTIMES ?? 'node,chromium').split(',');
@@ -24,7 +24,7 @@ const LIMIT_MS = 600_000;
 
 /**
  * Starts a runtime with a new profile, or for Node a new working directory, and ends it with the test `t`.
- * Options: `ca`, a PEM file to trust; `args`, for the program; `root` and `headers`, for the server of the pages.
+ * Options: `ca`, a PEM file to trust; `args`, for the program; `root` and `headers`, for the server of the pages; `host`, `wasm` or `native`, for Node.
  */
 export async function launch(t, name, options = {}) {
   const runtime =
@@ -59,11 +59,11 @@ class NodeRuntime {
     this.options = options;
   }
 
-  async tab() {
+  async tab({ host = this.options.host } = {}) {
     const { ca, args = [] } = this.options;
     const env = { ...process.env, ...(ca && { NODE_EXTRA_CA_CERTS: ca }) };
     const options = { cwd: this.directory, env, execArgv: args, silent: true };
-    this.#tabs.push(new NodeTab(() => fork(join(project(), 'node-tab.mjs'), options)));
+    this.#tabs.push(new NodeTab(() => fork(join(project(host), 'node-tab.mjs'), options)));
     return this.#tabs.at(-1);
   }
 

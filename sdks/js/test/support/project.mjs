@@ -1,7 +1,7 @@
 // A user's project with the packed package, and a web server for it.
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
-import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
@@ -20,9 +20,13 @@ export const sources = join(import.meta.dirname, '../..');
 export const { version } = JSON.parse(readFileSync(join(sources, 'package.json'), 'utf8'));
 export const tarball = join(sources, `target/ibid-sdk-${version}.tgz`);
 
+/** The packed `@ibid/native`, from IBID_NATIVE_PACKAGE. With it, Node runs on the native library unless a test asks for the Wasm. */
+const nativeTarball = process.env.IBID_NATIVE_PACKAGE;
+export const isNative = Boolean(nativeTarball);
+
 const scratch = mkdtempSync(join(tmpdir(), 'ibid-web-'));
 process.on('exit', () => rmSync(scratch, { recursive: true, force: true, maxRetries: 10 }));
-let installed;
+const projects = {};
 
 /** A new folder that is deleted when the process exits. */
 export function temporaryFolder() {
@@ -30,8 +34,8 @@ export function temporaryFolder() {
 }
 
 /** The folder of a new project in which npm has installed the package. The tests of one file share it. */
-export function project() {
-  if (!installed) {
+export function project(host = isNative ? 'native' : 'wasm') {
+  if (!projects[host]) {
     const cwd = temporaryFolder();
     cpSync(join(import.meta.dirname, 'project'), cwd, { recursive: true });
     const quiet = [
@@ -42,9 +46,20 @@ export function project() {
       `--cache=${temporaryFolder()}`,
     ];
     execFileSync('npm', ['install', ...quiet, tarball], { cwd });
-    installed = cwd;
+    if (host === 'native') addNativePackage(cwd);
+    projects[host] = cwd;
   }
-  return installed;
+  return projects[host];
+}
+
+/** Installs `@ibid/native` without a registry. */
+export function addNativePackage(root) {
+  const folder = join(root, 'node_modules/@ibid/native');
+  mkdirSync(folder, { recursive: true });
+  execFileSync('tar', ['-xzf', nativeTarball, '--strip-components=1', '-C', folder]);
+  for (const name of ['koffi', '@koromix']) {
+    cpSync(join(sources, 'node_modules', name), join(root, 'node_modules', name), { recursive: true });
+  }
 }
 
 /** Serves the folder `root` until the test `t` ends, and returns the origin. `headers` may be a function of the path. */

@@ -132,6 +132,7 @@ static void bad_input(void) {
 
     CHECK(ibid_listen(queue, NULL, NULL) == IBID_ERROR);
     CHECK(ibid_post_next(queue, NULL, 1) == IBID_ERROR);
+    EXPECT(ibid_stream_open(NULL, &answer), IBID_ERROR, "validation/invalid");
     CHECK(ibid_call(queue, "store.execute", INSERT, strlen(INSERT), NULL) == IBID_REPLY);
     CHECK(ibid_next(queue, 1, NULL, NULL) == IBID_PENDING);
     CHECK(send_request(0, "store.execute", COUNT) == IBID_ERROR);

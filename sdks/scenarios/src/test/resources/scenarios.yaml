@@ -617,7 +617,7 @@
     - cancel: $presence
 
 - name: two peers with a shared key sync directly, and see each other come and go
-  except: {js: it neither listens nor dials TCP}
+  except: {wasm: it neither listens nor dials TCP}
   steps:
     - {open: kitchen, privateKey: $sharedKey, as: kitchen}
     - {transports: null, listen: $port}

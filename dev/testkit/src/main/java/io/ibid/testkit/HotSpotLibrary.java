@@ -226,7 +226,7 @@ final class HotSpotLibrary {
                 .arguments("-DIBID_JVM=\"" + Command.JDK.resolve("lib/server/libjvm.so") + '"')
                 .arguments("-DIBID_JVM_OPTIONS=\"" + folder.resolve("runtime/options") + '"')
                 .arguments(sources.resolve("ibid.c"), sources.resolve("errors.c"), sources.resolve("dart_port.c"))
-                .arguments(TEST_SOURCES.resolve("hotspot.c"))
+                .arguments(sources.resolve("stream.c"), TEST_SOURCES.resolve("hotspot.c"))
                 .arguments("-o", Files.createDirectories(lib).resolve("libibid.so"))
                 .output();
     }

@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  * simulator each implement it. The defaults suit a host that has one thread. Any thread may call these methods.
  */
 public interface EngineHost extends StatementHost {
+    /** The size of heap of a host that cannot ask for its limit, such as a worker. */
+    long ASSUMED_HEAP_BYTES = 1L << 30;
+
     /** Returns the effects that the core uses. The engine lets the application approve the links that they dial. */
     Env env();
 
@@ -82,9 +85,9 @@ public interface EngineHost extends StatementHost {
         return env().offload();
     }
 
-    /** Returns the size of heap that the host plans with. The default is for a worker, which cannot ask for its limit. */
+    /** Returns the size of heap that the host plans with. */
     default long heapBytes() {
-        return 1L << 30;
+        return ASSUMED_HEAP_BYTES;
     }
 
     /** Passes a failure that the application has not handled to the platform's handler. The engine has logged it. */

@@ -51,7 +51,7 @@ public final class WasmHost implements EngineHost {
     /** The usual remedies of these causes name options of the command line. */
     private static final Map<Cause, String> REMEDIES = Map.of(
             Cause.NO_TRANSPORT,
-            "Configure { mode: 'server', url }, since browsers and Node sync through a server only.",
+            "Configure { mode: 'server', url }, or in Node install @ibid/native to sync without a server.",
             Cause.NO_CREDENTIAL,
             "Call auth.login in the expiration handler.",
             Cause.LOGIN_REJECTED,

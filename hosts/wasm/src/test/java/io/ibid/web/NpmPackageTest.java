@@ -61,7 +61,8 @@ class NpmPackageTest {
 
     static List<Path> files() throws IOException {
         try (Stream<Path> all = Files.walk(SOURCES.resolve("test"), IS_LONG ? 2 : 1)) {
-            return all.filter(file -> file.toString().endsWith(".test.mjs"))
+            return all.filter(file -> file.toString().endsWith(".test.mjs")
+                            && !file.getParent().endsWith("native"))
                     .map(SOURCES::relativize)
                     .sorted()
                     .toList();

@@ -2,8 +2,10 @@ package io.ibid.scenarios;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.schema.CoreSchema;
@@ -15,7 +17,7 @@ record Scenario(String name, List<Map<String, Object>> steps) {
         LoadSettings settings =
                 LoadSettings.builder().setSchema(new CoreSchema()).build();
         try (InputStream file = Scenario.class.getResourceAsStream("/scenarios.yaml")) {
-            Object all = resolve(Notation.untag(new Load(settings).loadFromInputStream(file)), sdk.name());
+            Object all = resolve(Notation.untag(new Load(settings).loadFromInputStream(file)), sdk.labels());
             return Notation.objects(all).stream()
                     .map(each -> new Scenario((String) each.get("name"), Notation.objects(each.get("steps"))))
                     .toList();
@@ -23,7 +25,7 @@ record Scenario(String name, List<Map<String, Object>> steps) {
     }
 
     /** Drops the scenarios and steps that do not apply to the SDK, and makes all integers long. */
-    private static Object resolve(Object node, String sdk) {
+    private static Object resolve(Object node, Set<String> sdk) {
         return switch (node) {
             case Integer integer -> integer.longValue();
             case List<?> list ->
@@ -35,10 +37,11 @@ record Scenario(String name, List<Map<String, Object>> steps) {
         };
     }
 
-    private static boolean appliesTo(Object element, String sdk) {
+    private static boolean appliesTo(Object element, Set<String> sdk) {
         return switch (element) {
-            case Map<?, ?> map when map.get("except") instanceof Map<?, ?> reasons -> !reasons.containsKey(sdk);
-            case Map<?, ?> map when map.get("only") instanceof List<?> names -> names.contains(sdk);
+            case Map<?, ?> map
+            when map.get("except") instanceof Map<?, ?> reasons -> Collections.disjoint(reasons.keySet(), sdk);
+            case Map<?, ?> map when map.get("only") instanceof List<?> names -> !Collections.disjoint(names, sdk);
             case null, default -> true;
         };
     }

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 
 /** An SDK, and the way to build its driver. */
 public abstract class Sdk {
@@ -25,6 +26,11 @@ public abstract class Sdk {
 
     public final String name() {
         return name;
+    }
+
+    /** Returns the names under which the file of scenarios makes exceptions for this SDK. */
+    public Set<String> labels() {
+        return Set.of(name);
     }
 
     /** Returns the SDK's folder. */

@@ -9,6 +9,7 @@ import io.ibid.core.memory.MemoryAccounts;
 import io.ibid.core.memory.MemoryBudget;
 import io.ibid.core.salvage.StoreSalvage;
 import io.ibid.core.storage.Storage;
+import io.ibid.core.storage.file.DamagedFileException;
 import io.ibid.core.storage.sorted.SortedStorage;
 import io.ibid.core.storage.sorted.StoreOptions;
 import io.ibid.core.store.Store;
@@ -158,6 +159,27 @@ public final class DatabaseFolder implements AutoCloseable {
     /** Returns the bytes that the pages take of the disk or the quota, including the reserve. */
     public long usedBytes() {
         return Pages.offset(volume.pages.count());
+    }
+
+    /**
+     * Closes the folder, and writes its database in the layout of the JVM. No database may have been opened on it.
+     *
+     * @throws IbidException {@code store/backend} if the files cannot be read or written
+     */
+    public void export(FolderExport.Target target) {
+        try {
+            FolderExport export = new FolderExport(volume, keys, identity, target);
+            try {
+                export.prepare(durable);
+            } catch (DamagedFileException damage) {
+                salvage();
+                export.prepare(durable);
+            }
+            close();
+            export.write(logins().read());
+        } catch (IOException e) {
+            throw Failures.of("export the database", volume.path, e);
+        }
     }
 
     /** Closes the folder. The database must be closed already. Idempotent. */

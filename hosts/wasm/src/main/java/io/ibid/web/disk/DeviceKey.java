@@ -2,6 +2,7 @@ package io.ibid.web.disk;
 
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.env.Signatures;
+import io.ibid.core.platform.Hex;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
 import java.util.Arrays;
@@ -11,6 +12,11 @@ import java.util.Arrays;
  * opening.
  */
 public final class DeviceKey implements Signatures {
+    /** The DER that precedes the 32 bytes of a P-256 private key, and the 65 bytes of its point. */
+    private static final String PKCS8_HEADER = "3041020100301306072a8648ce3d020106082a8648ce3d030107042730250201010420";
+
+    private static final String X509_HEADER = "3059301306072a8648ce3d020106082a8648ce3d030107034200";
+
     private final HostCrypto crypto;
     private final byte[] privateKey;
     private final byte[] point;
@@ -29,6 +35,16 @@ public final class DeviceKey implements Signatures {
                 .blob(privateKey)
                 .blob(crypto.publicPoint(privateKey))
                 .toByteArray();
+    }
+
+    /** Returns the private key as PKCS#8. */
+    byte[] privateDer() {
+        return new ByteWriter().bytes(Hex.parse(PKCS8_HEADER)).bytes(privateKey).toByteArray();
+    }
+
+    /** Returns the public key as X.509. */
+    byte[] publicDer() {
+        return new ByteWriter().bytes(Hex.parse(X509_HEADER)).bytes(point).toByteArray();
     }
 
     byte[] compressedPoint() {

@@ -24,12 +24,15 @@ final class FolderKeys {
 
     final DataCipher cipher;
     final DeviceKey deviceKey;
+
+    /** The data key under the application's key; empty if the database is not encrypted. */
+    final byte[] wrappedKey;
+
     private final Volume volume;
     private final Copies idCopies;
     private final Copies dataKeyCopies;
     private final Copies deviceKeyCopies;
     private final byte[] id;
-    private final byte[] wrappedKey;
     private final byte[] sealedDeviceKey;
 
     /** @throws IbidException {@code encryption/…}, or {@code store/backend} if the volume holds another database */

@@ -23,6 +23,7 @@ import org.slf4j.Logger;
  */
 final class VolumeStore implements StoreFiles {
     private static final Logger LOG = Logs.of(VolumeStore.class);
+    static final String PREFIX = "store/";
 
     final SalvagingStorage salvaging;
     private final VolumeFolder folder;
@@ -36,7 +37,7 @@ final class VolumeStore implements StoreFiles {
             Volume volume, StoreCipher cipher, Supplier<StoreOptions> options, StoreSalvage.Surroundings surroundings) {
         this.cipher = cipher;
         this.options = options;
-        folder = new VolumeFolder(volume, "store/");
+        folder = new VolumeFolder(volume, PREFIX);
         try {
             keepOrphans(volume);
             salvaging = SalvagingStorage.open(this, surroundings, volume.damage());

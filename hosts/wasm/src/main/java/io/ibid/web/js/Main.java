@@ -1,12 +1,15 @@
 package io.ibid.web.js;
 
 import io.ibid.core.env.Logs;
+import io.ibid.core.memory.MemoryBudget;
 import io.ibid.core.value.Cbor;
+import io.ibid.runtime.EngineHost;
 import io.ibid.runtime.calls.Calls;
 import io.ibid.runtime.calls.OpenOptions;
 import io.ibid.web.WasmHost;
 import io.ibid.web.calls.ClientCommands;
 import io.ibid.web.device.EngineLog;
+import io.ibid.web.disk.DatabaseFolder;
 import io.ibid.web.disk.VolumeDeletion;
 import io.ibid.web.engine.Loop;
 import java.util.function.Consumer;
@@ -58,6 +61,30 @@ public final class Main {
             return null;
         } catch (RuntimeException | Error e) {
             return JsBytes.toJs(Cbor.encode(Calls.describe(e)));
+        }
+    }
+
+    /** Writes a closed database in the layout of the native library. The result is as for {@link #open}. */
+    @JSExport
+    public static @Nullable Uint8Array exportFolder(Host host, JsExportTarget.Host target, Uint8Array optionsCbor) {
+        Loop loop = LoopBinding.start(host.getLoop());
+        try {
+            Logs.install(new EngineLog());
+            OpenOptions options = OpenOptions.decode(JsBytes.toJava(optionsCbor));
+            try (DatabaseFolder folder = new DatabaseFolder(
+                    new JsFiles(host.getFiles()),
+                    new JsCrypto(host.getCrypto()),
+                    options.databaseId(),
+                    options.encryptionKey(),
+                    loop,
+                    new MemoryBudget(EngineHost.ASSUMED_HEAP_BYTES))) {
+                folder.export(new JsExportTarget(target));
+            }
+            return null;
+        } catch (RuntimeException | Error e) {
+            return JsBytes.toJs(Cbor.encode(Calls.describe(e)));
+        } finally {
+            loop.close();
         }
     }
 

@@ -7,11 +7,17 @@ import io.ibid.testkit.Programs;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
-/** The npm package, in Node. */
+/** The npm package, in Node on the Wasm. */
 public final class JavaScriptSdk extends Sdk {
     public JavaScriptSdk() {
         super("js");
+    }
+
+    @Override
+    public Set<String> labels() {
+        return Set.of("js", "wasm");
     }
 
     @Override

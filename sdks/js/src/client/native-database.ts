@@ -1,0 +1,170 @@
+/**
+ * The instances of one thread share a database of the native library, by the rules for tabs. That includes the instances of another copy of the
+ * package, which a hot reload or a test runner has loaded. All copies that use one library have the same version.
+ */
+
+import { encode } from '../cbor.ts';
+import { engineError } from '../errors.ts';
+import type { Answer, Command, Start, ToPage } from '../protocol.ts';
+import { admission, joinOf } from '../worker/terms.ts';
+import type { NativeLibrary } from './native-library.ts';
+import type { NativeStream } from './native-stream.ts';
+import { processGlobal } from './process-global.ts';
+import { identityOf } from './shared-thread.ts';
+
+/** An instance with its queue. */
+export interface Member {
+  readonly start: Start;
+  readonly stream: NativeStream;
+  readonly receive: (message: ToPage) => void;
+  /** Makes the folder ready for the native library. */
+  readonly prepareFolder: () => Promise<void>;
+}
+
+type Phase =
+  | { name: 'new' }
+  /** A database that is `yielding` admits nobody, and ends when its members have left for a newer release of the app. */
+  | { name: 'open' | 'yielding'; handle: number; opener: Start; identity: string | undefined }
+  | { name: 'ended' };
+
+/** After `retry`, the instance waits until this database has ended, and then looks for another. */
+type Outcome = 'admitted' | 'dismissed' | 'retry';
+
+const LOGGED_OUT = { code: 'authentication/failed-to-authenticate', message: 'another instance has logged out' };
+
+function answer(member: Member, id: number, kind: Answer['kind'], value: unknown): void {
+  member.receive({ type: 'answers', answers: [{ id, kind, body: encode(value) }] });
+}
+
+export class NativeDatabase {
+  readonly #directory: string;
+  readonly #registry: Set<NativeDatabase>;
+  readonly #members = new Set<Member>();
+  /** The members that have started sync, with the ids of those calls. */
+  readonly #syncing = new Map<Member, number>();
+  readonly #ended = Promise.withResolvers<void>();
+  #phase: Phase = { name: 'new' };
+  /** Members enter and leave one at a time, so that the last queue never closes while another is about to attach. */
+  #turn: Promise<unknown> = Promise.resolve();
+
+  static of(library: NativeLibrary, directory: string): NativeDatabase {
+    const global = processGlobal() as unknown as Record<symbol, Set<NativeDatabase>>;
+    const key = Symbol.for(`@ibid/sdk/databases of ${library.path}`);
+    global[key] ??= new Set();
+    return [...global[key]].find((each) => each.holds(directory)) ?? new NativeDatabase(directory, global[key]);
+  }
+
+  private constructor(directory: string, registry: Set<NativeDatabase>) {
+    this.#directory = directory;
+    this.#registry = registry.add(this);
+  }
+
+  get ended(): Promise<void> {
+    return this.#ended.promise;
+  }
+
+  holds(directory: string): boolean {
+    const identity = 'identity' in this.#phase ? this.#phase.identity : identityOf(this.#directory);
+    return identity ? identity === identityOf(directory) : directory === this.#directory;
+  }
+
+  /** Gives the member's queue this database, which it opens if necessary. Fails if the member cannot have it. */
+  enter(member: Member): Promise<Outcome> {
+    return this.#inTurn(async () => {
+      const phase = this.#phase;
+      if (phase.name === 'new') {
+        await this.#open(member);
+        return 'admitted';
+      }
+      if (phase.name !== 'open') {
+        return 'retry';
+      }
+      const verdict = admission(await joinOf(phase.opener), await joinOf(member.start));
+      switch (verdict.type) {
+        case 'admit':
+          await member.stream.request('database.attach', { database: phase.handle });
+          this.#members.add(member);
+          return 'admitted';
+        case 'reject':
+          throw engineError(verdict.failure.code, verdict.failure.message);
+        case 'dismiss':
+          return 'dismissed';
+        case 'yield':
+          this.#phase = { ...phase, name: 'yielding' };
+          for (const older of this.#members) {
+            older.receive({ type: 'takeover', isServed: true });
+          }
+          return 'retry';
+      }
+    });
+  }
+
+  /**
+   * The library has one switch for sync, and each instance has its own. So sync stops only with the last instance that has started it, and a logout
+   * tells the others that it has stopped.
+   */
+  send(member: Member, commands: Command[]): void {
+    member.stream.send(commands.filter((command) => command.type !== 'call' || this.#passes(member, command)));
+  }
+
+  #passes(member: Member, { id, method }: { id: number; method: string }): boolean {
+    if (method === 'sync.start') {
+      this.#syncing.set(member, id);
+    } else if (method === 'sync.stop') {
+      this.#syncing.delete(member);
+      if (this.#syncing.size > 0) {
+        answer(member, id, 'reply', null);
+        return false;
+      }
+    } else if (method === 'auth.logout') {
+      this.#syncing.delete(member);
+      for (const [other, start] of [...this.#syncing]) {
+        this.#syncing.delete(other);
+        answer(other, start, 'error', LOGGED_OUT);
+      }
+    }
+    return true;
+  }
+
+  /** Closes the member's queue. After the last member, it resolves once the folder is unlocked. */
+  leave(member: Member): Promise<void> {
+    return this.#inTurn(async () => {
+      const wasLast = this.#members.delete(member) && this.#members.size === 0;
+      const wasLastToSync = this.#syncing.delete(member) && this.#syncing.size === 0;
+      try {
+        if (wasLast || wasLastToSync) {
+          await member.stream.request(wasLast ? 'database.close' : 'sync.stop');
+        }
+      } finally {
+        await member.stream.close();
+        if (wasLast) {
+          this.#end();
+        }
+      }
+    });
+  }
+
+  async #open(member: Member): Promise<void> {
+    try {
+      await member.prepareFolder();
+      const { database } = await member.stream.request<{ database: number }>('database.open', member.start.options);
+      this.#phase = { name: 'open', handle: database, opener: member.start, identity: identityOf(this.#directory) };
+      this.#members.add(member);
+    } catch (thrown) {
+      this.#end();
+      throw thrown;
+    }
+  }
+
+  #end(): void {
+    this.#phase = { name: 'ended' };
+    this.#registry.delete(this);
+    this.#ended.resolve();
+  }
+
+  #inTurn<T>(step: () => Promise<T>): Promise<T> {
+    const outcome = this.#turn.then(step);
+    this.#turn = Promise.allSettled([outcome]);
+    return outcome;
+  }
+}
