@@ -83,7 +83,8 @@ export class Ditto {
   readonly storage: DittoStorage;
   readonly presence: Presence;
   readonly smallPeerInfo: SmallPeerInfo;
-  readonly #stopEngineLog: () => void;
+  /** The native library has one log for the process, which no instance forwards. */
+  readonly #stopEngineLog: (() => void) | undefined;
   readonly #connection: Client;
   readonly #waits: Waits;
   readonly #transports: Transports;
@@ -111,7 +112,7 @@ export class Ditto {
     this.auth = new Authenticator(this, connection, this.#waits, logouts);
     this.#transports = new Transports(connection);
     this.storage = new DittoStorage(connection);
-    this.#stopEngineLog = forwardEngineLog(connection);
+    this.#stopEngineLog = connection.host === 'wasm' ? forwardEngineLog(connection) : undefined;
     this.smallPeerInfo = new SmallPeerInfo(this, connection);
     this.presence = new Presence(this, connection);
     connection.revoked.then(() => this.close()).catch(logFailure('Closing a database that was deleted or taken over'));
@@ -214,7 +215,7 @@ export class Ditto {
   async #close(): Promise<void> {
     this.sync.close();
     await this.store.close();
-    this.#stopEngineLog();
+    this.#stopEngineLog?.();
     this.#waits.close();
     await this.#connection.close();
   }

@@ -19,7 +19,7 @@ export class Logouts {
         onStopped(stoppedSinceMs);
       }
     };
-    if (hasServer && connection.host === 'wasm') {
+    if (hasServer) {
       connection.watch('page.logouts', {}, onEvent, logFailure("Observing the other tabs' logouts"));
     }
   }

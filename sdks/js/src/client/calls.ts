@@ -95,7 +95,10 @@ export class PendingCalls {
   cancel(id: number): void {
     const call = this.#calls.get(id);
     if (call) {
-      this.#session?.send({ type: 'cancel', id });
+      // A setter must still run, and the native library drops a cancelled call that has not started.
+      if (call.kind !== 'setter') {
+        this.#session?.send({ type: 'cancel', id });
+      }
       this.#remove(id, call);
     }
   }

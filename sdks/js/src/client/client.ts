@@ -114,7 +114,7 @@ export class Client implements Connection {
 
   end(method: string, args: object = {}): void {
     if (!this.#isClosed && this.#phase.name !== 'ended') {
-      this.watch(method, args, () => {}, logFailure(`The call ${method}`));
+      const setter = this.set(method, args, () => setter.cancel(), logFailure(`The call ${method}`));
     }
   }
 

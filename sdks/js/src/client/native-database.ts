@@ -3,20 +3,16 @@
  * package, which a hot reload or a test runner has loaded. All copies that use one library have the same version.
  */
 
-import { encode } from '../cbor.ts';
 import { engineError } from '../errors.ts';
-import type { Answer, Command, Start, ToPage } from '../protocol.ts';
+import type { Command, Start } from '../protocol.ts';
 import { admission, joinOf } from '../worker/terms.ts';
 import type { NativeLibrary } from './native-library.ts';
-import type { NativeStream } from './native-stream.ts';
+import { type Caller, NativeSync } from './native-sync.ts';
 import { processGlobal } from './process-global.ts';
 import { identityOf } from './shared-thread.ts';
 
-/** An instance with its queue. */
-export interface Member {
+export interface Member extends Caller {
   readonly start: Start;
-  readonly stream: NativeStream;
-  readonly receive: (message: ToPage) => void;
   /** Makes the folder ready for the native library. */
   readonly prepareFolder: () => Promise<void>;
 }
@@ -30,18 +26,11 @@ type Phase =
 /** After `retry`, the instance waits until this database has ended, and then looks for another. */
 type Outcome = 'admitted' | 'dismissed' | 'retry';
 
-const LOGGED_OUT = { code: 'authentication/failed-to-authenticate', message: 'another instance has logged out' };
-
-function answer(member: Member, id: number, kind: Answer['kind'], value: unknown): void {
-  member.receive({ type: 'answers', answers: [{ id, kind, body: encode(value) }] });
-}
-
 export class NativeDatabase {
   readonly #directory: string;
   readonly #registry: Set<NativeDatabase>;
   readonly #members = new Set<Member>();
-  /** The members that have started sync, with the ids of those calls. */
-  readonly #syncing = new Map<Member, number>();
+  readonly #sync = new NativeSync();
   readonly #ended = Promise.withResolvers<void>();
   #phase: Phase = { name: 'new' };
   /** Members enter and leave one at a time, so that the last queue never closes while another is about to attach. */
@@ -99,41 +88,20 @@ export class NativeDatabase {
     });
   }
 
-  /**
-   * The library has one switch for sync, and each instance has its own. So sync stops only with the last instance that has started it, and a logout
-   * tells the others that it has stopped.
-   */
   send(member: Member, commands: Command[]): void {
-    member.stream.send(commands.filter((command) => command.type !== 'call' || this.#passes(member, command)));
-  }
-
-  #passes(member: Member, { id, method }: { id: number; method: string }): boolean {
-    if (method === 'sync.start') {
-      this.#syncing.set(member, id);
-    } else if (method === 'sync.stop') {
-      this.#syncing.delete(member);
-      if (this.#syncing.size > 0) {
-        answer(member, id, 'reply', null);
-        return false;
-      }
-    } else if (method === 'auth.logout') {
-      this.#syncing.delete(member);
-      for (const [other, start] of [...this.#syncing]) {
-        this.#syncing.delete(other);
-        answer(other, start, 'error', LOGGED_OUT);
-      }
-    }
-    return true;
+    member.stream.send(commands, (command) => this.#sync.intercept(member, command));
   }
 
   /** Closes the member's queue. After the last member, it resolves once the folder is unlocked. */
   leave(member: Member): Promise<void> {
     return this.#inTurn(async () => {
-      const wasLast = this.#members.delete(member) && this.#members.size === 0;
-      const wasLastToSync = this.#syncing.delete(member) && this.#syncing.size === 0;
+      const wasMember = this.#members.delete(member);
+      const wasLast = wasMember && this.#members.size === 0;
       try {
-        if (wasLast || wasLastToSync) {
-          await member.stream.request(wasLast ? 'database.close' : 'sync.stop');
+        if (wasMember) {
+          // Closing drops the setters that have not started. A getter waits for them.
+          await member.stream.request('sync.isActive');
+          await (wasLast ? member.stream.request('database.close') : this.#sync.leave(member));
         }
       } finally {
         await member.stream.close();

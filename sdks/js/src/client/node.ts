@@ -17,7 +17,6 @@ const startThread: Platform['startWorker'] = (start, receive) =>
 /** Node's modules are looked up and not imported, so that one bundle serves browsers too. */
 export const node: Platform = {
   name: 'node',
-  host: 'wasm',
 
   get host() {
     return nativeInstallation().name === 'absent' ? 'wasm' : 'native';
