@@ -7,6 +7,7 @@ import io.ibid.peer.app.HostedSync;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.sdk.Stages;
 import io.ibid.peer.sdk.Watches;
+import io.ibid.peer.sdk.Work;
 import io.ibid.peer.transport.login.BlockingLogins;
 import io.ibid.peer.transport.login.ExpirationThread;
 import io.ibid.runtime.link.ServerAddress;
@@ -174,7 +175,7 @@ public final class DittoAuthenticator {
     public CompletionStage<LoginResult> login(String token, DittoAuthenticationProvider provider) {
         Objects.requireNonNull(token, "token");
         Objects.requireNonNull(provider, "provider");
-        return stages.submitBeside(() -> attempt(token, provider), result -> result);
+        return stages.submit(Work.on(stages::callback, () -> attempt(token, provider)), result -> result);
     }
 
     /** Logs in like {@link #login(String, DittoAuthenticationProvider)}, at the provider of this name. */

@@ -66,7 +66,7 @@ public final class DittoSync {
         boolean lacksHandler = auth != null && !hasHandler;
         try {
             if (!lacksHandler && !database.isPartOfTransaction()) { // a start that must fail does not wait
-                stages.awaitSubmitted();
+                stages.statements().awaitEarlier();
             }
             if (!hosted.tryStart(hasHandler)) {
                 throw Closed.error(database.databaseId());

@@ -6,13 +6,17 @@ import io.ibid.core.query.plan.StatementKind;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Path;
+import io.ibid.core.value.Value;
 import io.ibid.peer.platform.MainThread;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.sdk.PlainValues;
 import io.ibid.peer.sdk.Stages;
+import io.ibid.peer.sdk.StatementQueue;
+import io.ibid.peer.sdk.Work;
 import io.ibid.runtime.statement.Caller;
 import io.ibid.runtime.statement.ExecuteOptions;
 import io.ibid.runtime.statement.Execution;
+import io.ibid.runtime.statement.StatementOrder.Access;
 import io.ibid.runtime.statement.StatementWarnings;
 import io.ibid.serialization.DittoCborSerializable;
 import java.util.List;
@@ -31,21 +35,24 @@ import org.jspecify.annotations.Nullable;
 final class StoreStatements {
     private final OpenDatabase database;
     private final Stages stages;
+    private final StatementQueue queue;
     private final StatementWarnings warnings;
 
     StoreStatements(OpenDatabase database, Stages stages, StatementWarnings warnings) {
         this.database = database;
         this.stages = stages;
+        this.queue = stages.statements();
         this.warnings = warnings;
     }
 
     <R> CompletableFuture<R> submit(
             String query, @Nullable Map<String, ?> arguments, Stages.Continuation<DittoQueryResult, R> then) {
         Objects.requireNonNull(query, "query");
+        Callable<DittoQueryResult> statement = () -> run(query, arguments);
         if (database.isPartOfTransaction()) {
             // The transaction may block the statement queue, so this statement bypasses it. A statement that would wait
             // for the transaction's end is rejected.
-            return stages.submitBeside(() -> database.asPartOfTransaction(() -> run(query, arguments)), then);
+            return stages.submit(Work.on(stages::callback, () -> database.asPartOfTransaction(statement)), then);
         }
         StatementKind kind;
         try {
@@ -55,22 +62,28 @@ final class StoreStatements {
                     .kind();
         } catch (IbidException invalid) {
             // The run fails in the same way, and is recorded in the history of requests.
-            return stages.submit(() -> run(query, arguments), then);
+            return stages.submit(queue.inTurn(Access.READ, Work.blocking(statement)), then);
         }
         return switch (kind.needs()) {
             // Parameters must take effect before the call returns, so that they apply to every later call.
-            case SETTINGS -> stages.submitHere(() -> run(query, arguments), then);
+            case SETTINGS -> stages.submit(Work.blocking(statement), then);
             // A function may run for seconds. It starts in order, but later statements do not wait for its end.
             case PROCEDURES ->
-                stages.submitAside(begun -> {
-                    begun.run();
-                    return then.apply(run(query, arguments));
-                });
+                stages.submit(
+                        queue.inTurnUntil(
+                                Access.READ,
+                                endTurn -> Work.on(stages::callback, () -> {
+                                    endTurn.run();
+                                    return statement.call();
+                                })),
+                        then);
             case SOURCE -> submitSelect(query, arguments, then);
             case TARGET ->
-                stages.<Execution, R>submitAhead(
-                        ended -> begin(query, arguments, ended), execution -> then.apply(closed(query, execution)));
-            case SCHEMA, ADVISED_SCHEMA -> stages.submit(() -> run(query, arguments), then);
+                stages.<Execution, R>submit(
+                        queue.inTurn(Access.WRITE, ended -> begin(query, arguments, ended)),
+                        execution -> then.apply(closed(query, execution)));
+            case SCHEMA, ADVISED_SCHEMA ->
+                stages.submit(queue.inTurn(Access.EXCLUSIVE, Work.blocking(statement)), then);
         };
     }
 
@@ -80,7 +93,8 @@ final class StoreStatements {
         AtomicReference<BooleanSupplier> isCancelled = new AtomicReference<>(() -> false);
         ExecuteOptions options = new ExecuteOptions(
                 null, 0, () -> Objects.requireNonNull(isCancelled.get()).getAsBoolean(), Caller.SDK);
-        CompletableFuture<R> stage = stages.submit(() -> runHere(query, arguments, options), then);
+        CompletableFuture<R> stage =
+                stages.submit(queue.inTurn(Access.READ, Work.blocking(() -> runHere(query, arguments, options))), then);
         isCancelled.set(stage::isCancelled);
         return stage;
     }
@@ -101,16 +115,16 @@ final class StoreStatements {
     CompletionStage<List<DittoCborSerializable>> siblings(String collection, Object documentId, String[] path) {
         Objects.requireNonNull(collection, "collection");
         Objects.requireNonNull(documentId, "documentId");
+        Work<List<Value>> read = Work.blocking(() -> {
+            try {
+                DocumentKey document = new DocumentKey(collection, DocumentId.of(PlainValues.valueOf(documentId)));
+                return database.siblings(document, Path.of(path));
+            } catch (IbidException e) {
+                throw DittoException.of(e);
+            }
+        });
         return stages.submit(
-                () -> {
-                    try {
-                        DocumentKey document =
-                                new DocumentKey(collection, DocumentId.of(PlainValues.valueOf(documentId)));
-                        return database.siblings(document, Path.of(path));
-                    } catch (IbidException e) {
-                        throw DittoException.of(e);
-                    }
-                },
+                queue.inTurn(Access.READ, read),
                 values -> values.stream().map(Values::wrapped).toList());
     }
 

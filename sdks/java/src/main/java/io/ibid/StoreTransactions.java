@@ -4,6 +4,8 @@ import io.ibid.core.error.IbidException;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.statement.Committed;
 import io.ibid.peer.sdk.Stages;
+import io.ibid.peer.sdk.Work;
+import io.ibid.runtime.statement.StatementOrder.Access;
 import io.ibid.runtime.statement.StatementWarnings;
 import io.ibid.runtime.statement.TransactionOptions;
 import io.ibid.runtime.statement.TransactionScope;
@@ -35,11 +37,18 @@ final class StoreTransactions {
         if (database.isPartOfTransaction()) {
             // In the statement queue, it would wait behind the enclosing transaction. A nested read-write transaction
             // is rejected.
-            return stages.submitBeside(
-                    () -> database.asPartOfTransaction(() -> run(hint, readOnly, function, () -> {})),
+            return stages.submit(
+                    Work.on(
+                            stages::callback,
+                            () -> database.asPartOfTransaction(() -> run(hint, readOnly, function, () -> {}))),
                     result -> result);
         }
-        return stages.submitAside(begun -> run(hint, readOnly, function, begun));
+        // Later statements wait only until the transaction has its snapshot or the write lock.
+        Work<DittoTransaction.Result<T>> transaction = stages.statements()
+                .inTurnUntil(
+                        Access.EXCLUSIVE,
+                        endTurn -> Work.on(stages::callback, () -> run(hint, readOnly, function, endTurn)));
+        return stages.submit(transaction, result -> result);
     }
 
     private <T> DittoTransaction.Result<T> run(
@@ -50,19 +59,19 @@ final class StoreTransactions {
                 new DittoTransaction(new DittoTransactionInfo("t" + IDS.incrementAndGet(), hint, readOnly), running);
         holders.add(Thread.currentThread());
         try {
-            // The engine needs only the decision to commit or roll back, so the function's result is kept separately.
-            Object[] result = new Object[1];
             Committed<Object> committed = database.transaction(new TransactionOptions(readOnly, hint), scope -> {
                 begun.run();
                 DittoTransaction.Result<T> ended = running.serve(scope, transaction, function);
-                result[0] = ended;
                 return ended instanceof DittoTransaction.Result.Rollback ? TransactionScope.ROLLBACK : ended;
             });
-            @SuppressWarnings("unchecked") // what the function returned
-            DittoTransaction.Result<T> ended = (DittoTransaction.Result<T>) result[0];
-            if (!readOnly && ended instanceof DittoTransaction.Result.Commit) {
+            if (committed.value() == TransactionScope.ROLLBACK) {
+                return DittoTransaction.Result.rollback();
+            }
+            if (!readOnly) {
                 running.committed(committed.commitId());
             }
+            @SuppressWarnings("unchecked") // what the function returned
+            DittoTransaction.Result<T> ended = (DittoTransaction.Result<T>) Objects.requireNonNull(committed.value());
             return ended;
         } catch (IbidException e) {
             throw DittoException.of(e);

@@ -29,8 +29,10 @@ import io.ibid.peer.platform.Uninterruptibly;
 import io.ibid.peer.runtime.thread.DatabaseThreads;
 import io.ibid.peer.runtime.thread.ObserverThreads;
 import io.ibid.peer.sdk.Stages;
+import io.ibid.peer.sdk.Work;
 import io.ibid.runtime.device.DeviceName;
 import io.ibid.runtime.encryption.DataCipher;
+import io.ibid.runtime.statement.StatementOrder.Access;
 import io.ibid.runtime.statement.StatementWarnings;
 import io.ibid.runtime.threshold.SdkThreshold;
 import io.ibid.testkit.LogLines;
@@ -180,9 +182,10 @@ class SdkThresholdTest {
                         production.with(SdkThreshold.PIPELINED_WRITES, 1).install();
                 Stages stages = new Stages("test", IllegalStateException::new)) {
             BlockingQueue<Runnable> begun = new LinkedBlockingQueue<>();
-            Stages.Ahead<Integer> write = ended -> begun.add(() -> ended.accept(1, null));
+            Work<Integer> write =
+                    stages.statements().inTurn(Access.WRITE, ended -> begun.add(() -> ended.accept(1, null)));
             List<CompletableFuture<Integer>> writes =
-                    List.of(stages.submitAhead(write, n -> n), stages.submitAhead(write, n -> n));
+                    List.of(stages.submit(write, n -> n), stages.submit(write, n -> n));
             Wait.until(() -> coverage.wasCrossed(SdkThreshold.PIPELINED_WRITES));
             assertThat(begun).hasSize(1);
             begun.take().run();
@@ -211,8 +214,8 @@ class SdkThresholdTest {
                             production.with(SLOW_CONTINUATION_NS, slowNs).install();
                     Stages stages = new Stages("test", IllegalStateException::new)) {
                 CompletableFuture<Integer> released = new CompletableFuture<>();
-                CompletableFuture<Integer> first = stages.submitHere(() -> 1, result -> released.join());
-                CompletableFuture<Boolean> overtook = stages.submitHere(() -> 2, result -> !first.isDone());
+                CompletableFuture<Integer> first = stages.submit(Work.blocking(() -> 1), result -> released.join());
+                CompletableFuture<Boolean> overtook = stages.submit(Work.blocking(() -> 2), result -> !first.isDone());
                 if (slowNs == 0) {
                     overtook.join();
                 }
@@ -227,9 +230,9 @@ class SdkThresholdTest {
                 Stages stages = new Stages("test", IllegalStateException::new)) {
             CompletableFuture<Integer> last = new CompletableFuture<>();
             List<CompletableFuture<Integer>> waiting = IntStream.range(0, 6)
-                    .mapToObj(i -> stages.<Integer, Integer>submit(() -> i, result -> last.join()))
+                    .mapToObj(i -> stages.<Integer, Integer>submit(Work.blocking(() -> i), result -> last.join()))
                     .toList();
-            assertThat(stages.submit(() -> 7, last::complete)).succeedsWithin(Wait.LIMIT);
+            assertThat(stages.submit(Work.blocking(() -> 7), last::complete)).succeedsWithin(Wait.LIMIT);
             assertThat(waiting).map(CompletableFuture::join).containsOnly(7);
         }
     }

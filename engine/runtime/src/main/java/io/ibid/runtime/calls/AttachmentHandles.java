@@ -3,7 +3,7 @@ package io.ibid.runtime.calls;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.runtime.attachment.PinnedBlob;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +16,7 @@ public final class AttachmentHandles {
     /** One handle is allowed per this many bytes of heap, so all handles take about an eighth of the heap. */
     private static final int HEAP_BYTES_PER_HANDLE = 4_096;
 
-    private final Map<WatchKey, Handle> handles = new HashMap<>();
+    private final Map<WatchKey, Handle> handles = new LinkedHashMap<>();
     private final long handlesMax;
 
     AttachmentHandles(long heapBytes) {

@@ -15,6 +15,7 @@ import io.ibid.runtime.statement.Caller;
 import io.ibid.runtime.statement.ExecuteOptions;
 import io.ibid.runtime.statement.Execution;
 import io.ibid.runtime.statement.IndexChanges;
+import io.ibid.runtime.statement.StatementOrder.Access;
 import io.ibid.runtime.statement.StatementRun;
 import io.ibid.runtime.statement.StatementWarnings;
 import io.ibid.runtime.statement.Thrown;
@@ -101,14 +102,14 @@ final class StoreCalls {
                 BooleanSupplier isRejected = transactions.guardNesting(call);
                 order.submit(
                         call,
-                        CallOrder.Access.WRITE,
+                        Access.WRITE,
                         finished -> new Mutation(call, run, begin, isRejected, isCancelled, finished).submit());
             }
             case SCHEMA, ADVISED_SCHEMA -> {
                 if (isNested) {
                     fail(call, run, TransactionScope.nestedWrite());
                 } else {
-                    order.submit(call, CallOrder.Access.EXCLUSIVE, finished -> changeIndexes(call, run, finished));
+                    order.submit(call, Access.EXCLUSIVE, finished -> changeIndexes(call, run, finished));
                 }
             }
             // A parameter is in force at once, so that no later call escapes it, such as the start of sync.

@@ -18,6 +18,7 @@ import io.ibid.core.value.Value;
 import io.ibid.runtime.Engine;
 import io.ibid.runtime.statement.ExecuteOptions;
 import io.ibid.runtime.statement.Lease;
+import io.ibid.runtime.statement.StatementOrder.Access;
 import io.ibid.runtime.statement.StatementRunner;
 import io.ibid.runtime.statement.StatementWarnings;
 import io.ibid.runtime.statement.TransactionOptions;
@@ -107,7 +108,7 @@ final class TransactionCalls {
             throw TransactionScope.nestedWrite();
         }
         LockRequest request = new LockRequest(call, key, options.who(), guardNesting(call));
-        order.submit(call, CallOrder.Access.WRITE, finished -> {
+        order.submit(call, Access.WRITE, finished -> {
             queued.add(key);
             database.writer().request(request);
             finished.run();

@@ -7,7 +7,9 @@ import io.ibid.core.query.Statement;
 import io.ibid.core.query.data.Source;
 import io.ibid.core.query.execution.Result;
 import io.ibid.core.store.change.Change;
+import io.ibid.core.store.change.Proposal;
 import io.ibid.core.store.decision.Decision;
+import io.ibid.core.store.decision.Head;
 import io.ibid.core.store.decision.Transaction;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
@@ -37,7 +39,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -131,16 +132,12 @@ public final class Statements {
         refuseNesting();
         run.limits(); // the wait for the write lock counts towards the time limit
         calls.enter(closedError);
-        Result[] result = new Result[1];
-        Decision decision = decision(transaction -> {
-            result[0] = run.runIn(transaction);
-            return true;
-        });
-        writer.begin("A statement", decision, outcome -> {
+        Writing<Result> writing = new Writing<>(run::runIn);
+        writer.begin("A statement", writing, outcome -> {
             calls.exit();
             Throwable failure = outcome.failure();
             if (failure == null) {
-                ended.accept(run.finish(result[0], outcome.commitId()), null);
+                ended.accept(run.finish(Objects.requireNonNull(writing.value), outcome.commitId()), null);
             } else {
                 run.fail(failure);
                 ended.accept(null, failure);
@@ -223,20 +220,21 @@ public final class Statements {
     private Execution mutate(StatementRun run, @Nullable WriteDelegate delegate) {
         ExecuteOptions how = run.options();
         StatementLimits limits = run.limits();
-        Result[] result = new Result[1];
         try (ResourceShare.Permit permit = limits.follow(how.share().beginWrite())) {
             limits.awaitPermit();
-            long commitId = write(decision -> writer.write("A statement", decision, delegate), transaction -> {
-                try (permit) { // the permit closes before the fsync, which the client's next write can then share
-                    permit.onWriteLockAcquired();
-                    limits.requireNotCancelled();
-                    result[0] = run.runIn(transaction);
-                    limits.requireNotCancelled();
-                    how.share().onAwaitingDurability();
-                    return true;
-                }
-            });
-            return run.finish(result[0], commitId);
+            Committed<Result> committed =
+                    write(decision -> writer.write("A statement", decision, delegate), transaction -> {
+                        try (permit) { // the permit closes before the fsync, which the client's next write can then
+                                       // share
+                            permit.onWriteLockAcquired();
+                            limits.requireNotCancelled();
+                            Result result = run.runIn(transaction);
+                            limits.requireNotCancelled();
+                            how.share().onAwaitingDurability();
+                            return result;
+                        }
+                    });
+            return run.finish(Objects.requireNonNull(committed.value()), committed.commitId());
         }
     }
 
@@ -258,20 +256,15 @@ public final class Statements {
     }
 
     private <T> Committed<T> writing(TransactionOptions how, Function<TransactionScope, T> callback) {
-        Committed<?>[] committed = new Committed<?>[1];
         Lease lease = new Lease(System::nanoTime);
-        long commitId = write(decision -> writer.write(how.who(), lease, decision), transaction -> {
+        return write(decision -> writer.write(how.who(), lease, decision), transaction -> {
             TransactionScope scope = TransactionScope.writing(runner, transaction, lease);
             lease.start();
             T value = callback.apply(scope);
             // Sealing uses the clock and the spill table, which belong to another writer if the lease has expired.
             lease.finish();
-            committed[0] = new Committed<>(value, 0);
-            return value != TransactionScope.ROLLBACK;
+            return value;
         });
-        @SuppressWarnings("unchecked") // what the callback returned
-        T value = (T) committed[0].value();
-        return new Committed<>(value, commitId);
     }
 
     private <T> Committed<T> reading(TransactionOptions how, Function<TransactionScope, T> callback) {
@@ -288,33 +281,45 @@ public final class Statements {
     }
 
     /**
-     * Runs {@code body} under the write lock, and rolls it back if it returns false. Returns the commit, or the newest
-     * one if nothing changed.
+     * Runs {@code body} under the write lock, and waits until its writes are durable.
      *
-     * @param writing hands the body's decision to the writer, and waits for its outcome
+     * @param writer hands the body's decision to the writer, and waits for its outcome
      */
-    private long write(Function<Decision, LocalWriter.Outcome> writing, Predicate<Transaction> body) {
+    private <T> Committed<T> write(Function<Decision, LocalWriter.Outcome> writer, Function<Transaction, T> body) {
         refuseNesting();
         calls.enter(closedError);
         try {
-            LocalWriter.Outcome outcome = writing.apply(decision(body));
+            Writing<T> writing = new Writing<>(body);
+            LocalWriter.Outcome outcome = writer.apply(writing);
             rethrow(outcome.failure());
-            return outcome.commitId();
+            return new Committed<>(writing.value, outcome.commitId());
         } finally {
             calls.exit();
         }
     }
 
-    private Decision decision(Predicate<Transaction> body) {
-        return head -> {
+    /** Runs a body in a transaction, which it rolls back by returning {@link TransactionScope#ROLLBACK}. */
+    private final class Writing<T> implements Decision {
+        private final Function<Transaction, T> body;
+
+        /** What the body has returned. The thread that receives the write's outcome sees it. */
+        private @Nullable T value;
+
+        Writing(Function<Transaction, T> body) {
+            this.body = body;
+        }
+
+        @Override
+        public Proposal decide(Head head) {
             Transaction transaction = head.transaction(database.settings().writing());
             inTransaction.set(true);
             try {
-                return body.test(transaction) ? transaction.seal() : Change.NOTHING;
+                value = body.apply(transaction);
+                return value == TransactionScope.ROLLBACK ? Change.NOTHING : transaction.seal();
             } finally {
                 inTransaction.remove();
             }
-        };
+        }
     }
 
     /** Returns whether the calling thread works for the callback of a read-write transaction. */

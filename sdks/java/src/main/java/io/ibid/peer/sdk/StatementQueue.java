@@ -1,0 +1,100 @@
+package io.ibid.peer.sdk;
+
+import static io.ibid.runtime.threshold.SdkThreshold.IDLE_THREAD_MS;
+import static io.ibid.runtime.threshold.SdkThreshold.PIPELINED_WRITES;
+
+import io.ibid.peer.platform.Threads;
+import io.ibid.peer.platform.Uninterruptibly;
+import io.ibid.peer.runtime.thread.StatementThread;
+import io.ibid.runtime.statement.StatementOrder;
+import io.ibid.runtime.statement.StatementOrder.Access;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+
+/**
+ * Starts the asynchronous statements of one database in their {@link StatementOrder}, on a single thread. That thread
+ * ends after a few idle seconds, and at close. Thread-safe.
+ */
+public final class StatementQueue {
+    /** Guarded by this. */
+    private final StatementOrder order = new StatementOrder(Runnable::run, idle -> {});
+
+    private final ThreadPoolExecutor thread;
+
+    /** Has a permit for each further statement that may start while earlier writes are becoming durable. */
+    private final Semaphore pipeline = new Semaphore(PIPELINED_WRITES.intValue());
+
+    StatementQueue(String name) {
+        thread = new ThreadPoolExecutor(
+                1,
+                1,
+                IDLE_THREAD_MS.value(),
+                TimeUnit.MILLISECONDS,
+                new LinkedBlockingQueue<>(),
+                StatementThread.factory(name + "-statements-"),
+                // A statement that was submitted while the database closed must still fail its stage.
+                (task, closed) -> Threads.daemon(name + "-statement-late", task).start());
+        thread.allowCoreThreadTimeOut(true);
+    }
+
+    /** Returns work that starts the given one in its turn. The turn lasts until that work ends. */
+    public <T> Work<T> inTurn(Access access, Work<T> work) {
+        return inTurnUntil(access, endTurn -> work);
+    }
+
+    /** As {@link #inTurn}, but the work gets an action that ends its turn early. */
+    public <T> Work<T> inTurnUntil(Access access, Function<Runnable, Work<T>> work) {
+        return outcome -> submit(
+                access,
+                finished -> thread.execute(() -> {
+                    Runnable endTurn = beginTurn(finished);
+                    Work.start(work.apply(endTurn), (result, failure) -> {
+                        outcome.accept(result, failure);
+                        endTurn.run();
+                    });
+                }));
+    }
+
+    /** Returns the action that ends the turn, which may run several times and on any thread. */
+    private Runnable beginTurn(Runnable finished) {
+        if (PIPELINED_WRITES.observe(!pipeline.tryAcquire())) {
+            pipeline.acquireUninterruptibly();
+        }
+        AtomicBoolean hasEnded = new AtomicBoolean();
+        return () -> {
+            if (hasEnded.compareAndSet(false, true)) {
+                pipeline.release();
+                synchronized (this) {
+                    finished.run();
+                }
+            }
+        };
+    }
+
+    /** Waits until the turns of all earlier work have ended. */
+    public void awaitEarlier() {
+        CountDownLatch reached = new CountDownLatch(1);
+        afterEarlier(reached::countDown);
+        Uninterruptibly.await(reached::await);
+    }
+
+    void close() {
+        afterEarlier(thread::shutdown);
+    }
+
+    private void afterEarlier(Runnable action) {
+        submit(Access.EXCLUSIVE, finished -> {
+            action.run();
+            finished.run();
+        });
+    }
+
+    private synchronized void submit(Access access, StatementOrder.Work work) {
+        order.submit(access, work);
+    }
+}
