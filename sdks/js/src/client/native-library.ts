@@ -23,6 +23,10 @@ export function nativeInstallation(): Installation {
 }
 
 function load(): Installation {
+  // A bundler that writes CommonJS leaves no URL. Loading the Wasm then fails, with the remedy.
+  if (!import.meta.url) {
+    return { name: 'absent' };
+  }
   const loadModule = process.getBuiltinModule('node:module').createRequire(import.meta.url);
   try {
     loadModule.resolve(`${PACKAGE}/package.json`);

@@ -1,9 +1,10 @@
 // Needs IBID_NATIVE_PACKAGE, the path of the packed @ibid/native.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { existsSync, readFileSync } from 'node:fs';
+import { cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { buildSync } from 'esbuild';
 import { FIXTURES, readFixture, readOrders, writeFolder } from '../support/fixtures.mjs';
 import { launch, project, temporaryFolder } from '../support/harness.mjs';
 import { close, deleteStore, hasNote, open, writeNote } from '../support/storage.mjs';
@@ -43,4 +44,37 @@ test('instances share a folder, a child process ends, and the process exits afte
     await second.close();`;
   const words = ['--input-type=module', '-e', script, temporaryFolder()];
   assert.equal(execFileSync(process.execPath, words, { cwd: project(), encoding: 'utf8' }), '1\n');
+});
+
+const PRINT_FAILURE = `
+  const { Ditto, DittoConfig } = require('@ibid/sdk');
+  Ditto.open(new DittoConfig('shop', { mode: 'smallPeersOnly' })).catch(({ code, message }) => console.log(code, message));`;
+
+const editManifest = (fields) => (modules) => {
+  const file = join(modules, '@ibid/native/package.json');
+  writeFileSync(file, JSON.stringify({ ...JSON.parse(readFileSync(file)), ...fields }));
+};
+const remove = (path) => (modules) => rmSync(join(modules, path), { recursive: true });
+
+for (const [name, damage, expected] of [
+  ['of another version', editManifest({ version: '99.0.0' }), /^unsupported .* version 99.0.0, .* same release/],
+  ['for another platform', editManifest({ cpu: ['arm64'] }), /^unsupported .* linux-arm64, and this is linux-x64/],
+  ['without its library', remove('@ibid/native/libibid.so'), /^unsupported .*libibid.so is missing/],
+  ["without Koffi's module", remove('@koromix'), /^unsupported Loading @ibid.native failed: .*Koffi/],
+]) {
+  test(`a package ${name} fails with the cause, and opens nothing on the Wasm`, () => {
+    const cwd = temporaryFolder();
+    const modules = join(cwd, 'node_modules');
+    cpSync(join(project(), 'node_modules'), modules, { recursive: true });
+    damage(modules);
+    assert.match(execFileSync(process.execPath, ['-e', PRINT_FAILURE], { cwd, encoding: 'utf8' }), expected);
+    assert.deepEqual(readdirSync(cwd), ['node_modules']);
+  });
+}
+
+test('a CommonJS bundle that contains the SDK fails with the remedy', () => {
+  const cwd = temporaryFolder();
+  const stdin = { contents: PRINT_FAILURE, resolveDir: project() };
+  buildSync({ stdin, bundle: true, platform: 'node', logLevel: 'error', outfile: join(cwd, 'app.cjs') });
+  assert.match(execFileSync(process.execPath, ['app.cjs'], { cwd, encoding: 'utf8' }), /must leave @ibid.sdk external/);
 });
