@@ -28,6 +28,9 @@ import java.util.stream.Stream;
 final class StaticJdk {
     private static final int ADDRESS_BYTES = 8;
 
+    /** The functions of the C library that {@code descriptors.c} replaces. */
+    private static final Set<String> REDIRECTED = Set.of("open64", "socket", "socketpair", "accept", "eventfd", "dup");
+
     private final StringBuilder assembly = new StringBuilder(".section .note.GNU-stack, \"\", @progbits\n");
     private final StringBuilder script = new StringBuilder();
     private final Set<String> systemLibraries = new TreeSet<>();
@@ -76,6 +79,9 @@ final class StaticJdk {
     private String addressOf(Symbol symbol, String base) {
         if (symbol.isDefined() || symbol.name().isEmpty()) {
             return base + " + " + symbol.address();
+        }
+        if (REDIRECTED.contains(symbol.name())) {
+            return "runtime_" + symbol.name();
         }
         if (symbol.isWeak() && symbol.version().isEmpty()) {
             return "0";

@@ -1,6 +1,7 @@
 /* Tests ibid.h as a guest in a process. HeaderTest runs each case as a process of its own, in an empty folder. */
 #define _GNU_SOURCE
 #include <dirent.h>
+#include <fcntl.h>
 #include <locale.h>
 #include <pthread.h>
 #include <semaphore.h>
@@ -365,6 +366,26 @@ static void fork_and_exit(void) {
     EXPECT(execute(COUNT), IBID_REPLY, "{\"n\":1}");
 }
 
+static int inheritable_descriptors(void) {
+    int count = 0;
+    for (int descriptor = 0; descriptor < 1024; descriptor++) {
+        int flags = fcntl(descriptor, F_GETFD);
+        count += flags >= 0 && (flags & FD_CLOEXEC) == 0;
+    }
+    return count;
+}
+
+static void close_on_exec(void) {
+    int before = inheritable_descriptors();
+    open_database();
+    EXPECT(execute(INSERT), IBID_REPLY, "commit");
+    const char *listener = "{\"listen\": {\"tcp\": {\"enabled\": true, \"interfaceIp\": \"127.0.0.1\", \"port\": 0}}}";
+    EXPECT(call("transports.set", listener), IBID_REPLY, "");
+    EXPECT(call("sync.start", "{}"), IBID_REPLY, "");
+    CHECK(inheritable_descriptors() == before);
+    close_database();
+}
+
 /* ---- the heap */
 
 /* Returns a second queue of the open database, whose number follows that of the first queue. */
@@ -568,7 +589,8 @@ int main(int count, char **arguments) {
     } cases[] = {{"bad_input", bad_input},           {"threads", threads},
                  {"small_stacks", small_stacks},     {"signals_and_locale", signals_and_locale},
                  {"folder_in_utf8", folder_in_utf8}, {"fork_and_exit", fork_and_exit},
-                 {"full_heap", full_heap},           {"writes_beside_a_full_heap", writes_beside_a_full_heap}};
+                 {"full_heap", full_heap},           {"writes_beside_a_full_heap", writes_beside_a_full_heap},
+                 {"close_on_exec", close_on_exec}};
     for (size_t i = 0; count == 2 && i < sizeof cases / sizeof *cases; i++) {
         if (strcmp(arguments[1], cases[i].name) == 0) {
             cases[i].run();

@@ -59,6 +59,14 @@ class HeaderTest {
         passesWithoutWritingToStdout("writes_beside_a_full_heap");
     }
 
+    /** HotSpot loads the JDK's C libraries itself, so only the image can redirect their calls. */
+    @Test
+    @Tag("long")
+    void aChildProcessInheritsNoFileOrSocketOfTheImage() throws Exception {
+        assumeTrue(NativeLibrary.isImage(), "only ./ibid test --long native builds images");
+        passesWithoutWritingToStdout("close_on_exec");
+    }
+
     @Test
     void theLibraryUsesTheVmThatLoadsIt() throws Exception {
         Path test = CPrograms.plain(SOURCE, folder.resolve("libtest.so"), "-shared", "-fPIC");
