@@ -55,8 +55,10 @@ test('the types keep the API of 0.3.0', () => {
   const present = new Set(listApi(join(project(), 'node_modules/@ibid/sdk/types')));
   const released = readFileSync(join(FIXTURES, '0.3.0/api.txt'), 'utf8').trimEnd().split('\n');
   const withNull = (line) => line.replace(/(privateKey\?: string);/, '$1 | null;');
+  // A caller cannot name a parameter, so one that was unused may lose its underscore.
+  const withUsedParameters = (line) => line.replaceAll('(_', '(');
   assert.deepEqual(
-    released.filter((line) => !present.has(withNull(line))),
+    released.filter((line) => !present.has(withNull(line)) && !present.has(withUsedParameters(line))),
     [],
   );
 });
