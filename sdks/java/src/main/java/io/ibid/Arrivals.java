@@ -2,7 +2,6 @@ package io.ibid;
 
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.sdk.Stages;
-import io.ibid.runtime.Engine;
 import io.ibid.runtime.watch.Watched;
 import java.util.List;
 import java.util.Set;
@@ -30,7 +29,7 @@ final class Arrivals {
         if (isClosed) {
             close();
         } else {
-            database.engine().loop().execute(() -> watch(commitId, peerKey, arrived));
+            database.loop().execute(() -> watch(commitId, peerKey, arrived));
         }
         return arrived;
     }
@@ -38,15 +37,14 @@ final class Arrivals {
     /** The application may also end the future, by a cancellation or a timeout. Loop only. */
     @SuppressWarnings({"NullAway", "FutureReturnValueIgnored"}) // Void has no other value, and the cleanup cannot fail
     private void watch(long commitId, @Nullable String peerKey, CompletableFuture<Void> arrived) {
-        Engine engine = database.engine();
-        Watched.Registration watch = engine.acknowledgements().watch(commitId, peerKey, hasArrived -> {
+        Watched.Registration watch = database.engine().deliveries().watchView(status -> status.hasArrived(commitId, peerKey), hasArrived -> {
             if (hasArrived && waiting.remove(arrived)) {
                 stages.callback(() -> arrived.complete(null));
             }
         });
         arrived.whenComplete((none, failure) -> {
             waiting.remove(arrived);
-            engine.loop().execute(watch::cancel);
+            database.loop().execute(watch::cancel);
         });
     }
 

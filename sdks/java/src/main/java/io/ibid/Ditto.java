@@ -106,7 +106,7 @@ public final class Ditto implements DittoResource {
         this.config = config;
         this.database = database;
         this.stages = new Stages(name, () -> Closed.error(database.databaseId()));
-        this.watches = new Watches(name, stages, database.engine().loop());
+        this.watches = new Watches(stages, database.engine().loop());
         this.stagedStore = new DittoStore(database, stages);
         MainThread.runOff(database.engine().device()::open);
         this.presence = new DittoPresence(database, watches, stages);
@@ -302,7 +302,7 @@ public final class Ditto implements DittoResource {
         Closed.require(database);
         TransportConditions.Reported reported = new TransportConditions.Reported();
         return watches.watch(
-                        hosted.conditions().current(),
+                        hosted.conditions().current()::watch,
                         now -> now,
                         now -> reported.update(
                                 now,

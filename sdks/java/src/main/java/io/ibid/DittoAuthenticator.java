@@ -16,6 +16,7 @@ import io.ibid.runtime.login.LoginStatus;
 import io.ibid.runtime.login.Logins;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
@@ -53,8 +54,7 @@ public final class DittoAuthenticator {
         this.logins = database.sync().logins();
         this.server = server;
         this.sync = sync;
-        this.loginStatus = new LoginStatus(
-                database.engine().logins(), server, database.engine().env().timers(), database.loop());
+        this.loginStatus = new LoginStatus(database.engine(), server);
         this.stages = stages;
         this.watches = watches;
         this.ditto = ditto;
@@ -308,11 +308,11 @@ public final class DittoAuthenticator {
      * process.
      */
     public DittoAuthenticationStatus getStatus() {
-        return statusOf(logins.view().userInEffect(server));
+        return statusOf(loginStatus.read());
     }
 
-    private static DittoAuthenticationStatus statusOf(@Nullable String user) {
-        return user == null ? NOBODY : new DittoAuthenticationStatus(true, user);
+    private static DittoAuthenticationStatus statusOf(Optional<String> user) {
+        return user.map(id -> new DittoAuthenticationStatus(true, id)).orElse(NOBODY);
     }
 
     /**
@@ -322,12 +322,12 @@ public final class DittoAuthenticator {
      */
     public DittoAsyncCancellable observeStatus(StatusListener listener) {
         Objects.requireNonNull(listener, "listener");
-        return watches.watch(loginStatus.user(), user -> statusOf(user.orElse(null)), listener::onStatusChanged)
+        return watches.watch(loginStatus.user()::watch, DittoAuthenticator::statusOf, listener::onStatusChanged)
                 ::cancel;
     }
 
     /** Publishes the authentication status as a reactive stream. */
     public Flow.Publisher<DittoAuthenticationStatus> observeStatus() {
-        return watches.publisher(loginStatus.user(), user -> statusOf(user.orElse(null)));
+        return watches.publisher(loginStatus.user()::watch, DittoAuthenticator::statusOf);
     }
 }

@@ -1,6 +1,7 @@
 package io.ibid;
 
 import io.ibid.peer.app.DiskItem;
+import io.ibid.peer.app.DiskWatch;
 import io.ibid.peer.platform.MainThread;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.sdk.Watches;
@@ -10,14 +11,14 @@ import java.util.concurrent.Flow;
 
 /** Reports the disk space that a database uses. Thread-safe. */
 public final class DittoDiskUsage {
-    private static final long POLL_MS = 1_000;
-
     private final OpenDatabase database;
     private final Watches watches;
+    private final Watches.Source<DiskItem> states;
 
     DittoDiskUsage(OpenDatabase database, Watches watches) {
         this.database = database;
         this.watches = watches;
+        this.states = listener -> new DiskWatch(database, listener);
     }
 
     /** Returns the current tree of the persistence directory. */
@@ -38,7 +39,7 @@ public final class DittoDiskUsage {
     public DittoAsyncCancellable observe(DittoDiskUsageCallback callback) {
         Objects.requireNonNull(callback, "callback");
         Closed.require(database);
-        return watches.watch(POLL_MS, this::getCurrent, callback::onDiskUsageChanged)::cancel;
+        return watches.watch(states, DittoDiskUsage::item, callback::onDiskUsageChanged)::cancel;
     }
 
     /**
@@ -46,7 +47,7 @@ public final class DittoDiskUsage {
      * one and the tree has changed.
      */
     public Flow.Publisher<DittoDiskUsageItem> observe() {
-        return watches.publisher(POLL_MS, this::getCurrent);
+        return watches.publisher(states, DittoDiskUsage::item);
     }
 
     private static DittoDiskUsageItem item(DiskItem item) {

@@ -62,7 +62,7 @@ public final class DittoPresence {
     public DittoPresenceObserver observe(PresenceGraphChangedListener listener) {
         Objects.requireNonNull(listener, "listener");
         Closed.require(database);
-        return watches.watch(device.watchedGraph(), DittoPresenceGraph::of, listener::onGraphChanged)::cancel;
+        return watches.watch(device.watchedGraph()::watch, DittoPresenceGraph::of, listener::onGraphChanged)::cancel;
     }
 
     /**
@@ -70,7 +70,7 @@ public final class DittoPresence {
      * the graph has changed.
      */
     public Flow.Publisher<DittoPresenceGraph> observe() {
-        return watches.publisher(device.watchedGraph(), DittoPresenceGraph::of);
+        return watches.publisher(device.watchedGraph()::watch, DittoPresenceGraph::of);
     }
 
     /**

@@ -1,7 +1,6 @@
 package io.ibid;
 
 import io.ibid.core.error.IbidException;
-import io.ibid.peer.platform.MainThread;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.runtime.device.AppMetadata;
 import io.ibid.runtime.device.Device;
@@ -17,12 +16,8 @@ import org.jspecify.annotations.Nullable;
  * {@code small_peer_info_publish_interval_secs}. Thread-safe.
  */
 public final class DittoSmallPeerInfo {
-
     private final OpenDatabase database;
     private final Device device;
-
-    /** Lets one write of the metadata be in flight. The other setters do not wait for the disk. */
-    private final Object writeLock = new Object();
 
     DittoSmallPeerInfo(OpenDatabase database) {
         this.database = database;
@@ -86,11 +81,7 @@ public final class DittoSmallPeerInfo {
         Closed.requireDeclared(database);
         try {
             String json = object.toJsonString();
-            MainThread.runOff(() -> {
-                synchronized (writeLock) {
-                    database.localState().await(done -> device.setReportMetadata(json, done));
-                }
-            });
+            database.localState().await(done -> device.setReportMetadata(json, done));
         } catch (IbidException e) {
             throw DittoException.of(e);
         }

@@ -7,6 +7,7 @@ import io.ibid.core.env.Logs;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.query.plan.StatementOptions;
+import io.ibid.core.sync.status.SyncStatus;
 import io.ibid.core.sync.subscription.Priority;
 import io.ibid.core.value.Value;
 import io.ibid.runtime.attachment.AttachmentDriver;
@@ -26,11 +27,12 @@ import io.ibid.runtime.remote.RemoteQueryRunner;
 import io.ibid.runtime.statement.Rights;
 import io.ibid.runtime.statement.SalvageRetry;
 import io.ibid.runtime.statement.StatementRunner;
-import io.ibid.runtime.sync.Acknowledgements;
 import io.ibid.runtime.sync.ConnectionGate;
 import io.ibid.runtime.sync.Dialling;
 import io.ibid.runtime.sync.Mesh;
 import io.ibid.runtime.sync.Subscription;
+import io.ibid.runtime.watch.Watched;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 import org.slf4j.Logger;
@@ -59,11 +61,12 @@ public final class Engine {
     private final Dialling dialling;
     private final Mesh mesh;
     private final Device device;
-    private final Acknowledgements acknowledgements;
+    private final Watched<SyncStatus> deliveries;
     private final AttachmentDriver attachments;
     private final LogUploads logUploads;
     private final SystemInfo systemInfo;
     private final RefusedSubscriptions refusedSubscriptions = new RefusedSubscriptions();
+    private final List<Runnable> timerListeners = new ArrayList<>();
 
     /** Opens or creates the database in the host's storage, and blocks while it reads that. */
     public Engine(EngineHost host) {
@@ -71,7 +74,10 @@ public final class Engine {
         this.loop = host.loop();
         Env effects = host.env();
         this.gate = new ConnectionGate(effects.links(), effects.timers(), loop);
-        this.env = effects.withLinks(gate);
+        this.env = effects.with(gate, (delayMs, task) -> effects.timers().after(delayMs, () -> {
+            timerListeners.forEach(Runnable::run);
+            task.run();
+        }));
         DatabaseConfig config = host.config();
         this.isServer = config.sync().isServer();
         this.database = new Database(env, config);
@@ -84,7 +90,8 @@ public final class Engine {
         this.mesh = new Mesh(database, loop);
         this.device = new Device(host, database, mesh, env.timers());
         logins.whenChanged(device.watchedGraph()::mayHaveChanged);
-        this.acknowledgements = new Acknowledgements(database, loop);
+        this.deliveries = new Watched<>(loop, database.sync()::status);
+        database.whenDeliveryChanged(deliveries::mayHaveChanged);
         this.attachments = new AttachmentDriver(database, loop, env);
         this.logUploads = new LogUploads(runner, env, attachments, host::logArchive);
         this.systemInfo = registerSystemCollections(isServer);
@@ -173,8 +180,14 @@ public final class Engine {
         return device;
     }
 
-    public Acknowledgements acknowledgements() {
-        return acknowledgements;
+    /** Returns the status for watches of {@link SyncStatus#hasArrived}. It stays one object, so use {@link Watched#watchView}. */
+    public Watched<SyncStatus> deliveries() {
+        return deliveries;
+    }
+
+    /** Adds a listener that runs on the loop whenever a timer has fired, as one soon does after the machine's sleep. Loop only. */
+    public void whenTimerFired(Runnable listener) {
+        timerListeners.add(listener);
     }
 
     public SystemInfo systemInfo() {

@@ -35,7 +35,7 @@ class DittoAuthenticator internal constructor(
 
     val status: DittoAuthenticationStatus get() = delegate.status.let { DittoAuthenticationStatus(it.isAuthenticated, it.userId) }
 
-    /** Returns the login status. Collectors see a login or logout at once, and an expiry within half a second. */
+    /** Returns the login status. Collectors see a login, a logout or an expiry at once. */
     fun observeStatus(): StateFlow<DittoAuthenticationStatus> = statuses
 
     /**

@@ -19,6 +19,7 @@ import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.value.Json;
+import io.ibid.core.value.Nesting;
 import io.ibid.core.value.Value;
 import java.time.Instant;
 import java.util.List;
@@ -191,10 +192,19 @@ public final class SmallPeerInfo {
                 .put("local_subscriptions", subscriptions(source))
                 .put("permissions", grant.permissions().toValue())
                 .put("recent_errors", figures.getOrDefault("recent_errors", Value.Array.EMPTY))
-                .put("peer_metadata", Json.parse(self.metadata()))
-                .put("identity_service_metadata", grant.metadata())
-                .put("metadata", Json.parse(now.metadata()))
+                .put("peer_metadata", fitted(Json.parse(self.metadata())))
+                .put("identity_service_metadata", fitted(grant.metadata()))
+                .put("metadata", fitted(Json.parse(now.metadata())))
                 .build();
+    }
+
+    /** Metadata that is too deep for a field must not keep the whole document from being written. */
+    private static Value fitted(Value metadata) {
+        Value field = metadata instanceof Value.Struct object ? Nesting.fittedInto(1, object) : metadata;
+        if (!field.equals(metadata)) {
+            log.warn("The small peer info leaves out metadata that nests {} levels deep", Nesting.MAX);
+        }
+        return field;
     }
 
     private static List<Value.Struct> rows(Source source, String name) {

@@ -27,15 +27,15 @@ public record Env(
         Storage durable,
         Storage scratch,
         MemoryAccounts memory) {
-    public Env withLinks(Links other) {
+    public Env with(Links otherLinks, Timers otherTimers) {
         return new Env(
                 clock,
                 randomness,
-                timers,
+                otherTimers,
                 offload,
                 transfers,
                 syncs,
-                other,
+                otherLinks,
                 signatures,
                 blobs,
                 durable,

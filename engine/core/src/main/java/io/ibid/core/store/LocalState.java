@@ -81,7 +81,7 @@ public final class LocalState {
      */
     public void update(Update update, Consumer<@Nullable Throwable> done) {
         List<SidePut> writes = List.copyOf(update.writes.values());
-        // The setters of a client wait for this write, and an open transaction may be waiting for them.
+        // No statement reads the local state, so the write may overtake a transaction, whose callback may wait for it.
         writer.submitBlob(
                 head -> decide(head, writes),
                 decided -> done.accept(decided instanceof Decided.Failed(Throwable cause) ? cause : null));

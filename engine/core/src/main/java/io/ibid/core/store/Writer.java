@@ -22,7 +22,8 @@ public interface Writer {
     default void reserveSpace(long bytes) {}
 
     /**
-     * As {@link #submit}, for the rows of a blob or of the local state. These writes keep their order, but may overtake an open transaction.
+     * As {@link #submit}, for the rows of a blob or of the local state. These writes keep their order, but may
+     * overtake an open transaction.
      */
     default void submitBlob(Decision decision, Consumer<Decided> done) {
         submit(decision, done);

@@ -45,6 +45,11 @@ public final class Nesting {
         return deepest + 1;
     }
 
+    /** Returns the object, or an empty one if it would nest too deep inside that many further levels. */
+    public static Value.Struct fittedInto(int outerLevels, Value.Struct object) {
+        return outerLevels + depth(object) <= MAX ? object : Value.Struct.EMPTY;
+    }
+
     /** Returns the depth of the next level, and rejects one beyond {@link #MAX}. */
     static int enter(int depth) {
         if (QueryThreshold.VALUE_NESTING_LEVELS.isReachedBy(depth)) {

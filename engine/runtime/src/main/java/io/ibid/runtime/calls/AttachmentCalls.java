@@ -42,22 +42,11 @@ final class AttachmentCalls {
 
     /** A host that has files intercepts the requests that have only a path. */
     private void create(Call request) {
-        Value.Struct metadata = Token.checkedMetadata(request.struct("metadata"));
         if (request.has("path") || !request.has("bytes")) {
             throw new IbidException(ErrorCode.VALIDATION, "An attachment needs either `path` or `bytes`");
         }
         byte[] bytes = request.bytes("bytes");
-        AttachmentHandles.Handle handle = handles.reserve(request);
-        add(
-                bytes,
-                blob -> {
-                    handle.fill(blob);
-                    request.reply(AttachmentToken.of(blob.id(), blob.length(), metadata));
-                },
-                cause -> {
-                    handle.release();
-                    request.fail(cause);
-                });
+        handles.create(request, (done, failed) -> add(bytes, done, failed));
     }
 
     private void add(byte[] bytes, Consumer<PinnedBlob> done, Consumer<Throwable> failed) {
@@ -103,8 +92,8 @@ final class AttachmentCalls {
     }
 
     private void read(Call request) {
-        long offset = notNegative(request, "offset", 0);
-        long wanted = notNegative(request, "count", Long.MAX_VALUE);
+        long offset = request.has("offset") ? request.integer("offset", 0, Long.MAX_VALUE) : 0;
+        long wanted = request.has("count") ? request.integer("count", 0, Long.MAX_VALUE) : Long.MAX_VALUE;
         long count = Math.clamp(handles.blobOf(request).length() - offset, 0L, wanted);
         if (count > READ_BYTES_MAX) {
             throw Fields.invalid("count", "at most " + READ_BYTES_MAX + "; read this attachment in parts");
@@ -117,16 +106,17 @@ final class AttachmentCalls {
                         return new Value.Binary(count == 0 ? new byte[0] : blob.read(offset, (int) count));
                     }
                 },
-                request::reply,
+                bytes -> replyWithinHeap(request, bytes),
                 request::fail);
     }
 
-    private static long notNegative(Call request, String name, long absent) {
-        long value = request.integer(name, absent);
-        if (value < 0) {
-            throw Fields.invalid(name, "from 0 to " + Long.MAX_VALUE + ", not " + value);
+    /** Encoding copies the bytes. A full heap must not reach the loop, which would take it for a broken invariant. */
+    private static void replyWithinHeap(Call request, Value bytes) {
+        try {
+            request.reply(bytes);
+        } catch (OutOfMemoryError e) {
+            request.fail(e);
         }
-        return value;
     }
 
     private record FetchEvents(Call watch, Token token, AttachmentHandles.Handle handle)

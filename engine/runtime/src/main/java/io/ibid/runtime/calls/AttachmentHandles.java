@@ -2,10 +2,15 @@ package io.ibid.runtime.calls;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.store.record.AttachmentToken;
+import io.ibid.core.value.Value;
 import io.ibid.runtime.attachment.PinnedBlob;
+import io.ibid.runtime.attachment.Token;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +46,21 @@ public final class AttachmentHandles {
             }
         });
         return handle;
+    }
+
+    /** Answers {@code attachments.create}. {@code add} stores the data, and then calls one of its arguments on the loop. */
+    public void create(Call request, BiConsumer<Consumer<PinnedBlob>, Consumer<Throwable>> add) {
+        Value.Struct metadata = Token.checkedMetadata(request.struct("metadata"));
+        Handle handle = reserve(request);
+        add.accept(
+                blob -> {
+                    handle.fill(blob);
+                    request.reply(AttachmentToken.of(blob.id(), blob.length(), metadata));
+                },
+                cause -> {
+                    handle.release();
+                    request.fail(cause);
+                });
     }
 
     /** Returns the blob, which stays the handle's. Throws {@code store/attachment-not-found} if it has none. */

@@ -15,6 +15,7 @@ import io.ibid.runtime.sync.SyncLifecycle;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The calls {@code auth.*}, which fail for a database without a server. All clients share one user. Loop only. */
@@ -22,20 +23,15 @@ public final class AuthCalls {
     private final Engine engine;
     private final Logins logins;
     private final SyncLifecycle lifecycle;
-    private final SetterOrder order;
     private final String resultName;
     private final List<Handler> handlers = new ArrayList<>();
     private long lastQuestion;
 
-    /**
-     * @param order that of the lifecycle
-     * @param resultName see {@link ExpirationHandler#resultName}
-     */
-    public AuthCalls(Engine engine, SyncLifecycle lifecycle, SetterOrder order, String resultName) {
+    /** @param resultName see {@link ExpirationHandler#resultName} */
+    public AuthCalls(Engine engine, SyncLifecycle lifecycle, String resultName) {
         this.engine = engine;
         this.logins = engine.logins();
         this.lifecycle = lifecycle;
-        this.order = order;
         this.resultName = resultName;
     }
 
@@ -45,14 +41,12 @@ public final class AuthCalls {
             registerUnsupported(calls);
             return;
         }
-        LoginStatus status = new LoginStatus(logins, server, engine.env().timers(), engine.loop());
+        LoginStatus status = new LoginStatus(engine, server);
+        calls.beforeEach(status::read);
         calls.register("auth.login", request -> logIn(server, request));
         calls.register("auth.logout", this::logOut);
-        calls.register(
-                "auth.status",
-                request -> order.get(request, () -> describe(logins.view().userInEffect(server))));
-        calls.register(
-                "auth.observe", watch -> StateEvents.send(watch, status.user(), user -> describe(user.orElse(null))));
+        calls.register("auth.status", request -> lifecycle.order().get(request, () -> describe(status.read())));
+        calls.register("auth.observe", watch -> watch.follow(status.user(), AuthCalls::describe));
         calls.register("auth.handler", watch -> addHandler(server, watch));
         calls.register("auth.handled", this::onHandled);
     }
@@ -68,17 +62,17 @@ public final class AuthCalls {
         }
     }
 
-    private static Value describe(@Nullable String user) {
+    private static Value describe(Optional<String> user) {
         return Value.Struct.EMPTY
-                .with("userID", user == null ? Value.NULL : Value.of(user))
-                .with("isAuthenticated", Value.of(user != null));
+                .with("userID", user.<Value>map(Value::of).orElse(Value.NULL))
+                .with("isAuthenticated", Value.of(user.isPresent()));
     }
 
     /** A login begins after the earlier setters, such as a logout. Later setters do not wait for the server. */
     private void logIn(ServerAddress server, Call request) {
         Logins.Secret secret = new Logins.Secret(request.text("provider"), request.text("token"));
         String renewedUser = request.optionalText("renews");
-        order.begin(request, () -> logins.logIn(server, secret, renewedUser, ended -> answer(server, request, ended)));
+        lifecycle.order().begin(request, () -> logins.logIn(server, secret, renewedUser, ended -> answer(server, request, ended)));
     }
 
     /** Replies once the login is in effect or has failed. */

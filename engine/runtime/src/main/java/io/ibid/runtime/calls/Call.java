@@ -1,6 +1,8 @@
 package io.ibid.runtime.calls;
 
 import io.ibid.core.value.Value;
+import io.ibid.runtime.watch.Watched;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +31,11 @@ public interface Call extends Fields {
     }
 
     void emit(Value event);
+
+    /** Emits the description of a state, and then each change of that description, until this watch is cancelled. */
+    default <T> void follow(Watched<T> state, Function<T, Value> describe) {
+        onCancel(state.watchView(describe, this::emit)::cancel);
+    }
 
     /**
      * Adds an action that runs when the client cancels the call, the client disconnects or the database closes. The

@@ -59,6 +59,7 @@ public final class Calls {
     private final Map<String, Consumer<Call>> handlers = new LinkedHashMap<>();
     private final Map<Key, OpenCall> open = new LinkedHashMap<>();
     private final List<Consumer<String>> disconnectListeners = new ArrayList<>();
+    private Runnable beforeEach = () -> {};
 
     public Calls(Outbox outbox) {
         this.outbox = outbox;
@@ -80,6 +81,11 @@ public final class Calls {
     public void intercept(String method, BiConsumer<Call, Runnable> interceptor) {
         Consumer<Call> handler = Objects.requireNonNull(handlers.get(method), method);
         handlers.put(method, call -> interceptor.accept(call, () -> handler.accept(call)));
+    }
+
+    /** Sets the action that runs before the handler of every call. */
+    void beforeEach(Runnable action) {
+        beforeEach = action;
     }
 
     /** Adds a listener that receives each client that has disconnected, after its calls were cancelled. */
@@ -115,6 +121,7 @@ public final class Calls {
                         "More than " + OPEN_CALLS_MAX + " calls are in flight; wait for replies, or cancel watches");
             }
             call.arguments = arguments.get();
+            beforeEach.run();
             handler.accept(call);
         } catch (RuntimeException | Error e) {
             call.fail(e);

@@ -9,9 +9,7 @@ import io.ibid.core.value.Value;
 import io.ibid.runtime.Engine;
 import io.ibid.runtime.device.AppMetadata;
 import io.ibid.runtime.device.Device;
-import io.ibid.runtime.logging.Excerpt;
 import io.ibid.runtime.sync.PresenceJson;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -27,9 +25,6 @@ public final class DeviceCalls {
     private final Device device;
     private final SetterOrder order;
     private final String directory;
-
-    /** The writes of the report's metadata, and the replies that wait for them. */
-    private final SetterOrder writes = new SetterOrder();
 
     /**
      * The host must {@link Device#open open} the device before the first call.
@@ -48,13 +43,13 @@ public final class DeviceCalls {
         calls.register("device.set", this::rename);
         calls.register("device.setLicense", DeviceCalls::checkLicense);
         calls.register("presence.graph", this::getGraph);
-        calls.register("presence.observe", watch -> StateEvents.send(watch, device.watchedGraph(), graphFormat(watch)));
+        calls.register("presence.observe", watch -> watch.follow(device.watchedGraph(), graphFormat(watch)));
         calls.register("presence.get", request -> order.get(request, () -> describeMetadata(device.peerMetadata())));
         calls.register("presence.set", this::setPeerMetadata);
         calls.register("smallPeerInfo.get", this::getReport);
         calls.register(
                 "smallPeerInfo.observe",
-                watch -> StateEvents.send(watch, device.watchedReport(), DeviceCalls::describe));
+                watch -> watch.follow(device.watchedReport(), DeviceCalls::describe));
         calls.register("smallPeerInfo.set", this::setReport);
     }
 
@@ -95,10 +90,10 @@ public final class DeviceCalls {
 
     /** The watches have a change before its reply, so that an SDK can answer its getters from their events. */
     private void changeGraph(Call request, Runnable change) {
-        order.set(request, done -> {
+        order.get(request, () -> {
             change.run();
             device.watchedGraph().refresh();
-            done.accept(null);
+            return Value.NULL;
         });
     }
 
@@ -122,16 +117,12 @@ public final class DeviceCalls {
     /** One peer whose metadata does not fit into the graph must not hide the others. */
     private static PresenceJson.Peer withoutDeepMetadata(PresenceJson.Peer peer) {
         PeerDescription shown = peer.description();
-        if (shown != null && !fits(PresenceJson.metadata(shown.metadata()), GRAPH_LEVELS)) {
-            shown = new PeerDescription(shown.deviceName(), shown.os(), shown.release(), PeerDescription.NO_METADATA);
+        if (shown != null) {
+            String metadata = Json.write(Nesting.fittedInto(GRAPH_LEVELS, PresenceJson.metadata(shown.metadata())));
+            shown = new PeerDescription(shown.deviceName(), shown.os(), shown.release(), metadata);
         }
-        Value.Struct identity =
-                fits(peer.identityMetadata(), GRAPH_LEVELS) ? peer.identityMetadata() : Value.Struct.EMPTY;
+        Value.Struct identity = Nesting.fittedInto(GRAPH_LEVELS, peer.identityMetadata());
         return new PresenceJson.Peer(peer.key(), shown, identity, peer.hasServer(), peer.connections());
-    }
-
-    private static boolean fits(Value metadata, int outerLevels) {
-        return outerLevels + Nesting.depth(metadata) <= Nesting.MAX;
     }
 
     /** Returns the checked metadata of a request, or null if it has none. A rejected request thus changes nothing. */
@@ -151,9 +142,8 @@ public final class DeviceCalls {
     }
 
     private static Value.Struct describeMetadata(String json) {
-        Value metadata = Json.parse(json);
         return Value.Struct.EMPTY
-                .with("metadata", fits(metadata, 1) ? metadata : Value.Struct.EMPTY)
+                .with("metadata", Nesting.fittedInto(1, PresenceJson.metadata(json)))
                 .with("metadataJson", Value.of(json));
     }
 
@@ -163,19 +153,21 @@ public final class DeviceCalls {
                 .with("syncScope", Value.of(report.isLocalOnly() ? LOCAL_PEER_ONLY : BIG_PEER_ONLY));
     }
 
+    /** Later setters do not wait for the disk, so the switches are read before the metadata of earlier ones is stored. */
     private void getReport(Call request) {
-        order.begin(request, () -> writes.get(request, () -> describe(device.report())));
+        order.begin(request, () -> {
+            Device.Report switches = device.report();
+            device.whenStored(() -> request.reply(describe(switches.withMetadata(device.report().metadata()))));
+        });
     }
 
     private void setReport(Call request) {
         boolean isEnabled = request.flag("isEnabled");
-        String scope = request.optionalText("syncScope");
-        if (scope != null && !scope.equals(BIG_PEER_ONLY) && !scope.equals(LOCAL_PEER_ONLY)) {
-            throw Fields.invalid(
-                    "syncScope", "one of " + BIG_PEER_ONLY + ", " + LOCAL_PEER_ONLY + ", not " + Excerpt.of(scope));
-        }
+        String scope = request.has("syncScope")
+                ? request.choice("syncScope", new String[] {BIG_PEER_ONLY, LOCAL_PEER_ONLY}, name -> name)
+                : null;
         String json = metadataIn(request, AppMetadata.SMALL_PEER_INFO);
-        SetterOrder.Setter setter = done -> {
+        order.begin(request, () -> {
             // A request that turns the report off must not send its metadata first.
             if (request.has("isEnabled")) {
                 device.setReportEnabled(isEnabled);
@@ -184,28 +176,11 @@ public final class DeviceCalls {
                 device.setReportLocalOnly(scope.equals(LOCAL_PEER_ONLY));
             }
             device.watchedReport().refresh();
-            writes.set(request, written -> store(json, written));
-            if (device.delaysSetters()) {
-                writes.whenIdle(() -> done.accept(null));
+            if (json == null) {
+                device.whenStored(() -> request.reply(Value.NULL));
             } else {
-                done.accept(null);
+                device.setReportMetadata(json, request::end);
             }
-        };
-        order.add(setter, failure -> {
-            if (failure != null) {
-                request.fail(failure);
-            }
-        });
-    }
-
-    private void store(@Nullable String json, Consumer<@Nullable Throwable> done) {
-        if (json == null) {
-            done.accept(null);
-            return;
-        }
-        device.setReportMetadata(json, failure -> {
-            device.watchedReport().refresh();
-            done.accept(failure);
         });
     }
 }

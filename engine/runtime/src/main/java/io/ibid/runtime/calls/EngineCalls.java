@@ -1,6 +1,7 @@
 package io.ibid.runtime.calls;
 
 import io.ibid.runtime.Engine;
+import io.ibid.runtime.device.Device;
 import io.ibid.runtime.link.ServerAddress;
 import io.ibid.runtime.sync.SyncLifecycle;
 import java.util.ArrayList;
@@ -12,6 +13,8 @@ import org.jspecify.annotations.Nullable;
 /** Registers the calls that every host has, and ends them when the database closes. Loop only. */
 public final class EngineCalls {
     private final Calls calls;
+    private final Device device;
+    private final SetterOrder order;
     private final StoreCalls store;
     private final AttachmentHandles handles;
     private final SyncCalls sync;
@@ -23,33 +26,31 @@ public final class EngineCalls {
      * The host's part in the shared calls.
      *
      * @param directory the place of the database, as {@code device.get} reports it
-     * @param order that of {@code sync}
      * @param handlerResult see {@link io.ibid.runtime.login.ExpirationHandler#resultName}
      * @param onInertSetting receives the name of each transport setting that is kept but has no effect
-     * @param onParametersChanged runs after the core has applied an ALTER SYSTEM
      */
     public record Setup(
             String directory,
-            SetterOrder order,
             SyncLifecycle sync,
             Failover failover,
             String handlerResult,
-            Consumer<String> onInertSetting,
-            Runnable onParametersChanged) {}
+            Consumer<String> onInertSetting) {}
 
-    /** The host must {@linkplain io.ibid.runtime.device.Device#open open the device} before the first call. */
+    /** The host must {@linkplain Device#open open the device} before the first call. */
     public EngineCalls(Engine engine, Calls calls, Setup setup) {
         this.calls = calls;
-        this.store = new StoreCalls(engine, setup.failover(), setup.onParametersChanged());
+        this.device = engine.device();
+        this.order = setup.sync().order();
+        this.store = new StoreCalls(engine, setup.failover(), setup.sync()::onParametersChanged);
         store.register(calls);
         this.handles = new AttachmentHandles(engine.host().heapBytes());
         new AttachmentCalls(engine, handles).register(calls);
         new SubscriptionCalls(engine).register(calls);
         new ConnectionRequests(engine).register(calls);
-        new DeviceCalls(engine, setup.order(), setup.directory()).register(calls);
-        AuthCalls auth = new AuthCalls(engine, setup.sync(), setup.order(), setup.handlerResult());
+        new DeviceCalls(engine, order, setup.directory()).register(calls);
+        AuthCalls auth = new AuthCalls(engine, setup.sync(), setup.handlerResult());
         auth.register(calls);
-        this.sync = new SyncCalls(setup.sync(), setup.order(), auth::hasHandler, setup.onInertSetting());
+        this.sync = new SyncCalls(setup.sync(), auth::hasHandler, setup.onInertSetting());
         sync.register(calls);
         ServerAddress server = setup.sync().server();
         if (server != null) {
@@ -87,10 +88,11 @@ public final class EngineCalls {
     }
 
     /**
-     * Cancels all calls, rolls back the open transactions, and runs {@code done} once the queued writes are durable.
+     * Cancels all calls, rolls back the open transactions, and runs {@code done} once the queued writes are durable
+     * and the setters, such as a logout, have taken effect.
      */
     public void close(Runnable done) {
         calls.cancelAll();
-        store.close(done);
+        store.close(() -> order.whenIdle(() -> device.whenStored(done)));
     }
 }

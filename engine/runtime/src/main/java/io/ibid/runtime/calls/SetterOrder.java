@@ -1,17 +1,21 @@
 package io.ibid.runtime.calls;
 
+import io.ibid.core.env.Logs;
 import io.ibid.core.value.Value;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
  * Lets getters and setters take effect in the order of their calls, although a setter may wait for a port or for the
  * disk. A setter also runs if its request is cancelled. The bound on the open calls bounds the queue. Loop only.
  */
 public final class SetterOrder {
+    private static final Logger LOG = Logs.of(SetterOrder.class);
+
     /** A setter that may end later. */
     public interface Setter {
         /** @param done must be called once, on the loop, with the failure or with null. This method may throw instead */
@@ -27,11 +31,6 @@ public final class SetterOrder {
     /** Replies with the value of a getter. */
     public void get(Call request, Supplier<Value> getter) {
         begin(request, () -> request.reply(getter.get()));
-    }
-
-    /** Runs a setter, and replies with null. */
-    public void set(Call request, Setter setter) {
-        add(setter, request::end);
     }
 
     /** Runs an action after the earlier setters. Later ones do not wait for what it begins. An exception fails the call. */
@@ -57,6 +56,15 @@ public final class SetterOrder {
     /** Runs an action once the setters so far have ended. */
     public void whenIdle(Runnable action) {
         add(done -> done.accept(null), none -> action.run());
+    }
+
+    /** Returns the {@code done} of a setter that no call waits for. */
+    public static Consumer<@Nullable Throwable> logFailure(String action) {
+        return failure -> {
+            if (failure != null) {
+                LOG.error("{} failed", action, failure);
+            }
+        };
     }
 
     /** A loop, since a long queue of setters that end at once would overflow the stack. */

@@ -23,7 +23,7 @@ final class SubscriptionCalls {
 
     void register(Calls calls) {
         calls.register("sync.subscribe", this::subscribe);
-        calls.register("sync.connection", watch -> watch.onCancel(connection.watch(watch::emit)::cancel));
+        calls.register("sync.connection", watch -> watch.follow(connection, now -> now));
         calls.register("sync.arrival", this::watchArrival);
     }
 
@@ -39,8 +39,7 @@ final class SubscriptionCalls {
     private void watchArrival(Call watch) {
         long commit = watch.integer("commit");
         String peerKey = watch.optionalText("peerKey");
-        StateEvents events = new StateEvents(watch);
-        watch.onCancel(engine.acknowledgements().watch(commit, peerKey, has -> events.offer(Value.of(has)))::cancel);
+        watch.follow(engine.deliveries(), now -> Value.of(now.hasArrived(commit, peerKey)));
     }
 
     /**

@@ -11,24 +11,18 @@ import org.jspecify.annotations.Nullable;
 /** The calls that start and stop sync, and configure its transports. All clients share one configuration. Loop only. */
 public final class SyncCalls {
     private final SyncLifecycle lifecycle;
-    private final SetterOrder order;
     private final BooleanSupplier hasExpirationHandler;
     private final Consumer<String> onInertSetting;
 
     /** The last configuration as clients see it, with the settings of disabled transports. */
     private Value.Struct fields = TransportFields.standard().fields();
 
-    /**
-     * @param order that of the lifecycle
-     * @param onInertSetting receives the name of each setting that is kept but has no effect
-     */
+    /** @param onInertSetting receives the name of each setting that is kept but has no effect */
     public SyncCalls(
             SyncLifecycle lifecycle,
-            SetterOrder order,
             BooleanSupplier hasExpirationHandler,
             Consumer<String> onInertSetting) {
         this.lifecycle = lifecycle;
-        this.order = order;
         this.hasExpirationHandler = hasExpirationHandler;
         this.onInertSetting = onInertSetting;
     }
@@ -36,8 +30,8 @@ public final class SyncCalls {
     public void register(Calls calls) {
         calls.register("sync.start", this::start);
         calls.register("sync.stop", request -> lifecycle.stop(request::end));
-        calls.register("sync.isActive", request -> order.get(request, () -> Value.of(lifecycle.isActive())));
-        calls.register("sync.observe", watch -> StateEvents.send(watch, lifecycle.status(), SyncCalls::describe));
+        calls.register("sync.isActive", request -> lifecycle.order().get(request, () -> Value.of(lifecycle.isActive())));
+        calls.register("sync.observe", watch -> watch.follow(lifecycle.status(), SyncCalls::describe));
         calls.register("sync.reconnect", request -> lifecycle.reconnect(request::end));
         calls.register("transports.get", this::getConfig);
         calls.register("transports.set", request -> configure(request.arguments(), request::end));
@@ -51,7 +45,8 @@ public final class SyncCalls {
         lifecycle.start(request.flag("hasHandler") || hasExpirationHandler.getAsBoolean(), request::end);
     }
 
-    private static Value describe(SyncLifecycle.Status status) {
+    /** Returns an event of {@code sync.observe}. */
+    public static Value describe(SyncLifecycle.Status status) {
         String problem = status.problem();
         return Value.Struct.EMPTY
                 .with("isActive", Value.of(status.isActive()))
@@ -60,7 +55,7 @@ public final class SyncCalls {
 
     private void getConfig(Call request) {
         Value.Struct present = fields;
-        order.get(request, () -> present);
+        lifecycle.order().get(request, () -> present);
     }
 
     /** Replaces the configuration, or throws {@code validation/invalid}. */

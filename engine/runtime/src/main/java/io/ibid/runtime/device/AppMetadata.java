@@ -45,17 +45,12 @@ public enum AppMetadata {
      */
     public String checked(String json) {
         String compact = Json.write(parse(json));
-        checkSize(compact);
-        return compact;
-    }
-
-    /** @throws IbidException {@code presence/metadata-too-large} */
-    public void checkSize(String json) {
-        int bytes = json.getBytes(StandardCharsets.UTF_8).length;
+        int bytes = compact.getBytes(StandardCharsets.UTF_8).length;
         if (bytesMax.isExceededBy(bytes)) {
             throw new IbidException(
                     ErrorCode.METADATA_TOO_LARGE,
                     "The " + title + " of " + bytes + " bytes exceeds the limit of " + bytesMax.value() + " bytes");
         }
+        return compact;
     }
 }

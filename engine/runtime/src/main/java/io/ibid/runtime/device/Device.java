@@ -7,6 +7,7 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.mesh.PeerDescription;
 import io.ibid.core.mesh.PresenceGraph;
 import io.ibid.runtime.EngineHost;
+import io.ibid.runtime.calls.SetterOrder;
 import io.ibid.runtime.sync.Mesh;
 import io.ibid.runtime.sync.PresenceJson;
 import io.ibid.runtime.version.Release;
@@ -30,13 +31,18 @@ public final class Device {
      * @param isLocalOnly whether the sync scope is {@code LocalPeerOnly}, with which nothing is reported
      * @param metadata a JSON object
      */
-    public record Report(boolean isEnabled, boolean isLocalOnly, String metadata) {}
+    public record Report(boolean isEnabled, boolean isLocalOnly, String metadata) {
+        public Report withMetadata(String other) {
+            return new Report(isEnabled, isLocalOnly, other);
+        }
+    }
 
     private final EngineHost host;
     private final Database database;
     private final Mesh mesh;
     private final Timers timers;
     private final MetadataStore store;
+    private final SetterOrder writes = new SetterOrder();
     private final Watched<Graph> watchedGraph;
     private final Watched<Report> watchedReport;
 
@@ -70,7 +76,7 @@ public final class Device {
         introduce();
         String stored = store.read();
         if (stored != null) {
-            setReport(new Report(report.isEnabled, report.isLocalOnly, stored));
+            onMetadataStored(stored);
         }
     }
 
@@ -135,34 +141,32 @@ public final class Device {
     }
 
     /**
-     * Stores the report's metadata, and then reports it. Loop only, and one call at a time.
+     * Stores the report's metadata, and then reports it. The calls take effect in their order. Loop only.
      *
      * @param done is called with null once the metadata is durable, or with the store's failure, or with the error of
      *     {@link AppMetadata#checked}
      */
     public void setReportMetadata(String json, Consumer<@Nullable Throwable> done) {
-        String checked;
-        try {
-            checked = AppMetadata.SMALL_PEER_INFO.checked(json);
-        } catch (IbidException rejection) {
-            done.accept(rejection);
-            return;
-        }
-        store.write(checked, failure -> {
+        writes.add(written -> store(AppMetadata.SMALL_PEER_INFO.checked(json), written), done);
+    }
+
+    /** Runs an action once the earlier calls of {@link #setReportMetadata} have ended. Loop only. */
+    public void whenStored(Runnable action) {
+        writes.whenIdle(action);
+    }
+
+    private void store(String json, Consumer<@Nullable Throwable> done) {
+        store.write(json, failure -> {
             if (failure == null) {
-                onMetadataStored(checked);
+                onMetadataStored(json);
+                watchedReport.refresh();
             }
             done.accept(failure);
         });
     }
 
-    /** See {@link MetadataStore#delaysSetters}. */
-    public boolean delaysSetters() {
-        return store.delaysSetters();
-    }
-
     private synchronized void onMetadataStored(String json) {
-        setReport(new Report(report.isEnabled, report.isLocalOnly, json));
+        setReport(report.withMetadata(json));
     }
 
     private void setReport(Report next) {

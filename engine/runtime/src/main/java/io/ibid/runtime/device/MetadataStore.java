@@ -18,14 +18,6 @@ public interface MetadataStore {
      */
     void write(String json, Consumer<@Nullable Throwable> done);
 
-    /**
-     * Returns whether a client's later setters wait for a write. They need not if it is a write of the database, and
-     * then no statement overtakes them.
-     */
-    default boolean delaysSetters() {
-        return true;
-    }
-
     /** Returns a store that is an entry of the database's local state. */
     static MetadataStore in(LocalState state) {
         String namespace = "small_peer_info";
@@ -34,11 +26,6 @@ public interface MetadataStore {
             @Override
             public @Nullable String read() {
                 return state.get(namespace, name) instanceof Value.Text text ? text.value() : null;
-            }
-
-            @Override
-            public boolean delaysSetters() {
-                return false;
             }
 
             @Override

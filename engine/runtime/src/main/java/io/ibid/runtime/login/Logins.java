@@ -91,11 +91,6 @@ public final class Logins {
         listeners.add(listener);
     }
 
-    /** Adds a listener that runs whenever the renewal at this server compares its login with the clock. */
-    void whenAgeChecked(ServerAddress server, Runnable listener) {
-        accountAt(server, false).renewal().whenChecked(listener);
-    }
-
     // ---- servers
 
     /** Declares that the application logs in at this server itself. A kept login there begins to take effect. */

@@ -5,8 +5,6 @@ import static io.ibid.core.threshold.TransportThreshold.LOGIN_RENEWAL_BACKOFF_MS
 import io.ibid.core.env.Backoff;
 import io.ibid.core.env.Timers;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -41,7 +39,6 @@ final class Renewal {
     private final Timers timers;
     private final Supplier<@Nullable ServerLogin> current;
     private final Request request;
-    private final List<Runnable> checkListeners = new ArrayList<>();
     private Phase phase = new Stopped();
     private long intervalMs = Logins.CHECK_INTERVAL_MS;
 
@@ -103,13 +100,7 @@ final class Renewal {
         }
     }
 
-    /** See {@link Logins#whenAgeChecked}. */
-    void whenChecked(Runnable listener) {
-        checkListeners.add(listener);
-    }
-
     private void check() {
-        checkListeners.forEach(Runnable::run);
         ServerLogin login = current.get();
         if (login != null && !login.isHalfOver()) {
             renewalBackoff.reset();

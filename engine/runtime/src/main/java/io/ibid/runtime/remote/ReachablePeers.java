@@ -13,8 +13,9 @@ import io.ibid.core.store.read.Published;
 import io.ibid.core.store.read.SystemCollection;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.value.DocumentId;
-import io.ibid.core.value.Json;
+import io.ibid.core.value.Nesting;
 import io.ibid.core.value.Value;
+import io.ibid.runtime.sync.PresenceJson;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -70,7 +71,7 @@ public record ReachablePeers(Database database) implements SystemCollection {
             fields.put("deviceName", Value.of(announced.deviceName()));
             fields.put("os", Value.of(announced.os()));
             fields.put("dittoSdkVersion", Value.of(announced.release()));
-            fields.put("peerMetadata", Json.parse(announced.metadata()));
+            fields.put("peerMetadata", Nesting.fittedInto(1, PresenceJson.metadata(announced.metadata())));
         }
         Value.Struct.Builder row = Value.Struct.builder()
                 .put("_id", key)

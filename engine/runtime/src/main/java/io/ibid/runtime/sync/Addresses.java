@@ -18,13 +18,8 @@ public final class Addresses {
 
     private Addresses() {}
 
-    /** Returns the URL of the device's own server, if it has one. That server is dialled under any configuration. */
-    public static List<String> ofServer(@Nullable ServerAddress own) {
-        return own == null ? List.of() : List.of(own.toString());
-    }
-
     /**
-     * Returns the URLs to dial: that of the device's own server, and then the further ones of a configuration.
+     * Returns the URLs to dial: that of the device's own server under any configuration, and then the further ones.
      *
      * @param own the server at which the application logs in; null if the database has none
      * @param useAsGuest must pass each further server to {@link Logins#useAsGuest} before that server is dialled
@@ -35,7 +30,7 @@ public final class Addresses {
             List<String> configured,
             Consumer<ServerAddress> useAsGuest,
             Consumer<IbidException> onInvalid) {
-        List<String> urls = new ArrayList<>(ofServer(own));
+        List<String> urls = new ArrayList<>(own == null ? List.of() : List.of(own.toString()));
         for (String url : configured) {
             try {
                 ServerAddress further = ServerAddress.parse(url);

@@ -1,20 +1,15 @@
 package io.ibid.runtime.sync;
 
 import io.ibid.core.database.Database;
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+import io.ibid.runtime.link.ServerAddress;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The transports of a host without ports, discovery and radios, which only dials servers. Nothing blocks. Loop only. */
-public final class DialOnlyTransports implements TransportHost {
-    private final Database database;
-    private final Dialling dialling;
-
-    public DialOnlyTransports(Database database, Dialling dialling) {
-        this.database = database;
-        this.dialling = dialling;
-    }
-
+public record DialOnlyTransports(Database database, Dialling dialling) implements TransportHost {
     @Override
     public boolean hasPorts() {
         return false;
@@ -37,13 +32,31 @@ public final class DialOnlyTransports implements TransportHost {
     }
 
     @Override
+    public void serve(TransportConfig.@Nullable Http http) {
+        if (http != null) {
+            throw unsupported("listen for HTTP");
+        }
+    }
+
+    @Override
     public void start(List<String> listen, List<String> dialled) {
-        dialling.dial(dialled);
+        change(listen, dialled, failure -> {
+            throw failure;
+        });
     }
 
     @Override
     public void change(List<String> listen, List<String> dialled, Consumer<RuntimeException> failed) {
-        dialling.dial(dialled);
+        List<String> urls = dialled.stream().filter(ServerAddress::isUrl).toList();
+        if (!listen.isEmpty() || urls.size() < dialled.size()) {
+            failed.accept(unsupported("use TCP"));
+        }
+        dialling.dial(urls);
+    }
+
+    private static IbidException unsupported(String action) {
+        return new IbidException(
+                ErrorCode.SDK_UNSUPPORTED, "This platform cannot " + action + "; it syncs through a server only");
     }
 
     @Override

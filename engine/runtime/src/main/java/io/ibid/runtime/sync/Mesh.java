@@ -3,7 +3,6 @@ package io.ibid.runtime.sync;
 import io.ibid.core.database.Database;
 import io.ibid.core.mesh.PeerDescription;
 import io.ibid.core.mesh.PresenceGraph;
-import io.ibid.core.sync.status.AddressStatus;
 import io.ibid.core.value.Value;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -51,11 +50,6 @@ public final class Mesh {
     /** Returns the devices of {@link #document}. */
     public List<KnownDevice> devices() {
         return MeshDocument.devices(database);
-    }
-
-    /** Returns the state of each configured address. The list is empty while sync is stopped. */
-    public List<AddressStatus> configuredAddresses() {
-        return database.sync().status().addresses();
     }
 
     /** Returns the peers that can be reached now, directly or through others. */

@@ -17,6 +17,7 @@ import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Json;
+import io.ibid.core.value.Nesting;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -32,6 +33,9 @@ import org.jspecify.annotations.Nullable;
  * {@code system:sync_peers} and the devices' small peer info. Any thread but the loop's.
  */
 final class MeshDocument {
+    /** The levels around the metadata of a peer: the document, the array of nodes, and the node. */
+    private static final int NODE_LEVELS = 3;
+
     private final SortedMap<String, Node> nodes = new TreeMap<>();
     private final SortedMap<String, Value> linksById = new TreeMap<>();
     private final Node self;
@@ -217,8 +221,8 @@ final class MeshDocument {
                 .put("serverHops", serverHops == null ? Value.NULL : Value.of((long) serverHops))
                 .put("syncGroup", node.details == null ? Value.NULL : Value.of(node.details.syncGroup()))
                 .put("userID", node.login == null ? Value.NULL : Value.of(node.login.userId()))
-                .put("peerMetadata", PresenceJson.metadata(description.metadata()))
-                .put("identityServiceMetadata", node.login == null ? Value.Struct.EMPTY : node.login.metadata())
+                .put("peerMetadata", Nesting.fittedInto(NODE_LEVELS, PresenceJson.metadata(description.metadata())))
+                .put("identityServiceMetadata", node.login == null ? Value.Struct.EMPTY : Nesting.fittedInto(NODE_LEVELS, node.login.metadata()))
                 .put("lastReportedAt", textOrNull(text(report, "last_updated_at")))
                 .put("sync", node.sync)
                 .build();

@@ -10,7 +10,6 @@ import io.ibid.runtime.Engine;
 import io.ibid.runtime.calls.SetterOrder;
 import io.ibid.runtime.device.Device;
 import io.ibid.runtime.link.ServerAddress;
-import io.ibid.runtime.logging.Excerpt;
 import io.ibid.runtime.login.Logins;
 import io.ibid.runtime.sync.TransportConditions.Failure;
 import io.ibid.runtime.sync.TransportConditions.Source;
@@ -41,33 +40,24 @@ public final class SyncLifecycle {
     private final Logins logins;
     private final @Nullable ServerAddress server;
     private final TransportHost host;
-    private final SetterOrder order;
+    private final SetterOrder order = new SetterOrder();
     private final Device device;
     private final TransportConditions conditions;
     private final Watched<Status> status;
 
-    /** The last configuration, without the parts that a host without ports has left out. */
     private volatile TransportConfig config = TransportConfig.STANDARD;
-
-    /** Why those parts were left out. */
-    private List<Failure> leftOut = List.of();
-
     private @Nullable String problem;
     private PowerState power = PowerState.FOREGROUND;
     private boolean isClosed;
 
-    /**
-     * @param server the server at which the application logs in; null if the database has none
-     * @param order may have further setters, such as those of the device's name
-     */
-    public SyncLifecycle(Engine engine, @Nullable ServerAddress server, TransportHost host, SetterOrder order) {
+    /** @param server the server at which the application logs in; null if the database has none */
+    public SyncLifecycle(Engine engine, @Nullable ServerAddress server, TransportHost host) {
         this.database = engine.database();
         this.loop = engine.loop();
         this.dialling = engine.dialling();
         this.logins = engine.logins();
         this.server = server;
         this.host = host;
-        this.order = order;
         this.device = engine.device();
         this.conditions = new TransportConditions(loop, database.sync().status()::addresses);
         this.status = new Watched<>(loop, () -> new Status(isActive(), problem));
@@ -81,6 +71,11 @@ public final class SyncLifecycle {
     /** Returns the server at which the application logs in; null if the database has none. */
     public @Nullable ServerAddress server() {
         return server;
+    }
+
+    /** Returns the order of the changes, which further setters may join, such as that of the device's name. */
+    public SetterOrder order() {
+        return order;
     }
 
     public boolean isActive() {
@@ -125,7 +120,7 @@ public final class SyncLifecycle {
         List<Failure> failures = new ArrayList<>();
         host.run(() -> open(dialled, failures), thrown -> {
             if (thrown == null) {
-                onApplied(leftOut);
+                onApplied(List.of());
             }
             failures.forEach(conditions::setFailure);
             done.accept(thrown);
@@ -162,17 +157,14 @@ public final class SyncLifecycle {
 
     /**
      * Replaces the configuration. While sync is active, a part that fails is logged and reported as a condition, and the
-     * others take effect. A host without ports treats an unusable part in that way at once, so its start never fails for
-     * one.
+     * others take effect.
      */
     public void configure(TransportConfig next, Consumer<@Nullable Throwable> done) {
         add(ended -> configureNow(next, ended), done);
     }
 
     private void configureNow(TransportConfig next, Consumer<@Nullable Throwable> done) {
-        List<Failure> failures = new ArrayList<>();
-        config = host.hasPorts() ? next : validUrlsOf(next, failures);
-        leftOut = List.copyOf(failures);
+        config = next;
         applyRetryInterval();
         logins.setRoutingHint(config.routingHint());
         // From now on EVICT retains unsynced changes, even before sync starts.
@@ -182,43 +174,17 @@ public final class SyncLifecycle {
             database.sync().deliveries().expectRemotePeer();
         }
         if (isClosed || !isActive()) {
-            failures.forEach(SyncLifecycle::warn);
-            report(failures);
+            report(List.of());
             done.accept(null);
             return;
         }
+        List<Failure> failures = new ArrayList<>();
         List<String> dialled = dialled(invalid -> failures.add(new Failure(Source.WebSocket, invalid)));
         host.run(() -> change(dialled, failures), thrown -> {
-            failures.forEach(SyncLifecycle::warn);
+            failures.forEach(failure -> warnOfUnusable(failure.cause()));
             onApplied(failures);
             done.accept(thrown);
         });
-    }
-
-    /** Returns the part of a configuration that needs no ports, and adds a failure for each other part. */
-    private static TransportConfig validUrlsOf(TransportConfig wanted, List<Failure> failures) {
-        for (String address : wanted.connect().tcpServers()) {
-            failures.add(unsupported(Source.Tcp, "dial " + Excerpt.of(address) + " by TCP"));
-        }
-        if (wanted.tcp() != null) {
-            failures.add(unsupported(Source.Tcp, "listen for TCP"));
-        }
-        if (wanted.http() != null) {
-            failures.add(unsupported(Source.WebSocket, "listen for HTTP"));
-        }
-        List<String> urls = Addresses.ofServers(
-                null,
-                wanted.connect().websocketUrls(),
-                valid -> {},
-                invalid -> failures.add(new Failure(Source.WebSocket, invalid)));
-        TransportConfig.Connect connect =
-                new TransportConfig.Connect(List.of(), urls, wanted.connect().retryIntervalMs());
-        return new TransportConfig(wanted.peerToPeer(), connect, null, null, wanted.syncGroup(), wanted.routingHint());
-    }
-
-    private static Failure unsupported(Source source, String action) {
-        String message = "This platform cannot " + action + "; it syncs through a server only";
-        return new Failure(source, new IbidException(ErrorCode.SDK_UNSUPPORTED, message));
     }
 
     /** Runs as the host's work. */
@@ -232,10 +198,9 @@ public final class SyncLifecycle {
         host.change(config.listen(), dialled, failure -> failures.add(new Failure(Source.Tcp, failure)));
     }
 
-    private static void warn(Failure failure) {
-        LOG.warn(
-                "Cannot apply part of the transport configuration: {}",
-                failure.cause().getMessage());
+    /** Logs why a part of a configuration has no effect. */
+    public static void warnOfUnusable(RuntimeException cause) {
+        LOG.warn("Cannot apply part of the transport configuration: {}", cause.getMessage());
     }
 
     /** The configuration is in effect, except for these parts. */
@@ -330,6 +295,16 @@ public final class SyncLifecycle {
         long stretchedMs = followsPowerState() ? power.retryIntervalMs : 0;
         database.sync()
                 .setRetryIntervalMs(Math.max(stretchedMs, config.connect().coreRetryIntervalMs()));
+    }
+
+    /** Applies an ALTER SYSTEM to discovery and the radios. */
+    public void onParametersChanged() {
+        changeHost(host::applyParameters);
+    }
+
+    /** Runs the host's work that no call waits for, after the earlier changes. */
+    public void changeHost(Runnable work) {
+        order.add(done -> host.run(work, done), SetterOrder.logFailure("Applying a changed setting"));
     }
 
     /** Ends the sessions at once, and closes the ports after the earlier changes. No start has an effect any more. */

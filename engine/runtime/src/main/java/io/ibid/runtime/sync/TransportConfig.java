@@ -58,11 +58,6 @@ public record TransportConfig(
             @Nullable String tlsKeyPath,
             @Nullable String staticContentPath) {}
 
-    /** Returns this configuration with other addresses to dial. */
-    public TransportConfig with(Connect other) {
-        return new TransportConfig(peerToPeer, other, tcp, http, syncGroup, routingHint);
-    }
-
     /** Returns the addresses to listen on by TCP, as {@code host:port}. */
     List<String> listen() {
         return tcp == null ? List.of() : List.of(tcp.interfaceIp() + ":" + tcp.port());

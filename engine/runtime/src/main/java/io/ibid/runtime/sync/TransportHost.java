@@ -29,11 +29,7 @@ public interface TransportHost {
     void configureDiscovery(TransportConfig config);
 
     /** Opens or replaces the HTTP listener, unless it has these settings already. Null closes it. */
-    default void serve(TransportConfig.@Nullable Http http) {
-        if (http != null) {
-            throw new AssertionError("a host with ports must serve HTTP, or reject it");
-        }
-    }
+    void serve(TransportConfig.@Nullable Http http);
 
     /**
      * Opens the TCP ports, passes the addresses to {@link Dialling#dial}, and starts discovery and the radios. If it

@@ -6,6 +6,7 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +22,7 @@ public final class Watched<T> {
 
     private final Executor loop;
     private final Supplier<T> source;
-    private final Set<Watcher> watchers = new LinkedHashSet<>();
+    private final Set<Watcher<?>> watchers = new LinkedHashSet<>();
     private final AtomicBoolean isRefreshDue = new AtomicBoolean();
     private volatile boolean isWatched;
 
@@ -36,10 +37,20 @@ public final class Watched<T> {
      * block nor throw. Loop only.
      */
     public Registration watch(Consumer<T> listener) {
-        Watcher watcher = new Watcher(listener);
+        return watchView(value -> value, listener);
+    }
+
+    /** As {@link #watch}, for a listener that receives a view of the value, and only the changes of that view. */
+    public <V> Registration watchView(Function<T, V> view, Consumer<V> listener) {
+        Watcher<V> watcher = new Watcher<>(view, listener);
         watchers.add(watcher);
         isWatched = true;
-        watcher.offer(source.get());
+        try {
+            watcher.offer(source.get());
+        } catch (RuntimeException | Error e) { // the caller gets no registration to cancel
+            watcher.cancel();
+            throw e;
+        }
         return watcher;
     }
 
@@ -61,18 +72,21 @@ public final class Watched<T> {
         }
     }
 
-    private final class Watcher implements Registration {
-        private final Consumer<T> listener;
-        private @Nullable T received;
+    private final class Watcher<V> implements Registration {
+        private final Function<T, V> view;
+        private final Consumer<V> listener;
+        private @Nullable V received;
 
-        Watcher(Consumer<T> listener) {
+        Watcher(Function<T, V> view, Consumer<V> listener) {
+            this.view = view;
             this.listener = listener;
         }
 
         void offer(T value) {
-            if (watchers.contains(this) && !value.equals(received)) {
-                received = value;
-                listener.accept(value);
+            V next = view.apply(value);
+            if (watchers.contains(this) && !next.equals(received)) {
+                received = next;
+                listener.accept(next);
             }
         }
 

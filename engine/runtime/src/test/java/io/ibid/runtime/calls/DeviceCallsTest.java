@@ -100,6 +100,19 @@ class DeviceCallsTest {
     }
 
     @Test
+    void a_later_setter_neither_waits_for_the_write_nor_shows_in_an_earlier_getter() {
+        host.start("smallPeerInfo.set", "{'metadata': {'a': 1}}");
+        host.start("smallPeerInfo.get", "{}");
+        host.start("smallPeerInfo.set", "{'isEnabled': false, 'metadata': {'a': 2}}");
+        assertThat(host.engine.device().report().isEnabled()).isFalse();
+
+        host.advance(WRITE_MS);
+        assertThat(host.last).contains("\"metadata\":{\"a\":1}", "\"isEnabled\":true");
+        host.advance(WRITE_MS);
+        assertThat(host.stored).isEqualTo("{\"a\":2}");
+    }
+
+    @Test
     void metadata_that_is_rejected_or_not_stored_changes_nothing() {
         assertThat(host.call("smallPeerInfo.set", "{'isEnabled': false, 'metadataJson': '[]'}"))
                 .containsExactly("ERROR");

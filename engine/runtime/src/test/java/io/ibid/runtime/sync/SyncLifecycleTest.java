@@ -9,11 +9,12 @@ import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.runtime.calls.AuthCalls;
 import io.ibid.runtime.calls.Calls;
-import io.ibid.runtime.calls.SetterOrder;
 import io.ibid.runtime.calls.SyncCalls;
 import io.ibid.runtime.link.ServerAddress;
+import io.ibid.runtime.login.LoginStatus;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -33,7 +34,6 @@ class SyncLifecycleTest {
 
     private VirtualDevice device = new VirtualDevice(Value.Struct.EMPTY);
     private final Ports ports = new Ports();
-    private final SetterOrder order = new SetterOrder();
 
     /** The messages of each call, by its id. */
     private final List<List<String>> messages = new ArrayList<>();
@@ -115,10 +115,10 @@ class SyncLifecycleTest {
     }
 
     private SyncLifecycle open(@Nullable ServerAddress server, TransportHost host) {
-        SyncLifecycle lifecycle = new SyncLifecycle(device.engine, server, host, order);
-        AuthCalls auth = new AuthCalls(device.engine, lifecycle, order, "task");
+        SyncLifecycle lifecycle = new SyncLifecycle(device.engine, server, host);
+        AuthCalls auth = new AuthCalls(device.engine, lifecycle, "task");
         auth.register(calls);
-        new SyncCalls(lifecycle, order, auth::hasHandler, setting -> {}).register(calls);
+        new SyncCalls(lifecycle, auth::hasHandler, setting -> {}).register(calls);
         device.advance(0);
         return lifecycle;
     }
@@ -222,18 +222,19 @@ class SyncLifecycleTest {
     }
 
     @Test
-    void a_host_without_ports_reports_what_it_cannot_use_and_dials_the_rest() {
+    void a_host_without_ports_does_not_start_with_tcp_and_later_dials_only_the_urls() {
         open(null, dialOnly());
         List<String> status = call("sync.observe");
-        List<String> conditions = call("transports.observe");
-        call("transports.set", "{'connect': {'tcpServers': ['till:1'], 'websocketUrls': ['ftp://x', 'wss://a.test']}}");
-        assertThat(status.getLast()).contains("isActive:false", "ftp://x");
+        String both = "{'connect': {'tcpServers': ['till:1'], 'websocketUrls': ['wss://a.test']}}";
+        call("transports.set", both);
+        assertThat(call("sync.start")).containsExactly("sdk/unsupported");
+        assertThat(device.dials).isEmpty();
 
+        call("transports.set", "{}");
         assertThat(send("sync.start", "{}")).as("nothing waits").isEqualTo(OK);
-        device.advance(SETTLE_MS);
+        call("transports.set", both);
         assertThat(device.dials).containsOnly("wss://a.test/_ditto");
-        assertThat(status.getLast()).contains("isActive:true", "ftp://x");
-        assertThat(conditions).endsWith(condition("Tcp", "GenericFailure"), condition("WebSocket", "GenericFailure"));
+        assertThat(status.getLast()).contains("isActive:true", "cannot use TCP");
     }
 
     @Test
@@ -340,23 +341,56 @@ class SyncLifecycleTest {
     }
 
     @Test
-    void a_watch_notices_a_sleep_or_a_changed_clock_within_a_minute_and_sooner_while_sync_is_active() {
+    void a_watch_notices_a_sleep_or_a_changed_clock_at_the_next_call_or_timer() {
         open(SERVER, ports);
-        call("auth.handler");
         call("auth.login", LOGIN);
         List<String> status = call("auth.observe");
 
         device.wallOffsetMs += VirtualDevice.LOGIN_MS;
-        device.advance(60_000);
+        send("sync.isActive", "{}");
+        device.advance(0);
         assertThat(status).endsWith("{isAuthenticated:false,userID:null}");
+
+        device.wallOffsetMs -= VirtualDevice.LOGIN_MS;
+        device.engine.env().timers().after(1, () -> {});
+        device.advance(1);
+        assertThat(status).endsWith("{isAuthenticated:true,userID:ann}");
+    }
+
+    @Test
+    void reading_the_status_after_a_sleep_notifies_the_watches() {
+        open(SERVER, ports);
+        call("auth.login", LOGIN);
+        LoginStatus status = new LoginStatus(device.engine, SERVER);
+        List<Optional<String>> users = new ArrayList<>();
+        status.user().watch(users::add);
+        device.advance(0);
+
+        device.wallOffsetMs += VirtualDevice.LOGIN_MS;
+        assertThat(status.read()).isEmpty();
+        device.advance(0);
+        assertThat(users).containsExactly(Optional.of("ann"), Optional.empty());
+    }
+
+    @Test
+    void a_device_at_rest_checks_a_watched_login_every_five_seconds_and_in_the_background_every_minute() {
+        open(SERVER, ports);
+        call("auth.login", LOGIN);
+        List<String> status = call("auth.observe");
+
+        device.wallOffsetMs += VirtualDevice.LOGIN_MS;
+        device.advance(5_000);
+        assertThat(status).endsWith("{isAuthenticated:false,userID:null}");
+
+        call("device.setPowerState", "{'state': 'Background'}");
+        device.advance(5_000);
         device.wallOffsetMs -= VirtualDevice.LOGIN_MS;
         device.advance(60_000);
         assertThat(status).endsWith("{isAuthenticated:true,userID:ann}");
 
-        call("sync.start");
-        device.wallOffsetMs += VirtualDevice.LOGIN_MS;
-        device.advance(5_000);
-        assertThat(status).endsWith("{isAuthenticated:false,userID:null}");
+        VirtualDevice unwatched = new VirtualDevice(Value.Struct.EMPTY);
+        unwatched.advance(device.monotonicMs());
+        assertThat(wakeUpsInTenMinutes(device)).isLessThanOrEqualTo(wakeUpsInTenMinutes(unwatched) + 11);
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.ibid.runtime.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -35,6 +36,25 @@ class WatchedTest {
 
         assertThat(loop).isEmpty();
         assertThat(received).containsExactly(1);
+    }
+
+    @Test
+    void a_view_is_passed_on_only_when_it_changes() {
+        watched.watchView(now -> now / 2, received::add);
+        for (int i = 1; i <= 3; i++) {
+            change(i);
+            loop.remove().run();
+        }
+
+        assertThat(received).containsExactly(0, 1);
+    }
+
+    @Test
+    void a_watch_that_fails_at_its_start_does_not_stay() {
+        assertThatThrownBy(() -> watched.watchView(now -> 1 / now, received::add)).isInstanceOf(ArithmeticException.class);
+        change(1);
+
+        assertThat(loop).isEmpty();
     }
 
     private void change(int next) {

@@ -42,7 +42,7 @@ public final class HostedSync implements HostedDatabase {
     public HostedSync(OpenDatabase database, @Nullable ServerAddress server) {
         this.database = database;
         Transports transports = new Transports(database, server != null, HttpListener::find, work::add);
-        this.lifecycle = new SyncLifecycle(database.engine(), server, transports, new SetterOrder());
+        this.lifecycle = new SyncLifecycle(database.engine(), server, transports);
     }
 
     public TransportConditions conditions() {

@@ -1,6 +1,7 @@
 package io.ibid.peer.app;
 
 import io.ibid.core.env.Logs;
+import io.ibid.core.env.Offload;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.peer.radio.RadioMode;
@@ -12,6 +13,7 @@ import io.ibid.peer.runtime.Preloading;
 import io.ibid.peer.runtime.sync.LanMode;
 import io.ibid.peer.runtime.sync.SyncControl;
 import io.ibid.peer.transport.stream.Loopback;
+import io.ibid.runtime.calls.Offloaded;
 import io.ibid.runtime.link.ServerAddress;
 import io.ibid.runtime.radio.Radio;
 import io.ibid.runtime.radio.RadioKind;
@@ -41,7 +43,7 @@ public final class Transports implements TransportHost {
     private final SyncControl sync;
     private final boolean hasServer;
     private final Supplier<HttpListener> httpListener;
-    private final Executor blocking;
+    private final Offload offload;
     private @Nullable Serving serving;
 
     /** Whether only the radios can reach other peers. */
@@ -58,7 +60,7 @@ public final class Transports implements TransportHost {
         this.sync = database.sync();
         this.hasServer = hasServer;
         this.httpListener = httpListener;
-        this.blocking = blocking;
+        this.offload = Offloaded.to(blocking, database.loop());
     }
 
     @Override
@@ -76,14 +78,7 @@ public final class Transports implements TransportHost {
 
     @Override
     public void run(Runnable work, Consumer<@Nullable Throwable> done) {
-        blocking.execute(() -> {
-            try {
-                work.run();
-                database.loop().execute(() -> done.accept(null));
-            } catch (Throwable e) { // an application's driver may throw a checked exception
-                database.loop().execute(() -> done.accept(e));
-            }
-        });
+        offload.run(work, done);
     }
 
     @Override

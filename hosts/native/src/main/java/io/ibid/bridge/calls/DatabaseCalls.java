@@ -1,28 +1,34 @@
 package io.ibid.bridge.calls;
 
-import io.ibid.core.env.Logs;
+import io.ibid.core.env.Offload;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.peer.app.SettingWarnings;
 import io.ibid.peer.app.Transports;
+import io.ibid.peer.platform.Threads;
 import io.ibid.peer.runtime.HttpListener;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.runtime.calls.Calls;
 import io.ibid.runtime.calls.EngineCalls;
 import io.ibid.runtime.calls.Failover;
+import io.ibid.runtime.calls.Offloaded;
 import io.ibid.runtime.calls.SetterOrder;
 import io.ibid.runtime.link.ServerAddress;
 import io.ibid.runtime.sync.SyncLifecycle;
+import io.ibid.runtime.threshold.SdkThreshold;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /** The calls of one open database that only the native library has. */
 final class DatabaseCalls {
-    private static final Logger LOG = Logs.of(DatabaseCalls.class);
+    private static final int FILE_THREADS = 4;
 
     private final OpenDatabase database;
-    private final SetterOrder order = new SetterOrder();
-    private final Workers workers;
+    private final ExecutorService settingThread;
+    private final ExecutorService fileThreads;
     private final SyncLifecycle sync;
 
     /**
@@ -32,10 +38,24 @@ final class DatabaseCalls {
      */
     DatabaseCalls(OpenDatabase database, @Nullable ServerAddress server) {
         this.database = database;
-        this.workers = new Workers(database.engine(), order);
+        this.settingThread = newPool("ibid-" + database.databaseId() + "-settings", 1);
+        this.fileThreads = newPool("ibid-" + database.databaseId() + "-files", FILE_THREADS);
         database.engine().device().open();
-        Transports transports = new Transports(database, server != null, DatabaseCalls::rejectHttp, workers.settings());
-        this.sync = new SyncLifecycle(database.engine(), server, transports, order);
+        Transports transports = new Transports(database, server != null, DatabaseCalls::rejectHttp, settingThread);
+        this.sync = new SyncLifecycle(database.engine(), server, transports);
+    }
+
+    /** The threads start on demand, and end when idle. */
+    private static ExecutorService newPool(String name, int threads) {
+        ThreadPoolExecutor pool = new ThreadPoolExecutor(
+                threads,
+                threads,
+                SdkThreshold.IDLE_THREAD_MS.value(),
+                TimeUnit.MILLISECONDS,
+                new LinkedBlockingQueue<>(),
+                Threads.daemons(name));
+        pool.allowCoreThreadTimeOut(true);
+        return pool;
     }
 
     private static HttpListener rejectHttp() {
@@ -48,38 +68,27 @@ final class DatabaseCalls {
     EngineCalls register(Calls calls) {
         EngineCalls.Setup setup = new EngineCalls.Setup(
                 database.directory().toString(),
-                order,
                 sync,
                 Failover.NONE,
                 "task",
-                SettingWarnings::ofInert,
-                this::onParametersChanged);
+                SettingWarnings::ofInert);
         EngineCalls shared = new EngineCalls(database.engine(), calls, setup);
-        new DiskCalls(database, workers).register(calls);
-        new AttachmentFileCalls(database, shared.handles(), workers).register(calls);
-        new DiscoveryCalls(database.sync(), workers).register(calls);
-        new RadioCalls(database, workers).register(calls);
+        Offload files = Offloaded.to(fileThreads, database.loop());
+        new DiskCalls(database, files).register(calls);
+        new AttachmentFileCalls(database.attachments(), shared.handles(), files).register(calls);
+        new DiscoveryCalls(database.sync(), sync).register(calls);
+        new RadioCalls(database, sync).register(calls);
         return shared;
     }
 
     /** See {@link CallHost#endSync}. Loop only. */
     void endSync() {
-        sync.close(failure -> {
-            if (failure != null) {
-                LOG.error("Stopping the sync of the database {} failed", database.databaseId(), failure);
-            }
-        });
+        sync.close(SetterOrder.logFailure("Stopping the sync of the database " + database.databaseId()));
     }
 
-    /** Applies an ALTER SYSTEM to discovery and the radios. Loop only. */
-    private void onParametersChanged() {
-        workers.post(database.sync()::parametersChanged);
-    }
-
-    /**
-     * Waits for the queued setters. Call it off the loop, after the calls are cancelled and before the database closes.
-     */
-    void close() throws InterruptedException {
-        workers.close();
+    /** Ends the threads, after {@link EngineCalls#close}. Work with files fails once the database is closed. */
+    void close() {
+        fileThreads.shutdown();
+        settingThread.shutdownNow();
     }
 }

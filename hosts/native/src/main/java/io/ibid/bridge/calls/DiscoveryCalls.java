@@ -8,6 +8,7 @@ import io.ibid.runtime.calls.Call;
 import io.ibid.runtime.calls.Calls;
 import io.ibid.runtime.calls.Fields;
 import io.ibid.runtime.logging.Excerpt;
+import io.ibid.runtime.sync.SyncLifecycle;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.LinkedHashMap;
@@ -23,14 +24,14 @@ final class DiscoveryCalls {
     private static final Pattern IPV4 = Pattern.compile(OCTET + "(\\." + OCTET + "){3}");
 
     private final SyncControl sync;
-    private final Workers workers;
+    private final SyncLifecycle lifecycle;
 
     /** The discovery that a client runs; null if no client runs one. */
     private @Nullable AppDiscovery served;
 
-    DiscoveryCalls(SyncControl sync, Workers workers) {
+    DiscoveryCalls(SyncControl sync, SyncLifecycle lifecycle) {
         this.sync = sync;
-        this.workers = workers;
+        this.lifecycle = lifecycle;
     }
 
     void register(Calls calls) {
@@ -50,7 +51,7 @@ final class DiscoveryCalls {
             served = null;
             discovery.setNetworks(List.of());
         });
-        workers.post(() -> sync.setDiscovery(discovery));
+        lifecycle.changeHost(() -> sync.setDiscovery(discovery));
     }
 
     private AppDiscovery served() {

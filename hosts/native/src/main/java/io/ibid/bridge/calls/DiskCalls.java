@@ -1,26 +1,19 @@
 package io.ibid.bridge.calls;
 
+import io.ibid.core.env.Offload;
 import io.ibid.core.value.Value;
 import io.ibid.peer.app.DiskItem;
+import io.ibid.peer.app.DiskWatch;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.runtime.calls.Calls;
+import io.ibid.runtime.calls.Offloaded;
 import java.util.List;
 
 /** The calls that report the files of the database. */
-final class DiskCalls {
-    private static final long POLL_MS = 1_000;
-
-    private final OpenDatabase database;
-    private final Workers workers;
-
-    DiskCalls(OpenDatabase database, Workers workers) {
-        this.database = database;
-        this.workers = workers;
-    }
-
+record DiskCalls(OpenDatabase database, Offload files) {
     void register(Calls calls) {
-        calls.register("disk.usage", request -> workers.useFiles(request, this::diskUsage, request::reply));
-        calls.register("disk.observe", watch -> workers.watch(watch, POLL_MS, this::diskUsage));
+        calls.register("disk.usage", request -> Offloaded.run(files, this::diskUsage, request::reply, request::fail));
+        calls.register("disk.observe", watch -> watch.onCancel(new DiskWatch(database, item -> watch.emit(describe(item)))::cancel));
     }
 
     private Value diskUsage() {

@@ -11,6 +11,7 @@ import io.ibid.runtime.calls.Fields;
 import io.ibid.runtime.calls.WatchKey;
 import io.ibid.runtime.radio.Radio.Problem;
 import io.ibid.runtime.radio.RadioKind;
+import io.ibid.runtime.sync.SyncLifecycle;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,13 +28,13 @@ final class RadioCalls {
 
     private final SyncControl sync;
     private final Executor loop;
-    private final Workers workers;
+    private final SyncLifecycle lifecycle;
     private final Map<WatchKey, AppDriver> drivers = new HashMap<>();
 
-    RadioCalls(OpenDatabase database, Workers workers) {
+    RadioCalls(OpenDatabase database, SyncLifecycle lifecycle) {
         this.sync = database.sync();
         this.loop = database.engine().loop();
-        this.workers = workers;
+        this.lifecycle = lifecycle;
     }
 
     void register(Calls calls) {
@@ -59,7 +60,7 @@ final class RadioCalls {
             drivers.remove(WatchKey.of(watch));
             driver.withdraw();
         });
-        workers.post(() -> sync.radio(kind).setDriver(driver));
+        lifecycle.changeHost(() -> sync.radio(kind).setDriver(driver));
     }
 
     private @Nullable AppRadio radioOf(Call request) {

@@ -6,7 +6,6 @@ import io.ibid.runtime.calls.Calls;
 import io.ibid.runtime.calls.EngineCalls;
 import io.ibid.runtime.calls.LogEvents;
 import io.ibid.runtime.calls.OpenOptions;
-import io.ibid.runtime.calls.SetterOrder;
 import io.ibid.runtime.sync.DialOnlyTransports;
 import io.ibid.runtime.sync.SyncLifecycle;
 import io.ibid.web.device.EngineLog;
@@ -22,21 +21,20 @@ public final class WebCalls {
 
     public static EngineCalls register(
             Calls calls, Engine engine, OpenOptions options, LastLogout lastLogout, EngineLog log) {
-        SetterOrder order = new SetterOrder();
         DialOnlyTransports transports = new DialOnlyTransports(engine.database(), engine.dialling());
-        SyncLifecycle sync = new SyncLifecycle(engine, options.server(), transports, order);
+        SyncLifecycle sync = new SyncLifecycle(engine, options.server(), transports);
         TabFailover failover = new TabFailover(engine);
         String directory = options.fields().get("directory") instanceof Value.Text(String name) ? name : "";
-        // The SDK warns of the transports that a page lacks, and the core applies the parameters to all that it has.
+        // The SDK warns of the transports that a page lacks.
         EngineCalls.Setup setup =
-                new EngineCalls.Setup(directory, order, sync, failover, "promise", name -> {}, () -> {});
+                new EngineCalls.Setup(directory, sync, failover, "promise", name -> {});
         EngineCalls shared = new EngineCalls(engine, calls, setup);
         LogEvents.register(calls, log::watch);
         new UploadCalls(engine).register(calls);
         new StorageCalls(engine.host().machine(), engine.env().offload()).register(calls);
         failover.register(calls);
-        new TabSync(sync, order, lastLogout, engine.env().timers()).register(calls);
-        new TabAddresses(shared.sync()).register(calls);
+        new TabSync(sync, lastLogout, engine.env().timers()).register(calls);
+        new TabAddresses(sync, shared.sync()).register(calls);
         new AttachmentPins(engine.attachments(), shared.handles()).register(calls);
         return shared;
     }

@@ -1,6 +1,5 @@
 package io.ibid.web.tabs;
 
-import io.ibid.core.env.Logs;
 import io.ibid.core.env.Timers;
 import io.ibid.core.value.Value;
 import io.ibid.runtime.calls.AuthCalls;
@@ -13,17 +12,13 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /**
  * Keeps sync active while any page has started it. A logout stops it for all pages, and {@linkplain LastLogout voids}
  * the earlier calls that a frozen page sends again. Loop only.
  */
 public final class TabSync {
-    private static final Logger LOG = Logs.of(TabSync.class);
-
     private final SyncLifecycle sync;
-    private final SetterOrder order;
     private final LastLogout lastLogout;
     private final Timers timers;
 
@@ -33,10 +28,8 @@ public final class TabSync {
     /** The watch {@code page.logouts} of each client. */
     private final Map<String, Call> watches = new LinkedHashMap<>();
 
-    /** @param order that of {@code sync} */
-    public TabSync(SyncLifecycle sync, SetterOrder order, LastLogout lastLogout, Timers timers) {
+    public TabSync(SyncLifecycle sync, LastLogout lastLogout, Timers timers) {
         this.sync = sync;
-        this.order = order;
         this.lastLogout = lastLogout;
         this.timers = timers;
     }
@@ -107,11 +100,7 @@ public final class TabSync {
 
     private void onDisconnect(String client) {
         if (starts.remove(client) != null && starts.isEmpty()) {
-            sync.stop(failure -> {
-                if (failure != null) {
-                    LOG.error("Stopping sync after its last tab failed", failure);
-                }
-            });
+            sync.stop(SetterOrder.logFailure("Stopping sync after its last tab"));
         }
     }
 
@@ -133,6 +122,6 @@ public final class TabSync {
         watches.keySet().forEach(client -> report(client, starts.get(client)));
         starts.clear();
         next.run();
-        order.whenIdle(lastLogout::saveLogout);
+        sync.order().whenIdle(lastLogout::saveLogout);
     }
 }

@@ -266,6 +266,21 @@ class SyncCallsTest {
     }
 
     @Test
+    void an_invalid_url_is_the_problem_of_its_page_alone() {
+        Sent own = call("a", "sync.observe", "{}");
+        Sent other = call("b", "sync.observe", "{}");
+        call("a", "transports.set", "{'connect': {'websocketUrls': ['ftp://x', 'ws://localhost:1']}}");
+        call("b", "transports.set", "{}");
+        assertThat(start("b").reply()).isEqualTo(Value.NULL);
+
+        assertThat(engine.engine.engine().dialling().addresses().toString()).contains("localhost:1");
+        assertThat(Json.write(own.events().getLast())).contains("\"isActive\":true", "ftp://x");
+        assertThat(other.events()).hasSize(2).noneMatch(event -> Json.write(event).contains("ftp://x"));
+        call("a", "transports.set", "{}");
+        assertThat(own.events().getLast()).isEqualTo(other.events().getLast());
+    }
+
+    @Test
     void a_setter_takes_effect_before_the_next_statement_although_metadata_is_being_stored() {
         engine.page.send("smallPeerInfo.set", struct("{'metadata': {'shop': 7}}"));
         engine.page.send("sync.start", struct("{'hasHandler': true}"));

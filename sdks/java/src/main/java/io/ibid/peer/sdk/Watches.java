@@ -1,20 +1,13 @@
 package io.ibid.peer.sdk;
 
-import static io.ibid.runtime.threshold.SdkThreshold.IDLE_THREAD_MS;
-
 import io.ibid.core.env.Logs;
 import io.ibid.core.platform.AboveApi26;
-import io.ibid.peer.platform.Threads;
 import io.ibid.runtime.watch.Watched;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Flow;
-import java.util.concurrent.Future;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -34,17 +27,12 @@ public final class Watches implements AutoCloseable {
 
     private final Stages stages;
     private final Executor loop;
-    private final ScheduledThreadPoolExecutor ticks;
     private final Set<Watch<?>> watches = ConcurrentHashMap.newKeySet();
     private volatile boolean isClosed;
 
-    public Watches(String name, Stages stages, Executor loop) {
+    public Watches(Stages stages, Executor loop) {
         this.stages = stages;
         this.loop = loop;
-        this.ticks = new ScheduledThreadPoolExecutor(1, Threads.daemons(name + "-watches"));
-        ticks.setRemoveOnCancelPolicy(true);
-        ticks.setKeepAliveTime(IDLE_THREAD_MS.value(), TimeUnit.MILLISECONDS);
-        ticks.allowCoreThreadTimeOut(true);
     }
 
     /** Receives a changed state. */
@@ -57,9 +45,9 @@ public final class Watches implements AutoCloseable {
         void cancel();
     }
 
-    /** Offers a watch the states, each as a function that a callback thread evaluates. */
-    private interface Source<T> {
-        Handle start(Consumer<Supplier<? extends T>> offer);
+    /** Passes each state to a listener on the loop, as {@link Watched#watch} does. Loop only. */
+    public interface Source<S> {
+        Watched.Registration watch(Consumer<S> listener);
     }
 
     /**
@@ -67,49 +55,21 @@ public final class Watches implements AutoCloseable {
      *
      * @param convert runs on the callback thread
      */
-    public <S, T> Handle watch(
-            Watched<S> state, Function<? super S, ? extends T> convert, Listener<? super T> listener) {
-        return new Watch<T>(listener, () -> true, () -> {}).start(notified(state, convert));
-    }
-
-    /** Watches a state that has no owner who could report its changes. */
-    public <T> Handle watch(long everyMs, Supplier<? extends T> state, Listener<? super T> listener) {
-        return new Watch<T>(listener, () -> true, () -> {}).start(polled(everyMs, state));
+    public <S, T> Handle watch(Source<S> states, Function<S, T> convert, Listener<? super T> listener) {
+        return new Watch<T>(listener, () -> true, () -> {}).start(states, convert);
     }
 
     /**
      * Publishes the states as a reactive stream. A subscriber receives the newest state when it has requested one and
      * the state has changed.
      */
-    public <S, T> Flow.Publisher<T> publisher(Watched<S> state, Function<? super S, ? extends T> convert) {
-        return new Publishers().of(notified(state, convert));
-    }
-
-    /** Publishes a state that has no owner who could report its changes. */
-    public <T> Flow.Publisher<T> publisher(long everyMs, Supplier<? extends T> state) {
-        return new Publishers().of(polled(everyMs, state));
-    }
-
-    private <S, T> Source<T> notified(Watched<S> state, Function<? super S, ? extends T> convert) {
-        return offer -> {
-            AtomicReference<Watched.Registration> registration = new AtomicReference<>(() -> {});
-            loop.execute(() -> registration.set(state.watch(now -> offer.accept(() -> convert.apply(now)))));
-            return () -> loop.execute(
-                    () -> Objects.requireNonNull(registration.get()).cancel());
-        };
-    }
-
-    private <T> Source<T> polled(long everyMs, Supplier<? extends T> state) {
-        return offer -> {
-            Future<?> timer =
-                    ticks.scheduleWithFixedDelay(() -> offer.accept(state), 0, everyMs, TimeUnit.MILLISECONDS);
-            return () -> timer.cancel(false);
-        };
+    public <S, T> Flow.Publisher<T> publisher(Source<S> states, Function<S, T> convert) {
+        return new Publishers().of(states, convert);
     }
 
     @AboveApi26("Only an app that asks for a Flow.Publisher loads it")
     private final class Publishers {
-        <T> Flow.Publisher<T> of(Source<T> source) {
+        <S, T> Flow.Publisher<T> of(Source<S> states, Function<S, T> convert) {
             return subscriber -> {
                 Objects.requireNonNull(subscriber, "subscriber");
                 AtomicLong wanted = new AtomicLong();
@@ -137,7 +97,7 @@ public final class Watches implements AutoCloseable {
                         watch.cancel();
                     }
                 });
-                watch.start(source);
+                watch.start(states, convert);
             };
         }
     }
@@ -148,7 +108,6 @@ public final class Watches implements AutoCloseable {
         // The flag is set first, so that a watch that the iteration misses sees it when it starts.
         isClosed = true;
         watches.forEach(Watch::complete);
-        ticks.shutdownNow();
     }
 
     private final class Watch<T> implements Handle {
@@ -157,12 +116,14 @@ public final class Watches implements AutoCloseable {
         private final Runnable onComplete;
 
         /** The state that waits for the listener; null if there is none. */
-        private final AtomicReference<@Nullable Supplier<? extends T>> newest = new AtomicReference<>();
+        private final AtomicReference<@Nullable Supplier<T>> newest = new AtomicReference<>();
 
         private final AtomicBoolean isDelivering = new AtomicBoolean();
         private final AtomicBoolean isCancelled = new AtomicBoolean();
-        private volatile Handle source = () -> {};
         private @Nullable T delivered;
+
+        /** Loop only. */
+        private Watched.Registration registration = () -> {};
 
         Watch(Listener<? super T> listener, BooleanSupplier hasDemand, Runnable onComplete) {
             this.listener = listener;
@@ -170,26 +131,23 @@ public final class Watches implements AutoCloseable {
             this.onComplete = onComplete;
         }
 
-        Handle start(Source<T> states) {
+        <S> Handle start(Source<S> states, Function<S, T> convert) {
             watches.add(this);
-            try {
-                if (isClosed) {
-                    complete();
-                } else {
-                    source = states.start(this::offer);
-                }
-            } catch (RejectedExecutionException closedMeanwhile) {
+            if (isClosed) {
                 complete();
             }
-            if (isCancelled.get()) {
-                release();
+            if (isCancelled.get()) { // a subscriber may cancel before its watch starts
+                watches.remove(this);
             }
+            loop.execute(() -> {
+                if (!isCancelled.get()) {
+                    registration = states.watch(state -> {
+                        newest.set(() -> convert.apply(state));
+                        deliverSoon();
+                    });
+                }
+            });
             return this;
-        }
-
-        private void offer(Supplier<? extends T> state) {
-            newest.set(state);
-            deliverSoon();
         }
 
         void deliverSoon() {
@@ -203,7 +161,8 @@ public final class Watches implements AutoCloseable {
 
         private void deliver() {
             try {
-                T now = hasDemand.getAsBoolean() ? takeNewest() : null;
+                Supplier<T> state = hasDemand.getAsBoolean() ? newest.getAndSet(null) : null;
+                T now = state == null ? null : state.get();
                 if (now != null && !now.equals(delivered) && !isCancelled.get()) {
                     delivered = now;
                     listener.changed(now);
@@ -217,19 +176,6 @@ public final class Watches implements AutoCloseable {
             } finally {
                 isDelivering.set(false);
                 deliverSoon();
-            }
-        }
-
-        /** A read that races with the database's close may fail, and on Android an uncaught exception would end the app. */
-        private @Nullable T takeNewest() {
-            Supplier<? extends T> state = newest.getAndSet(null);
-            try {
-                return state == null ? null : state.get();
-            } catch (RuntimeException e) {
-                if (isCancelled.get()) {
-                    return null;
-                }
-                throw e;
             }
         }
 
@@ -250,7 +196,7 @@ public final class Watches implements AutoCloseable {
 
         private void release() {
             watches.remove(this);
-            source.cancel();
+            loop.execute(() -> registration.cancel());
         }
     }
 }

@@ -14,11 +14,18 @@ import org.junit.jupiter.api.Test;
 class WatchesTest {
     @Test
     void a_listener_is_called_only_when_the_state_has_changed() {
-        AtomicInteger checks = new AtomicInteger();
+        AtomicInteger value = new AtomicInteger();
+        AtomicInteger converted = new AtomicInteger(-1);
+        Watched<Integer> watched = new Watched<>(Runnable::run, value::get);
         List<Integer> states = new CopyOnWriteArrayList<>();
         try (Stages stages = new Stages("test", IllegalStateException::new);
-                Watches watches = new Watches("test", stages, Runnable::run)) {
-            watches.<Integer>watch(1, () -> Math.min(checks.getAndIncrement() / 3, 2), states::add);
+                Watches watches = new Watches(stages, Runnable::run)) {
+            watches.<Integer, Integer>watch(watched::watch, now -> converted.updateAndGet(former -> now) / 3, states::add);
+            while (value.get() < 6) {
+                Wait.until(() -> converted.get() == value.get());
+                value.incrementAndGet();
+                watched.refresh();
+            }
 
             Wait.until(() -> states.contains(2));
         }
@@ -33,8 +40,8 @@ class WatchesTest {
         List<String> states = new CopyOnWriteArrayList<>();
         CountDownLatch release = new CountDownLatch(1);
         try (Stages stages = new Stages("test", IllegalStateException::new);
-                Watches watches = new Watches("test", stages, Runnable::run)) {
-            watches.<Integer, String>watch(watched, Object::toString, state -> {
+                Watches watches = new Watches(stages, Runnable::run)) {
+            watches.<Integer, String>watch(watched::watch, Object::toString, state -> {
                 states.add(state);
                 release.await();
             });
@@ -55,8 +62,8 @@ class WatchesTest {
     void a_stream_that_is_subscribed_after_the_close_completes() {
         List<String> events = new CopyOnWriteArrayList<>();
         try (Stages stages = new Stages("test", IllegalStateException::new)) {
-            Watches watches = new Watches("test", stages, Runnable::run);
-            Flow.Publisher<String> states = watches.publisher(1, () -> "state");
+            Watches watches = new Watches(stages, Runnable::run);
+            Flow.Publisher<String> states = watches.publisher(new Watched<>(Runnable::run, () -> "state")::watch, Object::toString);
             watches.close();
 
             states.subscribe(new Flow.Subscriber<>() {

@@ -2,6 +2,7 @@ package io.ibid.server.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.core.value.Nesting;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.JvmMachine;
 import io.ibid.peer.runtime.OpenDatabase;
@@ -18,6 +19,27 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class DevicesHandlerTest {
     private static final String REPORTS = "SELECT device_name, os FROM __small_peer_info";
+
+    @Test
+    void metadata_of_the_greatest_depth_hides_no_device(@TempDir Path folder) {
+        try (OpenDatabase device = OpenDatabase.open(DatabaseOptions.peer(null, "demo"));
+                RealServer server = new RealServer(folder)) {
+            device.sync().start(List.of(), server.database.sync().listening());
+            for (int levels : List.of(Nesting.MAX, Nesting.MAX - 1)) {
+                String name = "till " + levels;
+                String metadata = "{\"a\":".repeat(levels) + "1" + "}".repeat(levels);
+                device.mesh().tellServers(true, metadata);
+                device.mesh().introduce(JvmMachine.described(name, metadata));
+
+                Wait.until(() -> server.execute(REPORTS).body().contains(name));
+                String reports = server.execute("SELECT * FROM __small_peer_info").body();
+                assertThat(reports).contains(name, "\"metadata\":" + (levels < Nesting.MAX ? metadata : "{}"));
+                assertThat(server.execute("SELECT * FROM system:peers").body()).contains(name);
+                assertThat(server.call("GET", "/api/v5/mesh", null).body()).contains(name);
+                assertThat(server.call("GET", "/presence", null).body()).contains(name);
+            }
+        }
+    }
 
     @Test
     void a_forgotten_device_stays_forgotten_after_a_restart_and_syncs_again_when_it_returns(@TempDir Path folder) {

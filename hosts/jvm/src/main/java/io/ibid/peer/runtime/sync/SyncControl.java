@@ -168,11 +168,6 @@ public final class SyncControl implements SyncState {
         return transport.whyLoginsAreRefused();
     }
 
-    /** Sets the number that later logins and WebSockets send to load balancers in a header; 0 for none. */
-    public void setRoutingHint(long hint) {
-        logins().post(on -> on.setRoutingHint(hint));
-    }
-
     /**
      * Adds a transport of the application's own, which is dialled while sync is active.
      *
