@@ -81,13 +81,7 @@ public final class DittoPresence {
      * @throws DittoException.PresenceException {@code presence/metadata-too-large} beyond 4,096 bytes of JSON
      */
     public void setPeerMetadata(DittoJsonSerializable.ObjectValue object) throws DittoException {
-        Objects.requireNonNull(object, "metadata");
-        Closed.requireDeclared(database);
-        try {
-            device.setPeerMetadata(object.toJsonString());
-        } catch (IbidException e) {
-            throw DittoException.of(e);
-        }
+        setPeerMetadataJsonString(Objects.requireNonNull(object, "metadata").toJsonString());
     }
 
     /**
@@ -105,7 +99,13 @@ public final class DittoPresence {
      *     object
      */
     public void setPeerMetadataJsonString(String json) throws DittoException {
-        setPeerMetadata(Metadata.parse(json, AppMetadata.PEER));
+        Objects.requireNonNull(json, "json");
+        Closed.requireDeclared(database);
+        try {
+            device.setPeerMetadata(json);
+        } catch (IbidException e) {
+            throw DittoException.of(e);
+        }
     }
 
     /** Returns this peer's metadata; empty by default. */

@@ -4,7 +4,6 @@ import io.ibid.core.error.IbidException;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.runtime.device.AppMetadata;
 import io.ibid.runtime.device.Device;
-import io.ibid.serialization.DittoJsonSerializable;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -51,8 +50,7 @@ public final class DittoSmallPeerInfo {
     /** Returns the metadata, which persists across launches. Unmodifiable. */
     public Map<String, Object> getMetadata() {
         @SuppressWarnings({"unchecked", "rawtypes"}) // JSON's null is a value of the map, as Ditto's API has it
-        Map<String, Object> map = (Map) Metadata.parse(device.report().metadata(), AppMetadata.SMALL_PEER_INFO)
-                .toMap();
+        Map<String, Object> map = (Map) Metadata.received(device.report().metadata()).toMap();
         return map;
     }
 
@@ -64,7 +62,7 @@ public final class DittoSmallPeerInfo {
      * @throws DittoException.IoException {@code io/operation-failed} if it cannot be saved
      */
     public void setMetadata(Map<String, ?> object) throws DittoException {
-        set(Metadata.convert(object, AppMetadata.SMALL_PEER_INFO));
+        setMetadataJsonString(Metadata.convert(object, AppMetadata.SMALL_PEER_INFO).toJsonString());
     }
 
     /** Returns {@link #getMetadata} as JSON. */
@@ -74,13 +72,9 @@ public final class DittoSmallPeerInfo {
 
     /** Like {@link #setMetadata}, for a JSON string. */
     public void setMetadataJsonString(String json) throws DittoException {
-        set(Metadata.parse(json, AppMetadata.SMALL_PEER_INFO));
-    }
-
-    private void set(DittoJsonSerializable.ObjectValue object) {
+        Objects.requireNonNull(json, "json");
         Closed.requireDeclared(database);
         try {
-            String json = object.toJsonString();
             database.localState().await(done -> device.setReportMetadata(json, done));
         } catch (IbidException e) {
             throw DittoException.of(e);

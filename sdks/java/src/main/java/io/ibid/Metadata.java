@@ -12,23 +12,14 @@ final class Metadata {
 
     private Metadata() {}
 
-    /** Parses the metadata of a remote peer. An empty or invalid string results in an empty object. */
+    /** Parses stored metadata, or that of a remote peer. An empty or invalid string results in an empty object. */
     static DittoJsonSerializable.ObjectValue received(String json) {
         try {
-            return json.isEmpty() ? DittoJsonSerializable.of(Map.of()) : parse(json, AppMetadata.PEER);
-        } catch (DittoException e) {
+            String object = json.isEmpty() ? "{}" : Json.write(AppMetadata.PEER.parse(json));
+            return (DittoJsonSerializable.ObjectValue) DittoJsonSerializable.fromJsonString(object);
+        } catch (IbidException | DittoException e) {
             SdkLog.LOG.warn("Ignoring the metadata of a remote peer: {}", e.getMessage());
             return DittoJsonSerializable.of(Map.of());
-        }
-    }
-
-    static DittoJsonSerializable.ObjectValue parse(String json, AppMetadata kind) throws DittoException {
-        Objects.requireNonNull(json, "json");
-        try {
-            return (DittoJsonSerializable.ObjectValue)
-                    DittoJsonSerializable.fromJsonString(Json.write(kind.parse(json)));
-        } catch (IbidException e) {
-            throw DittoException.of(e);
         }
     }
 
