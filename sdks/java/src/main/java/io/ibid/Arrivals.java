@@ -37,11 +37,13 @@ final class Arrivals {
     /** The application may also end the future, by a cancellation or a timeout. Loop only. */
     @SuppressWarnings({"NullAway", "FutureReturnValueIgnored"}) // Void has no other value, and the cleanup cannot fail
     private void watch(long commitId, @Nullable String peerKey, CompletableFuture<Void> arrived) {
-        Watched.Registration watch = database.engine().deliveries().watchView(status -> status.hasArrived(commitId, peerKey), hasArrived -> {
-            if (hasArrived && waiting.remove(arrived)) {
-                stages.callback(() -> arrived.complete(null));
-            }
-        });
+        Watched.Registration watch = database.engine()
+                .deliveries()
+                .watchView(status -> status.hasArrived(commitId, peerKey), hasArrived -> {
+                    if (hasArrived && waiting.remove(arrived)) {
+                        stages.callback(() -> arrived.complete(null));
+                    }
+                });
         arrived.whenComplete((none, failure) -> {
             waiting.remove(arrived);
             database.loop().execute(watch::cancel);

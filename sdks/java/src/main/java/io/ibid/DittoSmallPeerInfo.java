@@ -50,7 +50,8 @@ public final class DittoSmallPeerInfo {
     /** Returns the metadata, which persists across launches. Unmodifiable. */
     public Map<String, Object> getMetadata() {
         @SuppressWarnings({"unchecked", "rawtypes"}) // JSON's null is a value of the map, as Ditto's API has it
-        Map<String, Object> map = (Map) Metadata.received(device.report().metadata()).toMap();
+        Map<String, Object> map =
+                (Map) Metadata.received(device.report().metadata()).toMap();
         return map;
     }
 
@@ -62,7 +63,8 @@ public final class DittoSmallPeerInfo {
      * @throws DittoException.IoException {@code io/operation-failed} if it cannot be saved
      */
     public void setMetadata(Map<String, ?> object) throws DittoException {
-        setMetadataJsonString(Metadata.convert(object, AppMetadata.SMALL_PEER_INFO).toJsonString());
+        setMetadataJsonString(
+                Metadata.convert(object, AppMetadata.SMALL_PEER_INFO).toJsonString());
     }
 
     /** Returns {@link #getMetadata} as JSON. */

@@ -74,10 +74,12 @@ public final class Engine {
         this.loop = host.loop();
         Env effects = host.env();
         this.gate = new ConnectionGate(effects.links(), effects.timers(), loop);
-        this.env = effects.with(gate, (delayMs, task) -> effects.timers().after(delayMs, () -> {
-            timerListeners.forEach(Runnable::run);
-            task.run();
-        }));
+        this.env = effects.with(
+                gate,
+                (delayMs, task) -> effects.timers().after(delayMs, () -> {
+                    timerListeners.forEach(Runnable::run);
+                    task.run();
+                }));
         DatabaseConfig config = host.config();
         this.isServer = config.sync().isServer();
         this.database = new Database(env, config);

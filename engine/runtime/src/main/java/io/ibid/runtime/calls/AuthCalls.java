@@ -72,7 +72,11 @@ public final class AuthCalls {
     private void logIn(ServerAddress server, Call request) {
         Logins.Secret secret = new Logins.Secret(request.text("provider"), request.text("token"));
         String renewedUser = request.optionalText("renews");
-        lifecycle.order().begin(request, () -> logins.logIn(server, secret, renewedUser, ended -> answer(server, request, ended)));
+        lifecycle
+                .order()
+                .begin(
+                        request,
+                        () -> logins.logIn(server, secret, renewedUser, ended -> answer(server, request, ended)));
     }
 
     /** Replies once the login is in effect or has failed. */

@@ -47,9 +47,7 @@ public final class DeviceCalls {
         calls.register("presence.get", request -> order.get(request, () -> describeMetadata(device.peerMetadata())));
         calls.register("presence.set", this::setPeerMetadata);
         calls.register("smallPeerInfo.get", this::getReport);
-        calls.register(
-                "smallPeerInfo.observe",
-                watch -> watch.follow(device.watchedReport(), DeviceCalls::describe));
+        calls.register("smallPeerInfo.observe", watch -> watch.follow(device.watchedReport(), DeviceCalls::describe));
         calls.register("smallPeerInfo.set", this::setReport);
     }
 
@@ -157,7 +155,8 @@ public final class DeviceCalls {
     private void getReport(Call request) {
         order.begin(request, () -> {
             Device.Report switches = device.report();
-            device.whenStored(() -> request.reply(describe(switches.withMetadata(device.report().metadata()))));
+            device.whenStored(() ->
+                    request.reply(describe(switches.withMetadata(device.report().metadata()))));
         });
     }
 

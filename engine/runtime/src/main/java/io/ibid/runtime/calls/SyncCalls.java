@@ -18,10 +18,7 @@ public final class SyncCalls {
     private Value.Struct fields = TransportFields.standard().fields();
 
     /** @param onInertSetting receives the name of each setting that is kept but has no effect */
-    public SyncCalls(
-            SyncLifecycle lifecycle,
-            BooleanSupplier hasExpirationHandler,
-            Consumer<String> onInertSetting) {
+    public SyncCalls(SyncLifecycle lifecycle, BooleanSupplier hasExpirationHandler, Consumer<String> onInertSetting) {
         this.lifecycle = lifecycle;
         this.hasExpirationHandler = hasExpirationHandler;
         this.onInertSetting = onInertSetting;
@@ -30,7 +27,8 @@ public final class SyncCalls {
     public void register(Calls calls) {
         calls.register("sync.start", this::start);
         calls.register("sync.stop", request -> lifecycle.stop(request::end));
-        calls.register("sync.isActive", request -> lifecycle.order().get(request, () -> Value.of(lifecycle.isActive())));
+        calls.register(
+                "sync.isActive", request -> lifecycle.order().get(request, () -> Value.of(lifecycle.isActive())));
         calls.register("sync.observe", watch -> watch.follow(lifecycle.status(), SyncCalls::describe));
         calls.register("sync.reconnect", request -> lifecycle.reconnect(request::end));
         calls.register("transports.get", this::getConfig);

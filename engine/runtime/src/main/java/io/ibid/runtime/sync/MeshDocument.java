@@ -222,7 +222,11 @@ final class MeshDocument {
                 .put("syncGroup", node.details == null ? Value.NULL : Value.of(node.details.syncGroup()))
                 .put("userID", node.login == null ? Value.NULL : Value.of(node.login.userId()))
                 .put("peerMetadata", Nesting.fittedInto(NODE_LEVELS, PresenceJson.metadata(description.metadata())))
-                .put("identityServiceMetadata", node.login == null ? Value.Struct.EMPTY : Nesting.fittedInto(NODE_LEVELS, node.login.metadata()))
+                .put(
+                        "identityServiceMetadata",
+                        node.login == null
+                                ? Value.Struct.EMPTY
+                                : Nesting.fittedInto(NODE_LEVELS, node.login.metadata()))
                 .put("lastReportedAt", textOrNull(text(report, "last_updated_at")))
                 .put("sync", node.sync)
                 .build();

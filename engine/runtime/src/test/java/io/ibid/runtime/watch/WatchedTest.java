@@ -51,7 +51,8 @@ class WatchedTest {
 
     @Test
     void a_watch_that_fails_at_its_start_does_not_stay() {
-        assertThatThrownBy(() -> watched.watchView(now -> 1 / now, received::add)).isInstanceOf(ArithmeticException.class);
+        assertThatThrownBy(() -> watched.watchView(now -> 1 / now, received::add))
+                .isInstanceOf(ArithmeticException.class);
         change(1);
 
         assertThat(loop).isEmpty();

@@ -223,7 +223,9 @@ public final class CallHost implements CallLoop {
         });
         try {
             if (!drained.await(SdkThreshold.CLOSE_DRAIN_MS.value(), TimeUnit.MILLISECONDS)) {
-                LOG.warn("Closing the database {} cancels the writes and setters that are still running", database.databaseId());
+                LOG.warn(
+                        "Closing the database {} cancels the writes and setters that are still running",
+                        database.databaseId());
             }
             databaseCalls.close();
             close(database);

@@ -67,11 +67,7 @@ final class DatabaseCalls {
     /** Registers these calls and the engine's. Loop only. */
     EngineCalls register(Calls calls) {
         EngineCalls.Setup setup = new EngineCalls.Setup(
-                database.directory().toString(),
-                sync,
-                Failover.NONE,
-                "task",
-                SettingWarnings::ofInert);
+                database.directory().toString(), sync, Failover.NONE, "task", SettingWarnings::ofInert);
         EngineCalls shared = new EngineCalls(database.engine(), calls, setup);
         Offload files = Offloaded.to(fileThreads, database.loop());
         new DiskCalls(database, files).register(calls);

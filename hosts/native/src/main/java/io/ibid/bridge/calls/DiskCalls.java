@@ -13,7 +13,9 @@ import java.util.List;
 record DiskCalls(OpenDatabase database, Offload files) {
     void register(Calls calls) {
         calls.register("disk.usage", request -> Offloaded.run(files, this::diskUsage, request::reply, request::fail));
-        calls.register("disk.observe", watch -> watch.onCancel(new DiskWatch(database, item -> watch.emit(describe(item)))::cancel));
+        calls.register(
+                "disk.observe",
+                watch -> watch.onCancel(new DiskWatch(database, item -> watch.emit(describe(item)))::cancel));
     }
 
     private Value diskUsage() {

@@ -26,8 +26,7 @@ public final class WebCalls {
         TabFailover failover = new TabFailover(engine);
         String directory = options.fields().get("directory") instanceof Value.Text(String name) ? name : "";
         // The SDK warns of the transports that a page lacks.
-        EngineCalls.Setup setup =
-                new EngineCalls.Setup(directory, sync, failover, "promise", name -> {});
+        EngineCalls.Setup setup = new EngineCalls.Setup(directory, sync, failover, "promise", name -> {});
         EngineCalls shared = new EngineCalls(engine, calls, setup);
         LogEvents.register(calls, log::watch);
         new UploadCalls(engine).register(calls);

@@ -35,7 +35,9 @@ public final class TabAddresses {
     /** The engine's calls must be registered already. */
     public void register(Calls calls) {
         calls.intercept("transports.set", (request, alone) -> configure(request));
-        calls.intercept("sync.observe", (watch, alone) -> watch.follow(lifecycle.status(), all -> describe(all, watch.client())));
+        calls.intercept(
+                "sync.observe",
+                (watch, alone) -> watch.follow(lifecycle.status(), all -> describe(all, watch.client())));
         calls.onDisconnect(this::onDisconnect);
     }
 
@@ -43,10 +45,11 @@ public final class TabAddresses {
         TransportFields given = TransportFields.of(request.arguments());
         last = given.fields();
         problemByClient.remove(request.client());
-        List<String> urls = Addresses.ofServers(null, given.config().connect().websocketUrls(), valid -> {}, invalid -> {
-            SyncLifecycle.warnOfUnusable(invalid);
-            problemByClient.put(request.client(), String.valueOf(invalid.getMessage()));
-        });
+        List<String> urls =
+                Addresses.ofServers(null, given.config().connect().websocketUrls(), valid -> {}, invalid -> {
+                    SyncLifecycle.warnOfUnusable(invalid);
+                    problemByClient.put(request.client(), String.valueOf(invalid.getMessage()));
+                });
         urlsByClient.put(request.client(), urls);
         sync.configure(combined(), request::end);
     }

@@ -275,7 +275,9 @@ class SyncCallsTest {
 
         assertThat(engine.engine.engine().dialling().addresses().toString()).contains("localhost:1");
         assertThat(Json.write(own.events().getLast())).contains("\"isActive\":true", "ftp://x");
-        assertThat(other.events()).hasSize(2).noneMatch(event -> Json.write(event).contains("ftp://x"));
+        assertThat(other.events())
+                .hasSize(2)
+                .noneMatch(event -> Json.write(event).contains("ftp://x"));
         call("a", "transports.set", "{}");
         assertThat(own.events().getLast()).isEqualTo(other.events().getLast());
     }

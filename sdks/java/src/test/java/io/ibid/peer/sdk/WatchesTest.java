@@ -20,7 +20,8 @@ class WatchesTest {
         List<Integer> states = new CopyOnWriteArrayList<>();
         try (Stages stages = new Stages("test", IllegalStateException::new);
                 Watches watches = new Watches(stages, Runnable::run)) {
-            watches.<Integer, Integer>watch(watched::watch, now -> converted.updateAndGet(former -> now) / 3, states::add);
+            watches.<Integer, Integer>watch(
+                    watched::watch, now -> converted.updateAndGet(former -> now) / 3, states::add);
             while (value.get() < 6) {
                 Wait.until(() -> converted.get() == value.get());
                 value.incrementAndGet();
@@ -63,7 +64,8 @@ class WatchesTest {
         List<String> events = new CopyOnWriteArrayList<>();
         try (Stages stages = new Stages("test", IllegalStateException::new)) {
             Watches watches = new Watches(stages, Runnable::run);
-            Flow.Publisher<String> states = watches.publisher(new Watched<>(Runnable::run, () -> "state")::watch, Object::toString);
+            Flow.Publisher<String> states =
+                    watches.publisher(new Watched<>(Runnable::run, () -> "state")::watch, Object::toString);
             watches.close();
 
             states.subscribe(new Flow.Subscriber<>() {

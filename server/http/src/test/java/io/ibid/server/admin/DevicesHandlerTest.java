@@ -32,7 +32,8 @@ class DevicesHandlerTest {
                 device.mesh().introduce(JvmMachine.described(name, metadata));
 
                 Wait.until(() -> server.execute(REPORTS).body().contains(name));
-                String reports = server.execute("SELECT * FROM __small_peer_info").body();
+                String reports =
+                        server.execute("SELECT * FROM __small_peer_info").body();
                 assertThat(reports).contains(name, "\"metadata\":" + (levels < Nesting.MAX ? metadata : "{}"));
                 assertThat(server.execute("SELECT * FROM system:peers").body()).contains(name);
                 assertThat(server.call("GET", "/api/v5/mesh", null).body()).contains(name);
