@@ -87,7 +87,8 @@ class Run {
       return path.length === 0 ? call.id : path.reduce((found, name) => found[name], call.end);
     }
     if (!isObject(value)) return value;
-    return value.$text ? new TextEncoder().encode(value.$text) : mapFields(value, (field) => this.#resolved(field));
+    if ('$text' in value) return new TextEncoder().encode(value.$text);
+    return mapFields(value, (field) => this.#resolved(field));
   }
 
   async perform(step) {
