@@ -54,7 +54,7 @@ public final class DittoAuthenticator {
         this.logins = database.sync().logins();
         this.server = server;
         this.sync = sync;
-        this.loginStatus = new LoginStatus(database.engine(), server);
+        this.loginStatus = database.engine().newLoginStatus(server);
         this.stages = stages;
         this.watches = watches;
         this.ditto = ditto;

@@ -19,6 +19,8 @@ import io.ibid.runtime.device.ProcessInfo;
 import io.ibid.runtime.device.SystemInfo;
 import io.ibid.runtime.diagnosis.RefusedSubscriptions;
 import io.ibid.runtime.diagnosis.SyncDiagnosis;
+import io.ibid.runtime.link.ServerAddress;
+import io.ibid.runtime.login.LoginStatus;
 import io.ibid.runtime.login.LoginTarget;
 import io.ibid.runtime.login.Logins;
 import io.ibid.runtime.observer.Observers;
@@ -31,10 +33,13 @@ import io.ibid.runtime.sync.ConnectionGate;
 import io.ibid.runtime.sync.Dialling;
 import io.ibid.runtime.sync.Mesh;
 import io.ibid.runtime.sync.Subscription;
+import io.ibid.runtime.sync.SyncLifecycle;
+import io.ibid.runtime.sync.TransportHost;
 import io.ibid.runtime.watch.Watched;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
@@ -66,6 +71,8 @@ public final class Engine {
     private final LogUploads logUploads;
     private final SystemInfo systemInfo;
     private final RefusedSubscriptions refusedSubscriptions = new RefusedSubscriptions();
+
+    /** Run whenever a timer fires, as one soon does after the machine's sleep. Loop only. */
     private final List<Runnable> timerListeners = new ArrayList<>();
 
     /** Opens or creates the database in the host's storage, and blocks while it reads that. */
@@ -90,7 +97,14 @@ public final class Engine {
                 database.databaseId(), host.logins(), LoginTarget.of(database), env.clock(), env.timers(), loop);
         this.dialling = new Dialling(database, logins);
         this.mesh = new Mesh(database, loop);
-        this.device = new Device(host, database, mesh, env.timers());
+        this.device = new Device(
+                database,
+                mesh,
+                host.machine(),
+                host::syncState,
+                host.metadataStore(database.localState()),
+                env.timers(),
+                loop);
         logins.whenChanged(device.watchedGraph()::mayHaveChanged);
         this.deliveries = new Watched<>(loop, database.sync()::status);
         database.whenDeliveryChanged(deliveries::mayHaveChanged);
@@ -187,9 +201,21 @@ public final class Engine {
         return deliveries;
     }
 
-    /** Adds a listener that runs on the loop whenever a timer has fired, as one soon does after the machine's sleep. Loop only. */
-    public void whenTimerFired(Runnable listener) {
-        timerListeners.add(listener);
+    /** Returns the lifecycle of an application's sync. An SDK calls this once; see {@link SyncLifecycle#server}. */
+    public SyncLifecycle newLifecycle(@Nullable ServerAddress server, TransportHost transports) {
+        return new SyncLifecycle(database, loop, dialling, logins, device::announceName, server, transports);
+    }
+
+    /** Returns the status of an application's login, which every later timer checks. An SDK calls this once. */
+    public LoginStatus newLoginStatus(ServerAddress server) {
+        LoginStatus status = new LoginStatus(
+                logins,
+                server,
+                env.timers(),
+                loop,
+                () -> database.parameters().current().isInBackground());
+        loop.execute(() -> timerListeners.add(status::read));
+        return status;
     }
 
     public SystemInfo systemInfo() {

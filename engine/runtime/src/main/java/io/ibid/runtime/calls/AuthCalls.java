@@ -41,11 +41,11 @@ public final class AuthCalls {
             registerUnsupported(calls);
             return;
         }
-        LoginStatus status = new LoginStatus(engine, server);
+        LoginStatus status = engine.newLoginStatus(server);
         calls.beforeEach(status::read);
         calls.register("auth.login", request -> logIn(server, request));
         calls.register("auth.logout", this::logOut);
-        calls.register("auth.status", request -> lifecycle.order().get(request, () -> describe(status.read())));
+        calls.register("auth.status", request -> request.replyInTurn(lifecycle.order(), () -> describe(status.read())));
         calls.register("auth.observe", watch -> watch.follow(status.user(), AuthCalls::describe));
         calls.register("auth.handler", watch -> addHandler(server, watch));
         calls.register("auth.handled", this::onHandled);
@@ -72,11 +72,9 @@ public final class AuthCalls {
     private void logIn(ServerAddress server, Call request) {
         Logins.Secret secret = new Logins.Secret(request.text("provider"), request.text("token"));
         String renewedUser = request.optionalText("renews");
-        lifecycle
-                .order()
-                .begin(
-                        request,
-                        () -> logins.logIn(server, secret, renewedUser, ended -> answer(server, request, ended)));
+        request.beginInTurn(
+                lifecycle.order(),
+                () -> logins.logIn(server, secret, renewedUser, ended -> answer(server, request, ended)));
     }
 
     /** Replies once the login is in effect or has failed. */

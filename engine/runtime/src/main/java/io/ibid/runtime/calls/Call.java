@@ -1,8 +1,10 @@
 package io.ibid.runtime.calls;
 
 import io.ibid.core.value.Value;
+import io.ibid.runtime.sync.SetterOrder;
 import io.ibid.runtime.watch.Watched;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +30,25 @@ public interface Call extends Fields {
         } else {
             fail(failure);
         }
+    }
+
+    /**
+     * Runs an action after the earlier setters, even if this call is cancelled. Later ones do not wait for what it begins.
+     * An exception fails the call.
+     */
+    default void beginInTurn(SetterOrder order, Runnable action) {
+        order.whenIdle(() -> {
+            try {
+                action.run();
+            } catch (RuntimeException | Error e) {
+                fail(e);
+            }
+        });
+    }
+
+    /** Replies with a value that is computed after the earlier setters. */
+    default void replyInTurn(SetterOrder order, Supplier<Value> result) {
+        beginInTurn(order, () -> reply(result.get()));
     }
 
     void emit(Value event);

@@ -10,6 +10,7 @@ import io.ibid.runtime.Engine;
 import io.ibid.runtime.device.AppMetadata;
 import io.ibid.runtime.device.Device;
 import io.ibid.runtime.sync.PresenceJson;
+import io.ibid.runtime.sync.SetterOrder;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -39,12 +40,13 @@ public final class DeviceCalls {
     }
 
     public void register(Calls calls) {
-        calls.register("device.get", request -> order.get(request, this::describeDevice));
+        calls.register("device.get", request -> request.replyInTurn(order, this::describeDevice));
         calls.register("device.set", this::rename);
         calls.register("device.setLicense", DeviceCalls::checkLicense);
         calls.register("presence.graph", this::getGraph);
         calls.register("presence.observe", watch -> watch.follow(device.watchedGraph(), graphFormat(watch)));
-        calls.register("presence.get", request -> order.get(request, () -> describeMetadata(device.peerMetadata())));
+        calls.register(
+                "presence.get", request -> request.replyInTurn(order, () -> describeMetadata(device.peerMetadata())));
         calls.register("presence.set", this::setPeerMetadata);
         calls.register("smallPeerInfo.get", this::getReport);
         calls.register("smallPeerInfo.observe", watch -> watch.follow(device.watchedReport(), DeviceCalls::describe));
@@ -88,7 +90,7 @@ public final class DeviceCalls {
 
     /** The watches have a change before its reply, so that an SDK can answer its getters from their events. */
     private void changeGraph(Call request, Runnable change) {
-        order.get(request, () -> {
+        request.replyInTurn(order, () -> {
             change.run();
             device.watchedGraph().refresh();
             return Value.NULL;
@@ -97,7 +99,7 @@ public final class DeviceCalls {
 
     private void getGraph(Call request) {
         Function<Device.Graph, Value> format = graphFormat(request);
-        order.get(request, () -> {
+        request.replyInTurn(order, () -> {
             device.watchedGraph().refresh();
             return format.apply(device.graph());
         });
@@ -153,7 +155,7 @@ public final class DeviceCalls {
 
     /** Later setters do not wait for the disk, so the switches are read before the metadata of earlier ones is stored. */
     private void getReport(Call request) {
-        order.begin(request, () -> {
+        request.beginInTurn(order, () -> {
             Device.Report switches = device.report();
             device.whenStored(() ->
                     request.reply(describe(switches.withMetadata(device.report().metadata()))));
@@ -166,7 +168,7 @@ public final class DeviceCalls {
                 ? request.choice("syncScope", new String[] {BIG_PEER_ONLY, LOCAL_PEER_ONLY}, name -> name)
                 : null;
         String json = metadataIn(request, AppMetadata.SMALL_PEER_INFO);
-        order.begin(request, () -> {
+        request.beginInTurn(order, () -> {
             // A request that turns the report off must not send its metadata first.
             if (request.has("isEnabled")) {
                 device.setReportEnabled(isEnabled);

@@ -3,6 +3,7 @@ package io.ibid.runtime.calls;
 import io.ibid.runtime.Engine;
 import io.ibid.runtime.device.Device;
 import io.ibid.runtime.link.ServerAddress;
+import io.ibid.runtime.sync.SetterOrder;
 import io.ibid.runtime.sync.SyncLifecycle;
 import java.util.ArrayList;
 import java.util.List;

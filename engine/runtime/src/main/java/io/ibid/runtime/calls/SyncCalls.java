@@ -28,7 +28,8 @@ public final class SyncCalls {
         calls.register("sync.start", this::start);
         calls.register("sync.stop", request -> lifecycle.stop(request::end));
         calls.register(
-                "sync.isActive", request -> lifecycle.order().get(request, () -> Value.of(lifecycle.isActive())));
+                "sync.isActive",
+                request -> request.replyInTurn(lifecycle.order(), () -> Value.of(lifecycle.isActive())));
         calls.register("sync.observe", watch -> watch.follow(lifecycle.status(), SyncCalls::describe));
         calls.register("sync.reconnect", request -> lifecycle.reconnect(request::end));
         calls.register("transports.get", this::getConfig);
@@ -53,7 +54,7 @@ public final class SyncCalls {
 
     private void getConfig(Call request) {
         Value.Struct present = fields;
-        lifecycle.order().get(request, () -> present);
+        request.replyInTurn(lifecycle.order(), () -> present);
     }
 
     /** Replaces the configuration, or throws {@code validation/invalid}. */

@@ -6,14 +6,16 @@ import io.ibid.core.env.Timers;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.mesh.PeerDescription;
 import io.ibid.core.mesh.PresenceGraph;
-import io.ibid.runtime.EngineHost;
-import io.ibid.runtime.calls.SetterOrder;
 import io.ibid.runtime.sync.Mesh;
 import io.ibid.runtime.sync.PresenceJson;
+import io.ibid.runtime.sync.SetterOrder;
+import io.ibid.runtime.sync.SyncState;
 import io.ibid.runtime.version.Release;
 import io.ibid.runtime.watch.Watched;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,7 +39,8 @@ public final class Device {
         }
     }
 
-    private final EngineHost host;
+    private final Machine machine;
+    private final Supplier<SyncState> syncState;
     private final Database database;
     private final Mesh mesh;
     private final Timers timers;
@@ -58,20 +61,28 @@ public final class Device {
     private Timers.Timer expiry = () -> {};
 
     /** Call it before the loop runs. */
-    public Device(EngineHost host, Database database, Mesh mesh, Timers timers) {
-        this.host = host;
+    public Device(
+            Database database,
+            Mesh mesh,
+            Machine machine,
+            Supplier<SyncState> syncState,
+            MetadataStore store,
+            Timers timers,
+            Executor loop) {
+        this.machine = machine;
+        this.syncState = syncState;
         this.database = database;
         this.mesh = mesh;
         this.timers = timers;
-        this.store = host.metadataStore(database.localState());
-        this.watchedGraph = new Watched<>(host.loop(), this::graphUntilExpiry);
-        this.watchedReport = new Watched<>(host.loop(), this::report);
+        this.store = store;
+        this.watchedGraph = new Watched<>(loop, this::graphUntilExpiry);
+        this.watchedReport = new Watched<>(loop, this::report);
         database.presence().whenChanged(watchedGraph::mayHaveChanged);
     }
 
     /** Introduces the device by the machine's name, with the stored metadata. It blocks while it reads both. */
     public synchronized void open() {
-        name = DeviceName.shortened(host.machine().name());
+        name = DeviceName.shortened(machine.name());
         announcedName = name;
         introduce();
         String stored = store.read();
@@ -119,7 +130,7 @@ public final class Device {
     }
 
     private PeerDescription described(String deviceName) {
-        return new PeerDescription(deviceName, host.machine().os(), Release.VERSION, peerMetadata);
+        return new PeerDescription(deviceName, machine.os(), Release.VERSION, peerMetadata);
     }
 
     // ---- small peer info
@@ -193,7 +204,7 @@ public final class Device {
                 database.sync().access().login().grant().metadata(),
                 peers.hasServer(),
                 peers.connections());
-        return new Graph(local, PresenceJson.others(peers, host.syncState().identityMetadata(), nowMs));
+        return new Graph(local, PresenceJson.others(peers, syncState.get().identityMetadata(), nowMs));
     }
 
     /** The expiry of a peer's login changes the graph, although no message arrives. */

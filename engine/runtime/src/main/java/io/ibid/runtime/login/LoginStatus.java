@@ -1,10 +1,11 @@
 package io.ibid.runtime.login;
 
 import io.ibid.core.env.Timers;
-import io.ibid.runtime.Engine;
 import io.ibid.runtime.link.ServerAddress;
 import io.ibid.runtime.watch.Watched;
 import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 
 /**
  * Reports who is logged in at a server, whenever a login takes effect, ends or expires. Any thread.
@@ -15,7 +16,9 @@ import java.util.Optional;
 public final class LoginStatus {
     private static final long BACKGROUND_CHECK_INTERVAL_MS = 60_000;
 
-    private final Engine engine;
+    private final Logins logins;
+    private final Timers timers;
+    private final BooleanSupplier isInBackground;
     private final ServerAddress server;
     private final Watched<Optional<String>> user;
 
@@ -25,20 +28,22 @@ public final class LoginStatus {
     /** Loop only. */
     private Timers.Timer expiry = () -> {};
 
-    public LoginStatus(Engine engine, ServerAddress server) {
-        this.engine = engine;
+    public LoginStatus(
+            Logins logins, ServerAddress server, Timers timers, Executor loop, BooleanSupplier isInBackground) {
+        this.logins = logins;
+        this.timers = timers;
+        this.isInBackground = isInBackground;
         this.server = server;
-        this.user = new Watched<>(engine.loop(), this::readAndAwaitExpiry);
-        engine.loop().execute(() -> {
-            engine.logins().whenChanged(user::refresh);
-            engine.whenTimerFired(this::read);
+        this.user = new Watched<>(loop, this::readAndAwaitExpiry);
+        loop.execute(() -> {
+            logins.whenChanged(user::refresh);
             user.refresh();
         });
     }
 
     /** Returns the value of {@link LoginView#userInEffect}, and notifies the watches if they have another. */
     public Optional<String> read() {
-        Optional<String> now = Optional.ofNullable(engine.logins().view().userInEffect(server));
+        Optional<String> now = Optional.ofNullable(logins.view().userInEffect(server));
         if (!now.equals(reported)) {
             user.mayHaveChanged();
         }
@@ -51,14 +56,13 @@ public final class LoginStatus {
 
     /** Without a listener this is not called, so the timer is not set again. */
     private Optional<String> readAndAwaitExpiry() {
-        LoginView view = engine.logins().view();
+        LoginView view = logins.view();
         expiry.cancel();
         if (view.hasLoginAt(server)) { // an expired login is valid again once a wrong clock is corrected
-            boolean isInBackground = engine.database().parameters().current().isInBackground();
-            long checkMs = isInBackground ? BACKGROUND_CHECK_INTERVAL_MS : Logins.CHECK_INTERVAL_MS;
+            long checkMs = isInBackground.getAsBoolean() ? BACKGROUND_CHECK_INTERVAL_MS : Logins.CHECK_INTERVAL_MS;
             ServerLogin login = view.current(server);
             long leftMs = login == null ? checkMs : login.left().toMillis() + 1;
-            expiry = engine.env().timers().after(Math.min(leftMs, checkMs), user::refresh);
+            expiry = timers.after(Math.min(leftMs, checkMs), user::refresh);
         }
         reported = Optional.ofNullable(view.userInEffect(server));
         return reported;

@@ -6,9 +6,6 @@ import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.settings.Catalogue;
 import io.ibid.core.value.Value;
-import io.ibid.runtime.Engine;
-import io.ibid.runtime.calls.SetterOrder;
-import io.ibid.runtime.device.Device;
 import io.ibid.runtime.link.ServerAddress;
 import io.ibid.runtime.login.Logins;
 import io.ibid.runtime.sync.TransportConditions.Failure;
@@ -41,7 +38,7 @@ public final class SyncLifecycle {
     private final @Nullable ServerAddress server;
     private final TransportHost host;
     private final SetterOrder order = new SetterOrder();
-    private final Device device;
+    private final Runnable beforeStart;
     private final TransportConditions conditions;
     private final Watched<Status> status;
 
@@ -51,14 +48,21 @@ public final class SyncLifecycle {
     private boolean isClosed;
 
     /** @param server the server at which the application logs in; null if the database has none */
-    public SyncLifecycle(Engine engine, @Nullable ServerAddress server, TransportHost host) {
-        this.database = engine.database();
-        this.loop = engine.loop();
-        this.dialling = engine.dialling();
-        this.logins = engine.logins();
+    public SyncLifecycle(
+            Database database,
+            Executor loop,
+            Dialling dialling,
+            Logins logins,
+            Runnable beforeStart,
+            @Nullable ServerAddress server,
+            TransportHost host) {
+        this.database = database;
+        this.loop = loop;
+        this.dialling = dialling;
+        this.logins = logins;
         this.server = server;
         this.host = host;
-        this.device = engine.device();
+        this.beforeStart = beforeStart;
         this.conditions = new TransportConditions(loop, database.sync().status()::addresses);
         this.status = new Watched<>(loop, () -> new Status(isActive(), problem));
         if (server != null) {
@@ -116,7 +120,7 @@ public final class SyncLifecycle {
             conditions.setFailure(new Failure(Source.WebSocket, invalid));
             throw invalid;
         });
-        device.announceName();
+        beforeStart.run();
         List<Failure> failures = new ArrayList<>();
         host.run(() -> open(dialled, failures), thrown -> {
             if (thrown == null) {

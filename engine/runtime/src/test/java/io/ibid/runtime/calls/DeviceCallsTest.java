@@ -34,6 +34,7 @@ import io.ibid.runtime.login.LoginHttp;
 import io.ibid.runtime.login.LoginStore;
 import io.ibid.runtime.statement.Caller;
 import io.ibid.runtime.sync.ServerOnlySync;
+import io.ibid.runtime.sync.SetterOrder;
 import io.ibid.runtime.sync.SyncState;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;

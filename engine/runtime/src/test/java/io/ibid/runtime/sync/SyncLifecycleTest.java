@@ -115,7 +115,7 @@ class SyncLifecycleTest {
     }
 
     private SyncLifecycle open(@Nullable ServerAddress server, TransportHost host) {
-        SyncLifecycle lifecycle = new SyncLifecycle(device.engine, server, host);
+        SyncLifecycle lifecycle = device.engine.newLifecycle(server, host);
         AuthCalls auth = new AuthCalls(device.engine, lifecycle, "task");
         auth.register(calls);
         new SyncCalls(lifecycle, auth::hasHandler, setting -> {}).register(calls);
@@ -361,7 +361,7 @@ class SyncLifecycleTest {
     void reading_the_status_after_a_sleep_notifies_the_watches() {
         open(SERVER, ports);
         call("auth.login", LOGIN);
-        LoginStatus status = new LoginStatus(device.engine, SERVER);
+        LoginStatus status = device.engine.newLoginStatus(SERVER);
         List<Optional<String>> users = new ArrayList<>();
         status.user().watch(users::add);
         device.advance(0);

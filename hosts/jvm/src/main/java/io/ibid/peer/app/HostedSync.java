@@ -6,10 +6,10 @@ import io.ibid.peer.platform.MainThread;
 import io.ibid.peer.platform.Uninterruptibly;
 import io.ibid.peer.runtime.HttpListener;
 import io.ibid.peer.runtime.OpenDatabase;
-import io.ibid.runtime.calls.SetterOrder;
 import io.ibid.runtime.link.ServerAddress;
 import io.ibid.runtime.statement.Thrown;
 import io.ibid.runtime.sync.PowerState;
+import io.ibid.runtime.sync.SetterOrder;
 import io.ibid.runtime.sync.SyncLifecycle;
 import io.ibid.runtime.sync.TransportConditions;
 import io.ibid.runtime.sync.TransportConfig;
@@ -42,7 +42,7 @@ public final class HostedSync implements HostedDatabase {
     public HostedSync(OpenDatabase database, @Nullable ServerAddress server) {
         this.database = database;
         Transports transports = new Transports(database, server != null, HttpListener::find, work::add);
-        this.lifecycle = new SyncLifecycle(database.engine(), server, transports);
+        this.lifecycle = database.engine().newLifecycle(server, transports);
     }
 
     public TransportConditions conditions() {

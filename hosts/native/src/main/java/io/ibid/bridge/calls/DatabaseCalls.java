@@ -12,8 +12,8 @@ import io.ibid.runtime.calls.Calls;
 import io.ibid.runtime.calls.EngineCalls;
 import io.ibid.runtime.calls.Failover;
 import io.ibid.runtime.calls.Offloaded;
-import io.ibid.runtime.calls.SetterOrder;
 import io.ibid.runtime.link.ServerAddress;
+import io.ibid.runtime.sync.SetterOrder;
 import io.ibid.runtime.sync.SyncLifecycle;
 import io.ibid.runtime.threshold.SdkThreshold;
 import java.util.concurrent.ExecutorService;
@@ -42,7 +42,7 @@ final class DatabaseCalls {
         this.fileThreads = newPool("ibid-" + database.databaseId() + "-files", FILE_THREADS);
         database.engine().device().open();
         Transports transports = new Transports(database, server != null, DatabaseCalls::rejectHttp, settingThread);
-        this.sync = new SyncLifecycle(database.engine(), server, transports);
+        this.sync = database.engine().newLifecycle(server, transports);
     }
 
     /** The threads start on demand, and end when idle. */

@@ -22,7 +22,7 @@ public final class WebCalls {
     public static EngineCalls register(
             Calls calls, Engine engine, OpenOptions options, LastLogout lastLogout, EngineLog log) {
         DialOnlyTransports transports = new DialOnlyTransports(engine.database(), engine.dialling());
-        SyncLifecycle sync = new SyncLifecycle(engine, options.server(), transports);
+        SyncLifecycle sync = engine.newLifecycle(options.server(), transports);
         TabFailover failover = new TabFailover(engine);
         String directory = options.fields().get("directory") instanceof Value.Text(String name) ? name : "";
         // The SDK warns of the transports that a page lacks.

@@ -1,17 +1,15 @@
-package io.ibid.runtime.calls;
+package io.ibid.runtime.sync;
 
 import io.ibid.core.env.Logs;
-import io.ibid.core.value.Value;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
  * Lets getters and setters take effect in the order of their calls, although a setter may wait for a port or for the
- * disk. A setter also runs if its request is cancelled. The bound on the open calls bounds the queue. Loop only.
+ * disk. The bound on the open calls bounds the queue. Loop only.
  */
 public final class SetterOrder {
     private static final Logger LOG = Logs.of(SetterOrder.class);
@@ -27,25 +25,6 @@ public final class SetterOrder {
     private final Queue<Turn> turns = new ArrayDeque<>();
     private boolean isSetterInFlight;
     private boolean isAdvancing;
-
-    /** Replies with the value of a getter. */
-    public void get(Call request, Supplier<Value> getter) {
-        begin(request, () -> request.reply(getter.get()));
-    }
-
-    /** Runs an action after the earlier setters. Later ones do not wait for what it begins. An exception fails the call. */
-    public void begin(Call call, Runnable action) {
-        add(
-                done -> {
-                    action.run();
-                    done.accept(null);
-                },
-                failure -> {
-                    if (failure != null) {
-                        call.fail(failure);
-                    }
-                });
-    }
 
     /** Runs a setter, and then passes its failure or null to {@code done}, which must not throw. */
     public void add(Setter setter, Consumer<@Nullable Throwable> done) {

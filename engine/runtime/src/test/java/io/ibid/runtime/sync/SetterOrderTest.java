@@ -1,4 +1,4 @@
-package io.ibid.runtime.calls;
+package io.ibid.runtime.sync;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
