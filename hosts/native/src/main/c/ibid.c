@@ -13,6 +13,7 @@
 #include <unistd.h>
 
 #include "errors.h"
+#include "requests.h"
 #include "runtime.h"
 
 #define MIB ((uint64_t)1 << 20)
@@ -501,11 +502,21 @@ static int32_t cross_with_large_request(crossing *call) {
     return call->status;
 }
 
+const ibid_problem IBID_REQUEST_TOO_LONG = {"validation/invalid",
+                                            "The request is longer than a quarter of the heap or than 1 GiB; "
+                                            "ibid_set_heap_limit or IBID_HEAP_MB raises the heap"};
+
+size_t ibid_request_bytes_max(void) { return java.request_bytes_max; }
+
+/* JSON begins with an ASCII character, and a CBOR map never does. */
+bool ibid_is_json(const void *request, size_t length) {
+    return request != NULL && length > 0 && *(const uint8_t *)request < 0x80;
+}
+
 static int32_t submit(jint mode, ibid_queue queue, uint64_t id, const char *method, const void *request, size_t length,
                       ibid_bytes *answer) {
     clear(answer);
-    /* JSON begins with an ASCII character, and a CBOR map never does. */
-    bool is_json = request != NULL && length > 0 && *(const uint8_t *)request < 0x80;
+    bool is_json = ibid_is_json(request, length);
     if (!is_running) {
         return mode == MODE_SEND_UNANSWERED ? IBID_CLOSED
                                             : ibid_fail(is_forked ? FORKED : QUEUE_CLOSED, is_json, answer);
@@ -515,9 +526,7 @@ static int32_t submit(jint mode, ibid_queue queue, uint64_t id, const char *meth
                          is_json, answer);
     }
     if (length > java.request_bytes_max) {
-        return ibid_fail((ibid_problem){"validation/invalid", "The request is longer than a quarter of the heap or "
-                                                              "than 1 GiB; ibid_set_heap_limit raises the heap"},
-                         is_json, answer);
+        return ibid_fail(IBID_REQUEST_TOO_LONG, is_json, answer);
     }
     crossing call = {.perform = perform_try_read,
                      .queue = queue,

@@ -1,5 +1,6 @@
 /* Implements ibid_stream_open. One thread reads the frames of a socket and starts their calls, and the queue's listener
- * writes its messages. The library calls no code of the client, whose thread may therefore end at any time. */
+ * writes its messages. The library calls no code of the client, whose thread may therefore end at any time. Each
+ * thread holds one frame and blocks on the socket, so a backlog stays in the queue, which has limits. */
 #define _GNU_SOURCE
 #include <errno.h>
 #include <limits.h>
@@ -11,15 +12,19 @@
 
 #include "errors.h"
 #include "ibid.h"
+#include "requests.h"
 
 /* A frame's header has the length of its body, its id, and one byte: the length of a method's name, or a status. */
 enum { LENGTH_BYTES = 4, ID_BYTES = 8, LAST_BYTE = LENGTH_BYTES + ID_BYTES, HEADER_BYTES = LAST_BYTE + 1 };
+
+enum { SKIP_BYTES = 16 << 10 };
 
 /* With much less, each call would run on a further thread. */
 #define STACK_BYTES ((size_t)8 << 20)
 
 static const ibid_problem NO_RESOURCES = {"store/backend",
                                           "The system has no memory, thread or file descriptor left for a stream"};
+static const ibid_problem NO_MEMORY = {"store/backend", "The process has no memory for the request, which has not run"};
 
 typedef struct {
     ibid_queue queue;
@@ -110,7 +115,23 @@ static void start_call(stream *self, uint64_t id, const char *method, const void
     }
 }
 
-/* Returns false at the end of the stream, and if the frame does not fit into memory. */
+/* Reads past the body of a frame that cannot be held, and fails its call. Returns false at the end of the stream. */
+static bool reject_frame(stream *self, uint64_t id, size_t length, ibid_problem problem) {
+    uint8_t chunk[SKIP_BYTES];
+    bool is_json = false;
+    for (size_t done = 0; done < length; done += sizeof chunk) {
+        if (!read_fully(self->socket, chunk, length - done < sizeof chunk ? length - done : sizeof chunk)) {
+            return false;
+        }
+        is_json = done == 0 ? ibid_is_json(chunk, length) : is_json;
+    }
+    ibid_bytes answer;
+    ibid_fail(problem, is_json, &answer);
+    write_frame(self, id, IBID_ERROR, answer);
+    return true;
+}
+
+/* Returns false at the end of the stream. */
 static bool serve_frame(stream *self) {
     uint8_t header[HEADER_BYTES];
     char method[UCHAR_MAX + 1] = {0};
@@ -119,8 +140,14 @@ static bool serve_frame(stream *self) {
     }
     size_t length = get_number(header, LENGTH_BYTES);
     uint64_t id = get_number(header + LENGTH_BYTES, ID_BYTES);
+    if (length > ibid_request_bytes_max()) {
+        return reject_frame(self, id, length, IBID_REQUEST_TOO_LONG);
+    }
     void *request = malloc(length + 1);
-    bool is_whole = request != NULL && read_fully(self->socket, request, length);
+    if (request == NULL) {
+        return reject_frame(self, id, length, NO_MEMORY);
+    }
+    bool is_whole = read_fully(self->socket, request, length);
     if (is_whole && header[LAST_BYTE] == 0) {
         ibid_cancel(self->queue, id);
     } else if (is_whole) {
