@@ -8,7 +8,7 @@ export const CHUNK_BYTES = 256 * 1024;
 /** Reads the chunk at an offset, which is empty at the end. An offset may be read again. */
 export type ChunkSource = (offset: number) => Promise<Uint8Array>;
 
-export type StoredBlob = { id: string; len: number };
+type StoredBlob = { id: string; len: number };
 
 const unreachable = new FinalizationRegistry<Pin>((pin) => pin.release());
 
@@ -51,19 +51,21 @@ export class Pin {
     this.#held = Promise.resolve(this.#hold());
   }
 
-  /** A new leader lacks the handle, so the Wasm has a watch that fills it again. */
+  /** A new leader lacks the handle, so a watch fills it again. */
   #hold(): () => void {
     const handle = this.#handle;
-    if (this.#connection.host === 'native') {
-      return () => this.#connection.end('attachments.release', { handle });
-    }
     const args = { handle, token: { id: this.id, len: this.length }, wasAdded: this.#wasAdded };
-    return this.#connection.watch(
+    const watch = this.#connection.watch(
       'attachments.pin',
       args,
       () => {},
       (error) => this.#onLost(error),
-    ).cancel;
+    );
+    return () => {
+      watch.cancel();
+      // The native library drops a watch that is cancelled before it has started, and a fetch may have filled the handle.
+      this.#connection.end('attachments.release', { handle });
+    };
   }
 
   #onLost(error: DittoError): void {
@@ -107,7 +109,7 @@ export class Pin {
 }
 
 /**
- * Stores a blob durably in the Wasm. The upload restarts if the leader changes meanwhile.
+ * Stores a blob durably. The upload restarts if the leader changes meanwhile.
  *
  * @param pin called while the upload still pins the blob
  */

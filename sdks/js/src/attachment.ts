@@ -1,4 +1,4 @@
-import { CHUNK_BYTES, type ChunkSource, newHandle, Pin, type StoredBlob, upload } from './attachment-content.ts';
+import { CHUNK_BYTES, type ChunkSource, newHandle, Pin, upload } from './attachment-content.ts';
 import { check, isObject, kindOf } from './checks.ts';
 import type { Connection } from './connection.ts';
 import { asDittoError, DittoError, type ErrorCode } from './errors.ts';
@@ -92,7 +92,7 @@ export async function createAttachment(
 ): Promise<Attachment> {
   const checked = copyMetadata(metadata ?? {});
   try {
-    return new Attachment(await (connection.host === 'native' ? addAtOnce : addInChunks)(connection, content), checked);
+    return new Attachment(await addInChunks(connection, content), checked);
   } catch (cause) {
     throw asDittoError(cause, 'store/failed-to-create-attachment');
   }
@@ -103,17 +103,6 @@ function addInChunks(connection: Connection, content: AttachmentSource): Promise
   const store = (source: ChunkSource) =>
     upload(connection, source, (blob) => new Pin(connection, newHandle(), blob, true, isNode() ? undefined : source));
   return typeof content === 'string' ? withFile(content, store) : store(chunksOf(content));
-}
-
-/** The library reads a file itself. It does not follow `process.chdir`, so the path is made absolute. */
-async function addAtOnce(connection: Connection, content: AttachmentSource): Promise<Pin> {
-  const source =
-    typeof content === 'string'
-      ? { path: process.getBuiltinModule('node:path').resolve(content) }
-      : { bytes: isBlob(content) ? new Uint8Array(await readBlob(content)) : viewOf(content) };
-  const handle = newHandle();
-  const blob = await connection.request<StoredBlob>('attachments.create', { handle, ...source });
-  return new Pin(connection, handle, blob, true);
 }
 
 /** @internal */

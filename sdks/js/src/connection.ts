@@ -1,7 +1,7 @@
 import type { DittoError } from './errors.ts';
 
 /**
- * What runs the engine. Only the Wasm has the calls for tabs, chunked uploads and `storage.status`, and only the native
+ * What runs the engine. Only the Wasm has the calls for tabs and `storage.status`, and only the native
  * library has ports, discovery, radios and paths.
  */
 export type Host = 'wasm' | 'native';

@@ -32,6 +32,8 @@ final class Methods {
             OBSERVE,
             FETCH,
             OBSERVE_LOG,
+            "attachments.pin",
+            "attachments.upload",
             "auth.handler",
             "presence.connectionRequests",
             "radio.serve",

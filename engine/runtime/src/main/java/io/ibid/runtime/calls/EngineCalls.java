@@ -46,6 +46,8 @@ public final class EngineCalls {
         store.register(calls);
         this.handles = new AttachmentHandles(engine.host().heapBytes());
         new AttachmentCalls(engine, handles).register(calls);
+        new UploadCalls(engine).register(calls);
+        new AttachmentPins(engine.attachments(), handles).register(calls);
         new SubscriptionCalls(engine).register(calls);
         new ConnectionRequests(engine).register(calls);
         new DeviceCalls(engine, order, setup.directory()).register(calls);

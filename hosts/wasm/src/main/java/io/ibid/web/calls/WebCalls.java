@@ -9,13 +9,12 @@ import io.ibid.runtime.calls.OpenOptions;
 import io.ibid.runtime.sync.DialOnlyTransports;
 import io.ibid.runtime.sync.SyncLifecycle;
 import io.ibid.web.device.EngineLog;
-import io.ibid.web.tabs.AttachmentPins;
 import io.ibid.web.tabs.LastLogout;
 import io.ibid.web.tabs.TabAddresses;
 import io.ibid.web.tabs.TabFailover;
 import io.ibid.web.tabs.TabSync;
 
-/** Registers the engine's calls, and those for uploads, the storage and tabs. */
+/** Registers the engine's calls, and those for the storage and tabs. */
 public final class WebCalls {
     private WebCalls() {}
 
@@ -29,12 +28,10 @@ public final class WebCalls {
         EngineCalls.Setup setup = new EngineCalls.Setup(directory, sync, failover, "promise", name -> {});
         EngineCalls shared = new EngineCalls(engine, calls, setup);
         LogEvents.register(calls, log::watch);
-        new UploadCalls(engine).register(calls);
         new StorageCalls(engine.host().machine(), engine.env().offload()).register(calls);
         failover.register(calls);
         new TabSync(sync, lastLogout, engine.env().timers()).register(calls);
         new TabAddresses(sync, shared.sync()).register(calls);
-        new AttachmentPins(engine.attachments(), shared.handles()).register(calls);
         return shared;
     }
 }

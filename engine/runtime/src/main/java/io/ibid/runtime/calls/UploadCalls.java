@@ -1,4 +1,4 @@
-package io.ibid.web.calls;
+package io.ibid.runtime.calls;
 
 import io.ibid.core.env.Offload;
 import io.ibid.core.store.record.AttachmentToken;
@@ -6,9 +6,6 @@ import io.ibid.core.value.Value;
 import io.ibid.runtime.Engine;
 import io.ibid.runtime.attachment.AttachmentDriver;
 import io.ibid.runtime.attachment.BlobUpload;
-import io.ibid.runtime.calls.Call;
-import io.ibid.runtime.calls.Calls;
-import io.ibid.runtime.calls.WatchKey;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -27,7 +24,7 @@ final class UploadCalls {
 
     UploadCalls(Engine engine) {
         this.attachments = engine.attachments();
-        this.offload = engine.env().offload();
+        this.offload = engine.host().readers();
     }
 
     void register(Calls calls) {

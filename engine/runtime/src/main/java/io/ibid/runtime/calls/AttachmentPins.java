@@ -1,14 +1,11 @@
-package io.ibid.web.tabs;
+package io.ibid.runtime.calls;
 
 import io.ibid.runtime.attachment.AttachmentDriver;
 import io.ibid.runtime.attachment.Token;
-import io.ibid.runtime.calls.AttachmentHandles;
-import io.ibid.runtime.calls.Call;
-import io.ibid.runtime.calls.Calls;
 
-/** The watch {@code attachments.pin}, which gives a page's handle its blob with every leader. Loop only. */
-public record AttachmentPins(AttachmentDriver attachments, AttachmentHandles handles) {
-    public void register(Calls calls) {
+/** The watch {@code attachments.pin}, which gives a client's handle its blob, also with a new leading tab. Loop only. */
+record AttachmentPins(AttachmentDriver attachments, AttachmentHandles handles) {
+    void register(Calls calls) {
         calls.register("attachments.pin", this::watch);
     }
 
