@@ -8,6 +8,7 @@ import type { Command, Start } from '../protocol.ts';
 import { admission, joinOf } from '../worker/terms.ts';
 import type { NativeLibrary } from './native-library.ts';
 import { type Caller, NativeSync } from './native-sync.ts';
+import { withTrustOfNode } from './native-trust.ts';
 import { processGlobal } from './process-global.ts';
 import { identityOf } from './shared-thread.ts';
 
@@ -115,7 +116,9 @@ export class NativeDatabase {
   async #open(member: Member): Promise<void> {
     try {
       await member.prepareFolder();
-      const { database } = await member.stream.request<{ database: number }>('database.open', member.start.options);
+      const { database } = await withTrustOfNode(member.start.options, (options) =>
+        member.stream.request<{ database: number }>('database.open', options),
+      );
       this.#phase = { name: 'open', handle: database, opener: member.start, identity: identityOf(this.#directory) };
       this.#members.add(member);
     } catch (thrown) {

@@ -8,6 +8,7 @@ import { type Member, NativeDatabase } from './native-database.ts';
 import type { NativeLibrary } from './native-library.ts';
 import { NativeLog } from './native-log.ts';
 import { NativeStream } from './native-stream.ts';
+import { StatementWindow } from './native-window.ts';
 import type { WorkerHandle } from './platform.ts';
 
 /** Runs a task in a worker thread with the Wasm, which alone reads its own folders. */
@@ -20,6 +21,7 @@ export class NativeWorker implements WorkerHandle {
   readonly #runOnWasm: WasmTask;
   readonly #log: NativeLog;
   readonly #member: Member;
+  readonly #window = new StatementWindow((commands) => this.#database?.send(this.#member, commands));
   /** The database that the member has asked for admission last. */
   #database: NativeDatabase | undefined;
   #termination: Promise<void> | undefined;
@@ -29,7 +31,10 @@ export class NativeWorker implements WorkerHandle {
     this.#directory = decode<DatabaseName>(start.options).directory;
     this.#runOnWasm = runOnWasm;
     const stream = new NativeStream(library, {
-      onAnswer: (answer) => receive({ type: 'answers', answers: [answer] }),
+      onAnswer: (answer) => {
+        this.#window.onAnswer(answer);
+        receive({ type: 'answers', answers: [answer] });
+      },
       onLoss: (message) => receive({ type: 'crashed', worker: start.worker, message }),
     });
     try {
@@ -47,7 +52,7 @@ export class NativeWorker implements WorkerHandle {
   /** The client terminates a worker that has closed, and waits for that. */
   post(message: ToWorker): void {
     if (message.type === 'commands') {
-      this.#database?.send(this.#member, message.commands);
+      this.#window.send(message.commands);
     } else {
       this.#member.receive({ type: 'closed' });
     }

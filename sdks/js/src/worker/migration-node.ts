@@ -14,7 +14,7 @@ import { nodeCrypto } from './crypto-node.ts';
 import { discardExport, openFiles, removeVolume, syncDirectory } from './disk-node.ts';
 import type { NodeFile } from './file-node.ts';
 import { closeAll, describe } from './files.ts';
-import { rejectNewerFormat, writeMarker } from './format-node.ts';
+import { NEW_MARKER, rejectNewerFormat, writeMarker } from './format-node.ts';
 import { DirectoryLock } from './lock-node.ts';
 import { type ExportTarget, exportFolder } from './wasm.ts';
 
@@ -62,20 +62,23 @@ async function exportAndCommit(path: string, lock: DirectoryLock, start: Start):
 
 function complete(path: string): void {
   const exported = join(path, EXPORT);
-  const move = (name: string) => fs.renameSync(join(exported, name), join(path, name));
   // A kill may have come before the commit was durable.
   syncDirectory(path);
-  // The store comes first, because older releases of the Wasm delete no folder that has one.
-  const names = fs.readdirSync(exported).sort((a, b) => Number(b === STORE) - Number(a === STORE));
-  for (const name of names.filter((name) => name !== MARKER)) {
-    move(name);
+  if (fs.existsSync(join(exported, MARKER))) {
+    // The store comes first, because older releases of the Wasm delete no folder that has one.
+    const names = fs.readdirSync(exported).sort((a, b) => Number(b === STORE) - Number(a === STORE));
+    for (const name of names.filter((name) => name !== MARKER)) {
+      fs.renameSync(join(exported, name), join(path, name));
+    }
+    syncDirectory(path);
+    removeVolume(path);
+    fs.renameSync(join(exported, MARKER), join(path, NEW_MARKER));
+    syncDirectory(path);
   }
-  syncDirectory(path);
-  removeVolume(path);
-  syncDirectory(path);
-  move(MARKER);
-  syncDirectory(path);
   discardExport(path);
+  syncDirectory(path);
+  fs.renameSync(join(path, NEW_MARKER), join(path, MARKER));
+  syncDirectory(path);
 }
 
 /** Writes the files of an export, which only their owner may read. */
