@@ -1,17 +1,22 @@
 // Mistakes of an application: arguments of the wrong type, handlers that throw, and settings without effect.
 import assert from 'node:assert/strict';
+import { generateKeyPairSync } from 'node:crypto';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { inspect } from 'node:util';
 import { runInNewContext } from 'node:vm';
-import { project, temporaryFolder, until } from './support/harness.mjs';
+import { isNative, project, temporaryFolder, until } from './support/harness.mjs';
 
 const sdk = createRequire(join(project(), 'app.js'))('@ibid/sdk');
 const { Differ, Ditto, DittoConfig, Logger, init } = sdk;
 const config = (options) =>
   new DittoConfig({ ...DittoConfig.default, persistenceDirectory: temporaryFolder(), ...options });
-const ditto = await Ditto.open(config({ connect: { mode: 'smallPeersOnly', privateKey: 'shared' } }));
+const privateKey = generateKeyPairSync('ec', { namedCurve: 'P-256' }).privateKey.export({
+  type: 'pkcs8',
+  format: 'pem',
+});
+const ditto = await Ditto.open(config({ connect: { mode: 'smallPeersOnly', privateKey } }));
 const { auth, presence, smallPeerInfo, store, sync } = ditto;
 after(() => ditto.close());
 
@@ -77,7 +82,7 @@ test('a URL that cannot work is explained', async () => {
   for (const [url, reason] of [
     ['127.0.0.1:4080', 'the scheme must be'],
     ['http://127.0.0.1:65536', 'not a valid host and port'],
-    ['http://127.0.0.1/a b', 'expected a URL such as'],
+    ['http://127.0.0.1/a b', isNative ? 'Illegal character in path' : 'expected a URL such as'],
   ]) {
     await assert.rejects(Ditto.open(config({ connect: { mode: 'server', url } })), new RegExp(reason));
   }
@@ -115,7 +120,7 @@ test('what has no effect is logged', async () => {
   await ditto.runGarbageCollection();
   assert.deepEqual(lines.join('\n').match(/\w+(?= has no effect)/g), [
     'websocketUrls',
-    'privateKey',
+    ...(isNative ? [] : ['privateKey']),
     'runGarbageCollection',
   ]);
 });

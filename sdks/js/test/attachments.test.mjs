@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { launch } from './support/harness.mjs';
+import { launch, onlyWasm } from './support/harness.mjs';
 
 const CHUNK = 256 * 1024;
 
@@ -77,7 +77,7 @@ test('attachments in Node', async (t) => {
     }
   });
 
-  await t.test('an upload starts over when the worker is replaced', async () => {
+  await t.test('an upload starts over when the worker is replaced', onlyWasm('a worker'), async () => {
     const outcome = await tab.run(async (_, chunk) => {
       const bytes = Uint8Array.from({ length: 3 * chunk }, (_, i) => i % 251);
       const reads = [];

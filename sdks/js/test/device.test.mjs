@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { gunzipSync } from 'node:zlib';
-import { launch } from './support/harness.mjs';
+import { isNative, launch } from './support/harness.mjs';
 import { sources } from './support/project.mjs';
 
 test('a device in Node', async (t) => {
@@ -42,7 +42,7 @@ test('a device in Node', async (t) => {
       ditto.smallPeerInfo.isEnabled = false;
       ditto.smallPeerInfo.metadata = { shop: 7 };
       await ditto.store.execute("INSERT INTO notes DOCUMENTS ({'_id': 1})");
-      await worker.terminate();
+      await globalThis.worker?.terminate(); // the native library has none
       await rows('SELECT * FROM notes');
       return [ditto.presence.graph.localPeer, ditto.smallPeerInfo.isEnabled, ditto.smallPeerInfo.metadata];
     });
@@ -78,19 +78,22 @@ test('a device in Node', async (t) => {
       await Logger.setCustomLogCallback((level, message) => lines.push(`${level} ${message}`));
       Logger.info('quiet');
       ditto.deviceName = 'ä'.repeat(300);
-      const stored = await rows("SELECT * FROM system:logs WHERE message LIKE 'The device name%'");
+      const stored = await until(
+        async () => (await rows("SELECT * FROM system:logs WHERE message LIKE 'The device name%'"))[0],
+      );
+      await until(() => lines.length > 0);
       await Logger.exportToFile('log.gz');
       return { lines: lines.join('\n'), stored };
     });
     assert.match(lines, /Warning The device name is cut/);
     assert.doesNotMatch(lines, /quiet/);
-    assert.equal(stored[0].level, 'WARNING');
+    assert.equal(stored.level, 'WARNING');
     assert.match(String(gunzipSync(readFileSync(join(runtime.directory, 'log.gz')))), /quiet.*is cut/s);
   });
 
   await t.test('has the system collections of a device', async () => {
     const first = async (from) => (await tab.run((_, from) => rows(`SELECT * FROM system:${from}`), from))[0];
-    assert.equal((await first("system_info WHERE key = 'ditto_sdk_language'")).value, 'JavaScript');
+    assert.equal((await first("system_info WHERE key = 'ditto_sdk_language'")).value, isNative ? 'Java' : 'JavaScript');
     assert.equal((await first('sync_diagnosis')).cause, 'sync_stopped');
     assert.equal((await first("collection_sizes WHERE _id = 'notes'")).documents, 1);
     assert.ok((await first('vitals')).cores >= 1);

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { listApi } from './support/declarations.mjs';
 import { FIXTURES } from './support/fixtures.mjs';
-import { launch } from './support/harness.mjs';
+import { launch, onlyWasm } from './support/harness.mjs';
 import { project, readmeExample, sources } from './support/project.mjs';
 
 /** Returns when the program has exited by itself. */
@@ -140,17 +140,21 @@ test('opening and closing in Node', async (t) => {
     assert.deepEqual(outcome, { late: 'store/closed', notes: 1 });
   });
 
-  await t.test('a worker thread that ends is replaced, and its writes are applied once', async () => {
-    const n = await tab.run(async ({ Ditto, DittoConfig }) => {
-      const worker = new Promise((resolve) => process.once('worker', resolve));
-      const { store } = await Ditto.open(new DittoConfig('crash', { mode: 'smallPeersOnly' }));
-      await store.execute("INSERT INTO counters DOCUMENTS ({'_id': 1, 'n': 0})");
-      const writes = Array.from({ length: 200 }, () => store.execute('UPDATE counters SET n = n + 1'));
-      await writes[0];
-      await (await worker).terminate();
-      await Promise.all(writes);
-      return (await store.execute('SELECT * FROM counters')).items[0].value.n;
-    });
-    assert.equal(n, 200);
-  });
+  await t.test(
+    'a worker thread that ends is replaced, and its writes are applied once',
+    onlyWasm('a worker'),
+    async () => {
+      const n = await tab.run(async ({ Ditto, DittoConfig }) => {
+        const worker = new Promise((resolve) => process.once('worker', resolve));
+        const { store } = await Ditto.open(new DittoConfig('crash', { mode: 'smallPeersOnly' }));
+        await store.execute("INSERT INTO counters DOCUMENTS ({'_id': 1, 'n': 0})");
+        const writes = Array.from({ length: 200 }, () => store.execute('UPDATE counters SET n = n + 1'));
+        await writes[0];
+        await (await worker).terminate();
+        await Promise.all(writes);
+        return (await store.execute('SELECT * FROM counters')).items[0].value.n;
+      });
+      assert.equal(n, 200);
+    },
+  );
 });

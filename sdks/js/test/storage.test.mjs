@@ -3,7 +3,7 @@ import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFi
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { FIXTURES, readFixture, readOrders, writeFolder } from './support/fixtures.mjs';
-import { launch, runtimes, until } from './support/harness.mjs';
+import { launch, onlyWasm, runtimes, until } from './support/harness.mjs';
 import { close, deleteStore, hasNote, killDuringWrites, open, writeNote } from './support/storage.mjs';
 
 const status = () => ditto.storage.status();
@@ -31,17 +31,20 @@ for (const name of runtimes) {
       await tab.run(close);
     });
 
-    await t.test('what 0.3.0 has stored opens whole, and takes writes', async () => {
-      const answers = JSON.parse(readFileSync(join(FIXTURES, '0.3.0/answers.json')));
-      for (const key of [undefined, 1]) {
-        const directory = `${name === 'node' ? name : 'chromium'}-${key ? 'encrypted' : 'plain'}`;
-        await writeFolder(runtime, tab, directory, readFixture(`0.3.0/${directory}`));
-        for (const step of [open, writeNote, close, open]) await tab.run(step, { directory, key });
-        assert.deepEqual(await tab.run(readOrders), answers[directory]);
-        assert.ok(await tab.run(hasNote));
-        await tab.run(close);
-      }
-    });
+    for (const release of name === 'node' ? ['0.3.0', '0.4.0'] : ['0.3.0']) {
+      await t.test(`what ${release} has stored opens whole, and takes writes`, async () => {
+        const answers = JSON.parse(readFileSync(join(FIXTURES, release, 'answers.json')));
+        for (const key of [undefined, 1]) {
+          const fixture = `${name === 'node' ? name : 'chromium'}-${key ? 'encrypted' : 'plain'}`;
+          const directory = `${fixture}-${release}`;
+          await writeFolder(runtime, tab, directory, readFixture(`${release}/${fixture}`));
+          for (const step of [open, writeNote, close, open]) await tab.run(step, { directory, key });
+          assert.deepEqual(await tab.run(readOrders), answers[fixture]);
+          assert.ok(await tab.run(hasNote));
+          await tab.run(close);
+        }
+      });
+    }
 
     await t.test('deleteStore needs no key, and deletes no other database', async () => {
       const directory = 'fixture';
@@ -69,7 +72,7 @@ async function testFolders(t, runtime, tab) {
   const path = (...parts) => join(runtime.directory, ...parts);
 
   await t.test('an encrypted folder has no plaintext', () => {
-    const files = readdirSync(path('killed')).map((name) => path('killed', name));
+    const files = readdirSync(path('killed'), { recursive: true }).map((name) => path('killed', name));
     for (const file of files.filter((file) => statSync(file).isFile())) {
       assert.doesNotMatch(readFileSync(file, 'latin1'), /secret|filler|\.{20}/, file);
     }
@@ -79,7 +82,7 @@ async function testFolders(t, runtime, tab) {
     assert.rejects(tab.run(open, { directory: 'killed', key: 1 }), { code: 'store/persistence-directory-locked' }),
   );
 
-  await t.test('a folder of the JVM is rejected untouched', async () => {
+  await t.test('a folder of the JVM is rejected untouched', onlyWasm('a format of its own'), async () => {
     mkdirSync(path('jvm'));
     writeFileSync(path('jvm/ibid_format'), 'ibid directory 2, sorted-files\nshop\n');
     await assert.rejects(tab.run(open, { directory: 'jvm' }), { code: 'store/format', message: /sorted-files/ });
@@ -103,7 +106,7 @@ async function testFolders(t, runtime, tab) {
     rmSync(path('copy'), { recursive: true });
     await assert.rejects(
       tab.run(() => rows("UPDATE notes SET text = 'lost'")),
-      /was deleted|an earlier fsync failed/,
+      /was deleted|was removed|an earlier fsync failed/,
     );
   });
 }

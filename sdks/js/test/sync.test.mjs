@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
 import { transformSync } from 'esbuild';
-import { launch, project, runtimes } from './support/harness.mjs';
+import { isNative, launch, project, runtimes } from './support/harness.mjs';
 import {
   addOnServer,
   addPhoto,
@@ -116,18 +116,23 @@ async function sharedDevice(t, server, name) {
   await awaitNames(tab, 'evicted,first,later,photo,unsent');
 
   // Mistakes get errors, and missing transports a condition.
-  const errors = await tab.run(async () => {
+  const errors = await tab.run(async (_, hasMesh) => {
     const { error, clientInfo } = await ditto.auth.login('stranger', 'staff');
     const invalid = await new Promise((resolve) =>
       ditto.sync.registerSubscription('DELETE FROM notes WHERE true', {}, resolve),
     );
-    ditto.updateTransportConfig((config) => config.setAllPeerToPeerEnabled(true));
-    await until(() => conditions.MDNS?.startsWith('MDNSFailure') && conditions.BLE.startsWith('NoBLEHardware'));
+    if (hasMesh) {
+      ditto.updateTransportConfig(({ listen }) => Object.assign(listen.http, { isEnabled: true }));
+      await until(() => conditions.TCP?.includes('has no web server'));
+    } else {
+      ditto.updateTransportConfig((config) => config.setAllPeerToPeerEnabled(true));
+      await until(() => conditions.MDNS?.startsWith('MDNSFailure') && conditions.BLE.startsWith('NoBLEHardware'));
+    }
     const count = ditto.sync.subscriptions.length;
     const waiting = ditto.sync.whenSyncedToServer(1e9).catch((thrown) => thrown.code);
     await ditto.close();
     return [error.code, clientInfo, invalid.code, count, await waiting, subscription.isCancelled, ditto.sync.isActive];
-  });
+  }, isNative);
   assert.deepEqual(errors, [
     'authentication/failed-to-authenticate',
     '{"hello":"stranger"}',

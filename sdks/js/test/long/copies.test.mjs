@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { test } from 'node:test';
 import { readFolder, writeFolder } from '../support/fixtures.mjs';
-import { launch, runtimes, until } from '../support/harness.mjs';
+import { launch, onlyWasm, runtimes, until } from '../support/harness.mjs';
 import { awaitNames, notesOnServer, openNotes } from '../support/notes.mjs';
 import { startServer } from '../support/server.mjs';
 
@@ -54,35 +54,39 @@ test('a copied profile or folder syncs beside its original', async (t) => {
   }
 });
 
-test('a database that is rolled back in place, and edited offline, keeps both histories', async (t) => {
-  const server = await startServer(t);
-  for (const user of runtimes) {
-    await t.test(user, async (t) => {
-      const [runtime, link] = [await launch(t, user), await server.link(t)];
-      const tab = await runtime.tab();
-      const options = { url: link.url, token: user, directory: 'data' };
-      await openNotes(tab, options);
-      await tab.run((_, user) => add(user, 'a', { state: 'open' }), user);
-      await edit(tab, 'APPLY n INCREMENT BY 1');
-      await tab.run(() => delivered());
-      // Node's folder is copied while it is open. A page cannot read open files. The mark of the place stays as it is.
-      if (user !== 'node') await tab.run(() => ditto.close());
-      const copy = Object.entries(await readFolder(runtime, tab, 'data')).filter(([name]) => !/_place/.test(name));
-      if (user !== 'node') await openNotes(tab, options);
-      await edit(tab, "APPLY n INCREMENT BY 10 SET state = 'paid'");
-      await tab.run(() => delivered().then(() => ditto.close()));
+test(
+  'a database that is rolled back in place, and edited offline, keeps both histories',
+  onlyWasm('a volume'),
+  async (t) => {
+    const server = await startServer(t);
+    for (const user of runtimes) {
+      await t.test(user, async (t) => {
+        const [runtime, link] = [await launch(t, user), await server.link(t)];
+        const tab = await runtime.tab();
+        const options = { url: link.url, token: user, directory: 'data' };
+        await openNotes(tab, options);
+        await tab.run((_, user) => add(user, 'a', { state: 'open' }), user);
+        await edit(tab, 'APPLY n INCREMENT BY 1');
+        await tab.run(() => delivered());
+        // Node's folder is copied while it is open. A page cannot read open files. The mark of the place stays as it is.
+        if (user !== 'node') await tab.run(() => ditto.close());
+        const copy = Object.entries(await readFolder(runtime, tab, 'data')).filter(([name]) => !/_place/.test(name));
+        if (user !== 'node') await openNotes(tab, options);
+        await edit(tab, "APPLY n INCREMENT BY 10 SET state = 'paid'");
+        await tab.run(() => delivered().then(() => ditto.close()));
 
-      await writeFolder(runtime, tab, 'data', Object.fromEntries(copy));
-      link.down();
-      await openNotes(tab, options);
-      await edit(tab, "APPLY n INCREMENT BY 100 SET note = 'x'");
-      assert.doesNotMatch(tab.log.join(), /restored or copied/);
-      link.up();
-      await tab.run(() => delivered());
+        await writeFolder(runtime, tab, 'data', Object.fromEntries(copy));
+        link.down();
+        await openNotes(tab, options);
+        await edit(tab, "APPLY n INCREMENT BY 100 SET note = 'x'");
+        assert.doesNotMatch(tab.log.join(), /restored or copied/);
+        link.up();
+        await tab.run(() => delivered());
 
-      const merged = { _id: { owner: user, name: 'a' }, state: 'paid', note: 'x', n: 111 };
-      await until(async () => (await noteIn(tab)).state === 'paid');
-      assert.deepEqual([await noteIn(tab), ...(await notesOnServer(server, user))], [merged, merged]);
-    });
-  }
-});
+        const merged = { _id: { owner: user, name: 'a' }, state: 'paid', note: 'x', n: 111 };
+        await until(async () => (await noteIn(tab)).state === 'paid');
+        assert.deepEqual([await noteIn(tab), ...(await notesOnServer(server, user))], [merged, merged]);
+      });
+    }
+  },
+);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { gunzipSync } from 'node:zlib';
-import { browsers, launch, runtimes, until } from '../support/harness.mjs';
+import { browsers, isNative, launch, runtimes, until } from '../support/harness.mjs';
 import { addPhoto, awaitNames, notesOnServer, openNotes } from '../support/notes.mjs';
 import { startServer } from '../support/server.mjs';
 import { freeze } from '../support/tabs.mjs';
@@ -29,8 +29,10 @@ async function operate(server, tab, name) {
   const ofDevice = 'WHERE device_name = :name AND metadata.shop = 7';
   const report = async () => (await server.execute(`SELECT * FROM __small_peer_info ${ofDevice}`, { name }))[0];
   const { _id, ditto_sdk_language, ditto_sdk_platform } = await until(report);
-  assert.equal(ditto_sdk_language, 'JavaScript');
-  assert.match(ditto_sdk_platform, { node: /^Node/, chromium: /^Chrome/, firefox: /^Firefox/ }[name]);
+  if (!isNative) {
+    assert.equal(ditto_sdk_language, 'JavaScript');
+    assert.match(ditto_sdk_platform, { node: /^Node/, chromium: /^Chrome/, firefox: /^Firefox/ }[name]);
+  }
 
   async function ask(query) {
     const body = { statement: `SYNC CONTEXT (PEERS WHERE peerKeyString = :_id) ${query}`, args: { _id } };
@@ -39,10 +41,8 @@ async function operate(server, tab, name) {
   assert.deepEqual((await ask('SELECT query FROM system:sync_subscriptions')).items, [
     { query: 'SELECT * FROM `notes`' },
   ]);
-  assert.match(
-    JSON.stringify((await ask('EXECUTE FUNCTION system_request_support_bundle()')).error),
-    /no support bundles/,
-  );
+  const { error } = await ask('EXECUTE FUNCTION system_request_support_bundle()');
+  assert.match(JSON.stringify(error), isNative ? /^{}$/ : /no support bundles/);
   await tab.run(() => rows('ALTER SYSTEM SET enable_remote_query = false'));
   assert.match(JSON.stringify((await ask('SELECT * FROM notes')).error), /enable_remote_query/);
 
@@ -67,7 +67,7 @@ async function failLogins(t, server, tab) {
   link.up();
   assert.deepEqual(await tab.run(logIn, 'login_rejected'), [true, 'credentials_rejected', '{"hello":"stranger"}']);
   const [{ remedy }] = await tab.run(() => rows("SELECT * FROM system:sync_diagnosis WHERE cause = 'login_rejected'"));
-  assert.match(remedy, /auth.login/);
+  assert.match(remedy, isNative ? /the provider and the token/ : /auth.login/);
 }
 
 async function approve(server, tab, user) {

@@ -5,8 +5,8 @@ import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { pathToFileURL } from 'node:url';
-import { browsers, launch } from '../support/harness.mjs';
-import { project, sources, temporaryFolder } from '../support/project.mjs';
+import { browsers, isNative, launch } from '../support/harness.mjs';
+import { addNativePackage, project, sources, temporaryFolder } from '../support/project.mjs';
 import { repository } from '../support/react-project.mjs';
 import { checkReloadedCopy } from '../support/reload.mjs';
 
@@ -26,7 +26,8 @@ const vitest = (...args) => run('vitest', 'run', `--testTimeout=${LIMIT_MS}`, `-
 
 cpSync(join(sources, 'test/support/runners'), root, { recursive: true });
 run('npm', 'ci');
-cpSync(join(project(), 'node_modules/@ibid'), join(root, 'node_modules/@ibid'), { recursive: true });
+cpSync(join(project('wasm'), 'node_modules/@ibid'), join(root, 'node_modules/@ibid'), { recursive: true });
+if (isNative) addNativePackage(root);
 
 for (const environment of ['node', 'jsdom', 'happy-dom']) {
   test(`Vitest in ${environment}`, () => vitest('vitest.spec.mjs', `--environment=${environment}`));

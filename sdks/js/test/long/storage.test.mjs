@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { browsers, launch, project, runtimes, temporaryFolder, until } from '../support/harness.mjs';
+import { browsers, isNative, launch, project, runtimes, temporaryFolder, until } from '../support/harness.mjs';
 import { close, hasNote, killDuringWrites, open, recoverFromFullDisk, writeNote } from '../support/storage.mjs';
 import { freeze } from '../support/tabs.mjs';
 
@@ -42,7 +42,8 @@ test('a full quota heals in firefox', needs('firefox'), async (t) => {
   await recoverFromFullDisk(tab, {}, { exhaust() {}, enlarge });
 });
 
-test('a full disk heals in node', needsNamespaces, async (t) => {
+// The native library has the store of the JVM, whose own tests fill a disk.
+test('a full disk heals in node', { skip: isNative || needsNamespaces.skip }, async (t) => {
   const mountPoint = temporaryFolder();
   const script = 'mount -t tmpfs -o size=24m small "$0" && echo ready && exec cat; echo failed';
   const holder = spawn('unshare', [...UNSHARE, 'sh', '-c', script, mountPoint]);

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import http from 'node:http';
 import { test } from 'node:test';
-import { launch, runtimes, serve, temporaryFolder, until } from '../support/harness.mjs';
+import { isNative, launch, runtimes, serve, temporaryFolder, until } from '../support/harness.mjs';
 import {
   addOnServer,
   addPhoto,
@@ -80,7 +80,7 @@ const everywhere = {
     });
     proxy.on('upgrade', (_, socket) => socket.destroy());
     await openNotes(tab, { ...options, url: server.urlAt(await listen(t, proxy)) });
-    await awaitCondition(tab, 'A proxy must pass on upgrades');
+    await awaitCondition(tab, isNative ? 'closed by the remote peer' : 'A proxy must pass on upgrades');
   },
 
   async 'a login that gets no response does not delay closing'({ t, tab, options }) {

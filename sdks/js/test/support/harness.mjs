@@ -11,7 +11,7 @@ import { once } from 'node:events';
 import { existsSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { until } from './project/scenario.mjs';
-import { findProgram, project, serve, temporaryFolder } from './project.mjs';
+import { findProgram, isNative, project, serve, temporaryFolder } from './project.mjs';
 
 export { until } from './project/scenario.mjs';
 export { isNative, project, serve, temporaryFolder } from './project.mjs';
@@ -20,11 +20,15 @@ export { isNative, project, serve, temporaryFolder } from './project.mjs';
 export const runtimes = (process.env.IBID_RUNTIMES ?? 'node,chromium').split(',');
 export const browsers = runtimes.filter((name) => name !== 'node');
 
+/** The options of a test whose subject the native library lacks, such as a worker thread. */
+export const onlyWasm = (subject) => ({ skip: isNative && `only the Wasm has ${subject}` });
+
 const LIMIT_MS = 600_000;
 
 /**
  * Starts a runtime with a new profile, or for Node a new working directory, and ends it with the test `t`.
- * Options: `ca`, a PEM file to trust; `args`, for the program; `root` and `headers`, for the server of the pages; `host`, `wasm` or `native`, for Node.
+ * Options: `ca`, a PEM file to trust; `args`, for the program; `root` and `headers`, for the server of the pages; for Node,
+ * `host`, which is `wasm` or `native`, and another `program` that starts it.
  */
 export async function launch(t, name, options = {}) {
   const runtime =
@@ -60,9 +64,9 @@ class NodeRuntime {
   }
 
   async tab({ host = this.options.host } = {}) {
-    const { ca, args = [] } = this.options;
+    const { ca, program, args = [] } = this.options;
     const env = { ...process.env, ...(ca && { NODE_EXTRA_CA_CERTS: ca }) };
-    const options = { cwd: this.directory, env, execArgv: args, silent: true };
+    const options = { cwd: this.directory, env, execPath: program, execArgv: args, silent: true };
     this.#tabs.push(new NodeTab(() => fork(join(project(host), 'node-tab.mjs'), options)));
     return this.#tabs.at(-1);
   }

@@ -6,20 +6,70 @@ import io.ibid.testkit.Command;
 import io.ibid.testkit.NpmPackage;
 import io.ibid.testkit.Programs;
 import java.nio.file.Path;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs the JavaScript tests that need {@code @ibid/native}. */
+/**
+ * Runs the JavaScript tests with {@code @ibid/native}. The files that it leaves out test browsers, the Wasm's own
+ * calls, files and network errors, or no engine at all.
+ */
 @Tag("slow")
 final class NodePackageTest {
-    @Test
-    void the_tests_of_the_native_package_pass(@TempDir Path folder) throws Exception {
-        Path node = Programs.requireNode22();
-        NpmPackage.build();
+    private static Path nativePackage;
 
-        Command.Result result = NpmPackage.command(node, node, "--test", "test/native/native.test.mjs")
-                .with("IBID_NATIVE_PACKAGE", NodeSdk.packNative(folder))
+    @BeforeAll
+    static void pack(@TempDir Path folder) throws Exception {
+        NpmPackage.build();
+        nativePackage = NodeSdk.packNative(folder);
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @ValueSource(strings = {"native/native", "native/process", "api", "attachments", "device", "environments", "store"})
+    void passes(String name) throws Exception {
+        run(Programs.requireNode22(), name);
+    }
+
+    @Tag("long")
+    @ParameterizedTest(name = "{0}")
+    @ValueSource(
+            strings = {
+                "native/migration",
+                "package",
+                "parity",
+                "storage",
+                "sync",
+                "long/concepts",
+                "long/copies",
+                "long/device",
+                "long/links",
+                "long/runners",
+                "long/shop",
+                "long/storage",
+                "long/store",
+                "long/sync"
+            })
+    void passes_at_length(String name) throws Exception {
+        passes(name);
+    }
+
+    @Tag("long")
+    @Test
+    void the_oldest_node_that_the_package_claims_runs_it() throws Exception {
+        run(Programs.requireOldestNode(), "native/native");
+        run(Programs.requireOldestNode(), "native/process");
+    }
+
+    private static void run(Path node, String name) throws Exception {
+        Command.Result result = NpmPackage.command(
+                        node, node, "--test", "--test-reporter=spec", "test/" + name + ".test.mjs")
+                .with("IBID_NATIVE_PACKAGE", nativePackage)
+                .with("IBID_RUNTIMES", "node")
+                .with("IBID_JAVA", Command.JDK.resolve("bin/java"))
+                .with("IBID_CLASSPATH", System.getProperty("java.class.path"))
                 .run();
 
         assertThat(result.code()).as(result.output()).isZero();
