@@ -6,7 +6,7 @@ import java.util.function.LongUnaryOperator;
 public final class Backoff {
     private final long firstMs;
     private final LongUnaryOperator cap;
-    private long uncappedMs;
+    private long nextMs;
 
     public Backoff(long firstMs, long maxMs) {
         this(firstMs, delayMs -> Math.min(delayMs, maxMs));
@@ -16,18 +16,18 @@ public final class Backoff {
     public Backoff(long firstMs, LongUnaryOperator cap) {
         this.firstMs = firstMs;
         this.cap = cap;
-        this.uncappedMs = firstMs;
+        this.nextMs = firstMs;
     }
 
     /** Returns the present delay. */
     public long delayMs() {
-        return cap.applyAsLong(uncappedMs);
+        return cap.applyAsLong(nextMs);
     }
 
     /** Returns the present delay, and doubles the next one. */
     public long nextDelayMs() {
         long delayMs = delayMs();
-        uncappedMs = Math.max(firstMs, 2 * delayMs);
+        nextMs = Math.max(firstMs, cap.applyAsLong(2 * delayMs));
         return delayMs;
     }
 
@@ -38,6 +38,6 @@ public final class Backoff {
 
     /** Starts over with the first delay. */
     public void reset() {
-        uncappedMs = firstMs;
+        nextMs = firstMs;
     }
 }

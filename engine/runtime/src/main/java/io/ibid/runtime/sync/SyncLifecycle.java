@@ -168,6 +168,7 @@ public final class SyncLifecycle {
     }
 
     private void configureNow(TransportConfig next, Consumer<@Nullable Throwable> done) {
+        boolean hasNewAddresses = !next.hasAddressesOf(config);
         config = next;
         applyRetryInterval();
         logins.setRoutingHint(config.routingHint());
@@ -178,7 +179,9 @@ public final class SyncLifecycle {
             database.sync().deliveries().expectRemotePeer();
         }
         if (isClosed || !isActive()) {
-            report(List.of());
+            if (hasNewAddresses) { // the failure of the last start stays until its cause may be gone
+                report(List.of());
+            }
             done.accept(null);
             return;
         }

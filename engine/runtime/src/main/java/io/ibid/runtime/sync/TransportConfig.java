@@ -2,6 +2,7 @@ package io.ibid.runtime.sync;
 
 import io.ibid.runtime.radio.Radio;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,6 +62,13 @@ public record TransportConfig(
     /** Returns the addresses to listen on by TCP, as {@code host:port}. */
     List<String> listen() {
         return tcp == null ? List.of() : List.of(tcp.interfaceIp() + ":" + tcp.port());
+    }
+
+    boolean hasAddressesOf(TransportConfig other) {
+        return connect.tcpServers().equals(other.connect.tcpServers())
+                && connect.websocketUrls().equals(other.connect.websocketUrls())
+                && Objects.equals(tcp, other.tcp)
+                && Objects.equals(http, other.http);
     }
 
     public boolean hasAddress() {

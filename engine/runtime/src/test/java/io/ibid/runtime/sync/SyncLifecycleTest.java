@@ -157,6 +157,8 @@ class SyncLifecycleTest {
         assertThat(device.dials).isEmpty();
         assertThat(call("sync.isActive")).containsExactly("false");
         assertThat(conditions).endsWith(condition("Tcp", "TcpListenFailure"));
+        call("transports.set", BOTH_PORTS);
+        assertThat(conditions).endsWith(condition("Tcp", "TcpListenFailure"));
 
         ports.busy.clear();
         assertThat(call("sync.start")).isEqualTo(OK);
