@@ -224,8 +224,8 @@ public final class Statements {
             limits.awaitPermit();
             Committed<Result> committed =
                     write(decision -> writer.write("A statement", decision, delegate), transaction -> {
-                        try (permit) { // the permit closes before the fsync, which the client's next write can then
-                                       // share
+                        // The permit closes before the fsync, which the client's next write can then share.
+                        try (permit) {
                             permit.onWriteLockAcquired();
                             limits.requireNotCancelled();
                             Result result = run.runIn(transaction);
