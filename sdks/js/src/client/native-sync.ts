@@ -1,4 +1,5 @@
 import { decode, encode } from '../cbor.ts';
+import { logFailure } from '../logger.ts';
 import type { Answer, Command, ToPage } from '../protocol.ts';
 import { failureOf } from '../worker/leader.ts';
 import type { NativeStream } from './native-stream.ts';
@@ -19,6 +20,8 @@ function answer(caller: Caller, id: number, kind: Answer['kind'], value: unknown
 /**
  * Gives the instances of one database the rules of tabs, because the native library has only one switch for sync and one configuration. Sync is active
  * while any instance has started it, and a logout stops it for all. Their addresses add up, and the last configuration decides all else.
+ *
+ * The queues of two instances have no common order. So a request that another instance has outdated on its way is followed by the present state.
  */
 export class NativeSync {
   /** The time of each instance's start of sync. */
@@ -27,6 +30,8 @@ export class NativeSync {
   readonly #logoutWatches = new Map<Caller, number>();
   readonly #addresses = new Map<Caller, Addresses | undefined>();
   #lastConfig: Config | undefined;
+  /** The instance that has changed the addresses or the configuration last. */
+  #lastConfigurer: Caller | undefined;
 
   /** Returns false if the command goes to the library as it is. */
   intercept(caller: Caller, command: Command): boolean {
@@ -42,11 +47,11 @@ export class NativeSync {
         return false;
       case 'sync.stop':
         this.#starts.delete(caller);
-        if (this.#starts.size > 0) {
-          answer(caller, command.id, 'reply', null);
-          return true;
-        }
-        return false;
+        this.#stopIfLast(caller).then(
+          () => answer(caller, command.id, 'reply', null),
+          (thrown) => answer(caller, command.id, 'error', failureOf(thrown)),
+        );
+        return true;
       case 'auth.logout':
         this.#reportLogout();
         return false;
@@ -62,13 +67,33 @@ export class NativeSync {
   async leave(caller: Caller): Promise<void> {
     const requests = [];
     this.#logoutWatches.delete(caller);
-    if (this.#starts.delete(caller) && this.#starts.size === 0) {
-      requests.push(caller.stream.request('sync.stop'));
+    if (this.#starts.delete(caller)) {
+      requests.push(this.#stopIfLast(caller));
     }
     if (this.#addresses.delete(caller) && this.#lastConfig) {
-      requests.push(caller.stream.request('transports.set', this.#withAllAddresses(this.#lastConfig)));
+      requests.push(this.#apply(caller, this.#lastConfig));
     }
     await Promise.all(requests);
+  }
+
+  async #stopIfLast(caller: Caller): Promise<void> {
+    if (this.#starts.size === 0) {
+      await caller.stream.request('sync.stop');
+      const other = [...this.#starts.keys()].find((each) => each !== caller);
+      other?.stream.request('sync.start', { hasHandler: true }).catch(logFailure('Starting sync'));
+    }
+  }
+
+  async #apply(caller: Caller, config: Config): Promise<null> {
+    this.#lastConfigurer = caller;
+    await caller.stream.request('transports.set', this.#withAllAddresses(config));
+    const last = this.#lastConfigurer;
+    if (last && last !== caller && this.#lastConfig) {
+      // An instance that has left cannot carry the request.
+      const carrier = this.#addresses.has(last) ? last : caller;
+      this.#apply(carrier, this.#lastConfig).catch(logFailure('Applying the transport configuration'));
+    }
+    return null;
   }
 
   #reportLogout(): void {
@@ -84,7 +109,7 @@ export class NativeSync {
     this.#addresses.set(caller, config.connect);
     this.#lastConfig = config;
     try {
-      answer(caller, id, 'reply', await caller.stream.request('transports.set', this.#withAllAddresses(config)));
+      answer(caller, id, 'reply', await this.#apply(caller, config));
     } catch (thrown) {
       if (this.#addresses.get(caller) === config.connect) {
         this.#addresses.set(caller, before.addresses);

@@ -228,7 +228,7 @@ class SuiteScriptTest {
         write("sdks/js/src/ditto.ts", "");
         write("dev/acceptance/src/test/java/ShopDayTest.java", "");
 
-        assertThat(test("engine/core").output()).containsPattern("have changed since \\w+: web postgres shop\n");
+        assertThat(test("engine/core").output()).containsPattern("have changed since \\w+: web native postgres shop\n");
     }
 
     private void commitAsChecked() throws IOException, InterruptedException {
