@@ -32,7 +32,7 @@ int fprintfSD(FILE *file, const char *format, const char *text, int number) {
     return fprintf(file, format, text, number);
 }
 
-int openSII(const char *path, int flags, int mode) { return open(path, flags, mode); }
+int openSII(const char *path, int flags, int mode) { return open(path, flags | O_CLOEXEC, mode); }
 
 void *mremapP(void *from, size_t size, size_t new_size, int flags, void *to) {
     return mremap(from, size, new_size, flags, to);
