@@ -41,6 +41,7 @@ detail::Json location_and_key_of(const DittoConfig &config) {
 detail::Json open_options(const DittoConfig &config) {
     detail::Json options = location_and_key_of(config);
     options["callsVersion"] = CALLS_VERSION;
+    options["language"] = "C++";
     options["connect"] = connect_options(config);
     options["systemParameters"] = config.system_parameters;
     detail::require_encodable(options, "the system parameters", "validation/invalid");

@@ -118,6 +118,7 @@ public sealed class Ditto : IDisposable, IAsyncDisposable
             object? opened = client.Call(
                 "database.open",
                 ("callsVersion", CallsVersion),
+                ("language", "C#"),
                 ("databaseID", config.DatabaseId),
                 ("directory", config.PersistenceDirectory),
                 ("connect", config.Connect?.Encode()),

@@ -117,6 +117,7 @@ func (c *DittoConfig) options() (fields, error) {
 	}
 	options := c.location()
 	options["callsVersion"] = callsVersion
+	options["language"] = "Go"
 	options["encryptionKey"] = c.EncryptionKey
 	options["systemParameters"] = cbor.RawMessage(parameters)
 	if c.Connect != nil {

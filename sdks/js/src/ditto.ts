@@ -246,6 +246,8 @@ function openOptions(config: DittoConfig): OpenOptions {
     ...nameOf(config),
     callsVersion: CALLS_VERSION,
     connect: config.connect,
+    hasTabs: true,
+    language: 'JavaScript',
     ...(config.encryptionKey != null && { encryptionKey: keyBytes(config.encryptionKey) }),
     systemParameters: config.systemParameters ?? {},
     platform: platform.name,

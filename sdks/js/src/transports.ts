@@ -164,7 +164,9 @@ export class Transports {
     if (host === 'wasm' && link) {
       conditions.set('WebSocket', link === true ? ['OK'] : ['CannotEstablishConnection', link]);
     }
-    if (problem && (host === 'wasm' || this.#rejection)) {
+    // A problem that no transport of the native library reports is an invalid URL of this instance.
+    const isReported = [...engine.conditions.values()].some((each) => reasonOf(each, false, problem));
+    if (problem && (this.#rejection || !isReported)) {
       conditions.set('WebSocket', ['GenericFailure', problem]);
     }
     return new Map([...conditions, ...missingTransports(this.#config, host)]);

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { gunzipSync } from 'node:zlib';
-import { isNative, launch } from './support/harness.mjs';
+import { launch } from './support/harness.mjs';
 import { sources } from './support/project.mjs';
 
 test('a device in Node', async (t) => {
@@ -93,7 +93,7 @@ test('a device in Node', async (t) => {
 
   await t.test('has the system collections of a device', async () => {
     const first = async (from) => (await tab.run((_, from) => rows(`SELECT * FROM system:${from}`), from))[0];
-    assert.equal((await first("system_info WHERE key = 'ditto_sdk_language'")).value, isNative ? 'Java' : 'JavaScript');
+    assert.equal((await first("system_info WHERE key = 'ditto_sdk_language'")).value, 'JavaScript');
     assert.equal((await first('sync_diagnosis')).cause, 'sync_stopped');
     assert.equal((await first("collection_sizes WHERE _id = 'notes'")).documents, 1);
     assert.ok((await first('vitals')).cores >= 1);

@@ -114,6 +114,7 @@ impl DittoConfig {
         };
         self.location_with_key()
             .with("callsVersion", CALLS_VERSION)
+            .with("language", "Rust")
             .with("connect", connect)
             .with("systemParameters", &self.system_parameters)
     }

@@ -49,6 +49,7 @@ final class DittoConfig {
   Fields get _options => {
     ..._location,
     'callsVersion': 1,
+    'language': 'Dart',
     'connect': connect._fields,
     'encryptionKey': encryptionKey,
     'systemParameters': systemParameters,

@@ -4,15 +4,18 @@
  */
 
 import { engineError } from '../errors.ts';
-import type { Command, Start } from '../protocol.ts';
+import type { Start, ToPage } from '../protocol.ts';
 import { admission, joinOf } from '../worker/terms.ts';
 import type { NativeLibrary } from './native-library.ts';
-import { type Caller, NativeSync } from './native-sync.ts';
+import type { NativeStream } from './native-stream.ts';
 import { withTrustOfNode } from './native-trust.ts';
 import { processGlobal } from './process-global.ts';
 import { identityOf } from './shared-thread.ts';
 
-export interface Member extends Caller {
+/** An instance with its queue. */
+export interface Member {
+  readonly stream: NativeStream;
+  readonly receive: (message: ToPage) => void;
   readonly start: Start;
   /** Makes the folder ready for the native library. */
   readonly prepareFolder: () => Promise<void>;
@@ -31,7 +34,6 @@ export class NativeDatabase {
   readonly #directory: string;
   readonly #registry: Set<NativeDatabase>;
   readonly #members = new Set<Member>();
-  readonly #sync = new NativeSync();
   readonly #ended = Promise.withResolvers<void>();
   #phase: Phase = { name: 'new' };
   /** Members enter and leave one at a time, so that the last queue never closes while another is about to attach. */
@@ -89,10 +91,6 @@ export class NativeDatabase {
     });
   }
 
-  send(member: Member, commands: Command[]): void {
-    member.stream.send(commands, (command) => this.#sync.intercept(member, command));
-  }
-
   /** Closes the member's queue. After the last member, it resolves once the folder is unlocked. */
   leave(member: Member): Promise<void> {
     return this.#inTurn(async () => {
@@ -102,7 +100,9 @@ export class NativeDatabase {
         if (wasMember) {
           // Closing drops the setters that have not started. A getter waits for them.
           await member.stream.request('sync.isActive');
-          await (wasLast ? member.stream.request('database.close') : this.#sync.leave(member));
+        }
+        if (wasLast) {
+          await member.stream.request('database.close');
         }
       } finally {
         await member.stream.close();

@@ -49,13 +49,9 @@ export class NativeStream {
     this.#socket.on('close', () => this.#onClosed(cause));
   }
 
-  /** @param intercept returns true for a command that it has handled. Its own requests keep their place among the others */
-  send(commands: Command[], intercept?: (command: Command) => boolean): void {
+  send(commands: Command[]): void {
     this.#socket.cork();
     for (const command of commands) {
-      if (intercept?.(command)) {
-        continue;
-      }
       if (command.type === 'call') {
         this.#write(command.id, command.method, command.args);
       } else if (command.type === 'cancel') {

@@ -21,7 +21,7 @@ export class NativeWorker implements WorkerHandle {
   readonly #runOnWasm: WasmTask;
   readonly #log: NativeLog;
   readonly #member: Member;
-  readonly #window = new StatementWindow((commands) => this.#database?.send(this.#member, commands));
+  readonly #window = new StatementWindow((commands) => this.#member.stream.send(commands));
   /** The database that the member has asked for admission last. */
   #database: NativeDatabase | undefined;
   #termination: Promise<void> | undefined;

@@ -18,6 +18,8 @@ export interface DatabaseName {
 export interface OpenOptions extends DatabaseName {
   callsVersion: number;
   connect: DittoConfigConnect;
+  hasTabs: true;
+  language: 'JavaScript';
   encryptionKey?: Uint8Array;
   systemParameters: SystemParameters;
   platform: 'browser' | 'node';

@@ -29,8 +29,8 @@ async function operate(server, tab, name) {
   const ofDevice = 'WHERE device_name = :name AND metadata.shop = 7';
   const report = async () => (await server.execute(`SELECT * FROM __small_peer_info ${ofDevice}`, { name }))[0];
   const { _id, ditto_sdk_language, ditto_sdk_platform } = await until(report);
+  assert.equal(ditto_sdk_language, 'JavaScript');
   if (!isNative) {
-    assert.equal(ditto_sdk_language, 'JavaScript');
     assert.match(ditto_sdk_platform, { node: /^Node/, chromium: /^Chrome/, firefox: /^Firefox/ }[name]);
   }
 
@@ -67,7 +67,7 @@ async function failLogins(t, server, tab) {
   link.up();
   assert.deepEqual(await tab.run(logIn, 'login_rejected'), [true, 'credentials_rejected', '{"hello":"stranger"}']);
   const [{ remedy }] = await tab.run(() => rows("SELECT * FROM system:sync_diagnosis WHERE cause = 'login_rejected'"));
-  assert.match(remedy, isNative ? /the provider and the token/ : /auth.login/);
+  assert.match(remedy, /auth.login/);
 }
 
 async function approve(server, tab, user) {

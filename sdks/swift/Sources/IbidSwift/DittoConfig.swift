@@ -53,7 +53,7 @@ public struct DittoConfig: Sendable {
             case .smallPeersOnly(let key): ["mode": "smallPeersOnly", "privateKey": key]
             }
         let options: Fields = [
-            "callsVersion": 1, "connect": connection, "encryptionKey": encryptionKey,
+            "callsVersion": 1, "language": "Swift", "connect": connection, "encryptionKey": encryptionKey,
             "systemParameters": systemParameters,
         ]
         return options.merging(location) { first, _ in first }

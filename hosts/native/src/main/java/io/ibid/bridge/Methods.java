@@ -35,6 +35,7 @@ final class Methods {
             "attachments.pin",
             "attachments.upload",
             "auth.handler",
+            "page.logouts",
             "presence.connectionRequests",
             "radio.serve",
             "sync.subscribe",

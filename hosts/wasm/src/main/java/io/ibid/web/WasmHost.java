@@ -38,7 +38,7 @@ import io.ibid.web.engine.RestingExecutor;
 import io.ibid.web.sync.Network;
 import io.ibid.web.sync.ServerClient;
 import io.ibid.web.sync.ServerLinks;
-import io.ibid.web.tabs.LastLogout;
+import io.ibid.runtime.tabs.LastLogout;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -54,10 +54,6 @@ public final class WasmHost implements EngineHost {
             "Configure { mode: 'server', url }, or in Node install @ibid/native to sync without a server.",
             Cause.NO_CREDENTIAL,
             "Call auth.login in the expiration handler.",
-            Cause.LOGIN_REJECTED,
-            "Check the token and the provider that the app passes to auth.login.",
-            Cause.OTHER_DATABASE,
-            "Give DittoConfig the id of a database that the server has (--database).",
             Cause.WRONG_ADDRESS,
             "Give DittoConfig the URL of the server's HTTP port, such as https://host:4080.",
             Cause.CONNECTION_DENIED,

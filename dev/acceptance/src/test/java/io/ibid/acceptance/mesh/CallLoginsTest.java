@@ -11,6 +11,7 @@ import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.runtime.calls.Calls;
+import io.ibid.runtime.calls.OpenOptions;
 import io.ibid.runtime.statement.ExecuteOptions;
 import io.ibid.server.Server;
 import io.ibid.server.ServerOptions;
@@ -85,7 +86,7 @@ class CallLoginsTest {
         Value.Struct options = json("{'callsVersion': " + Calls.VERSION + ", 'databaseID': 'shop',"
                 + " 'connect': {'mode': 'server', 'url': 'http://127.0.0.1:" + server.port() + "'}}");
         device = CallHost.open(
-                Cbor.encode(options.with(
+                OpenOptions.checked(options.with(
                         "directory", Value.of(folder.resolve("till").toString()))),
                 (client, id, kind, cbor) -> messagesOf(id).add(Cbor.decode(cbor)));
     }
@@ -121,7 +122,8 @@ class CallLoginsTest {
     }
 
     private BlockingQueue<Value> send(String method, String arguments) {
-        device.call("app", ++lastId, method, Cbor.encode(json(arguments)));
+        long id = ++lastId;
+        device.execute(calls -> calls.start("app", id, method, Cbor.encode(json(arguments))));
         return messagesOf(lastId);
     }
 

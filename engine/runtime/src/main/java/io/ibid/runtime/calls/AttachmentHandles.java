@@ -35,7 +35,7 @@ public final class AttachmentHandles {
             throw new IbidException(
                     ErrorCode.VALIDATION,
                     handles.size()
-                            + " attachments are open. Close some, or raise the native library's heap with ibid_set_heap_limit");
+                            + " attachments are open, which is the most that the engine's heap allows. Close some");
         }
         if (handles.putIfAbsent(handle.key, handle) != null) {
             throw Fields.invalid("handle", "a number that is not in use, unlike " + handle.key.id());

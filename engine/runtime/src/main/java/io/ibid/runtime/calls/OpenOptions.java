@@ -80,6 +80,16 @@ public record OpenOptions(Value.Struct fields) {
         return options().struct("systemParameters");
     }
 
+    /** Returns the language of the SDK. A program that names none uses {@code ibid.h} itself. */
+    public String language() {
+        return options().has("language") ? options().text("language") : "C";
+    }
+
+    /** Returns whether the clients share sync as the tabs of a browser do. On the Wasm they always do. */
+    public boolean hasTabs() {
+        return options().flag("hasTabs");
+    }
+
     /** Returns the description of the machine, for a host that cannot find it out. */
     public Value.Struct machine() {
         return options().struct("machine");

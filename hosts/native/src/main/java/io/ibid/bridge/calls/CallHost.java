@@ -36,9 +36,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * One open database that is used through calls alone. It has the same five functions as the Wasm module: {@link #open},
- * {@link #call}, {@link #cancel}, {@link #disconnect} and {@link #close}. Any thread may call them, also from the
- * callback. Only {@code open} blocks; the others take effect in the order in which they were called.
+ * One open database that is used through calls alone. Any thread may use it, also from the callback. Only {@link #open}
+ * blocks; the other methods take effect in the order in which they were called.
  */
 public final class CallHost implements CallLoop {
     private static final Logger LOG = Logs.of(CallHost.class);
@@ -65,15 +64,10 @@ public final class CallHost implements CallLoop {
      * Opens or creates a database, and salvages it if it is damaged. Also installs the log of the process, if that has
      * not happened yet.
      *
-     * @param optionsCbor see {@link OpenOptions}
      * @param callback receives all replies, errors and events. It runs on the engine's threads, possibly on several at
      *     once, and must not block. The messages of one call arrive in order
      * @throws IbidException which {@link Calls#describe} encodes for the client
      */
-    public static CallHost open(byte[] optionsCbor, Calls.Outbox callback) {
-        return open(OpenOptions.decode(optionsCbor), callback);
-    }
-
     public static CallHost open(OpenOptions options, Calls.Outbox callback) {
         Logs.install(LogRouter.INSTANCE);
         options.server(); // rejects an invalid address, before the directory is created
@@ -132,7 +126,7 @@ public final class CallHost implements CallLoop {
         // A garbage collection pause looks like a blocked listener, and each further thread would fill the heap more.
         database.limitObserverThreads(
                 (int) Math.max(2, Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_OBSERVER_THREAD));
-        this.databaseCalls = new DatabaseCalls(database, options.server());
+        this.databaseCalls = new DatabaseCalls(database, options);
         CompletableFuture<EngineCalls> ready = new CompletableFuture<>();
         loop.runSoon(() -> {
             try {
@@ -152,22 +146,6 @@ public final class CallHost implements CallLoop {
     /** Returns the database, for statements that run on their caller's thread. */
     public OpenDatabase database() {
         return database;
-    }
-
-    /** Starts a request or a watch. The caller may reuse the array afterwards. */
-    public void call(String client, long id, String method, byte[] argumentsCbor) {
-        byte[] arguments = argumentsCbor.clone();
-        execute(open -> open.start(client, id, method, arguments));
-    }
-
-    /** Ends a watch, or drops the answer to a request. An unknown id is ignored. */
-    public void cancel(String client, long id) {
-        execute(open -> open.cancel(client, id));
-    }
-
-    /** Cancels the calls of a client, and rolls back its transactions. */
-    public void disconnect(String client) {
-        execute(open -> open.disconnect(client));
     }
 
     /**

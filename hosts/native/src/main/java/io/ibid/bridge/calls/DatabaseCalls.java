@@ -1,6 +1,11 @@
 package io.ibid.bridge.calls;
 
+import io.ibid.core.env.Env;
 import io.ibid.core.env.Offload;
+import io.ibid.runtime.calls.OpenOptions;
+import io.ibid.runtime.tabs.LastLogout;
+import io.ibid.runtime.tabs.TabAddresses;
+import io.ibid.runtime.tabs.TabSync;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.peer.app.SettingWarnings;
@@ -20,7 +25,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /** The calls of one open database that only the native library has. */
 final class DatabaseCalls {
@@ -30,16 +34,16 @@ final class DatabaseCalls {
     private final ExecutorService settingThread;
     private final ExecutorService fileThreads;
     private final SyncLifecycle sync;
+    private final boolean hasTabs;
 
-    /**
-     * Reads the small peer info, so the loop must not call this constructor.
-     *
-     * @param server the server at which the application logs in; null if the database has none
-     */
-    DatabaseCalls(OpenDatabase database, @Nullable ServerAddress server) {
+    /** Reads the small peer info, so the loop must not call this constructor. */
+    DatabaseCalls(OpenDatabase database, OpenOptions options) {
+        ServerAddress server = options.server();
+        this.hasTabs = options.hasTabs();
         this.database = database;
         this.settingThread = newPool("ibid-" + database.databaseId() + "-settings", 1);
         this.fileThreads = newPool("ibid-" + database.databaseId() + "-files", FILE_THREADS);
+        database.engine().systemInfo().setLanguage(options.language());
         database.engine().device().open();
         Transports transports = new Transports(database, server != null, DatabaseCalls::rejectHttp, settingThread);
         this.sync = database.engine().newLifecycle(server, transports);
@@ -74,6 +78,11 @@ final class DatabaseCalls {
         new AttachmentFileCalls(database.attachments(), shared.handles(), files).register(calls);
         new DiscoveryCalls(database.sync(), sync).register(calls);
         new RadioCalls(database, sync).register(calls);
+        if (hasTabs) {
+            Env env = database.engine().env();
+            new TabSync(sync, new LastLogout(null, env.clock()), env.timers()).register(calls);
+            new TabAddresses(sync, shared.sync()).register(calls);
+        }
         return shared;
     }
 

@@ -11,6 +11,7 @@ import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.transport.tls.SharedKey;
 import io.ibid.runtime.calls.Calls;
+import io.ibid.runtime.calls.OpenOptions;
 import io.ibid.testkit.Wait;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -134,8 +135,26 @@ class CallHostTest {
     @Test
     void anotherVersionOfTheCallsIsRejectedWithBothVersions() {
         byte[] options = Cbor.encode(TestClient.json("{'callsVersion': 99, 'databaseID': 'shop'}"));
-        assertThatThrownBy(() -> CallHost.open(options, (client, id, kind, cbor) -> {}))
+        assertThatThrownBy(() -> CallHost.open(OpenOptions.decode(options), (client, id, kind, cbor) -> {}))
                 .hasMessageContainingAll("version 99", "version " + Calls.VERSION);
+    }
+
+    @Test
+    void tabsSyncUntilTheLastOneHasStoppedOrLeft() {
+        try (TestClient till = open("till", Value.Struct.EMPTY.with("hasTabs", Value.TRUE))) {
+            for (String tab : List.of("a", "b")) {
+                String config = "{'connect': {'tcpServers': ['127.0.0.1:" + (tab.equals("a") ? 1 : 2) + "']}}";
+                till.send(tab, "transports.set", TestClient.json(config));
+                till.send(tab, "sync.start", Value.Struct.EMPTY);
+            }
+            till.send("a", "sync.stop", Value.Struct.EMPTY);
+            assertThat(till.send("sync.isActive", "{}").reply()).isEqualTo(Value.TRUE);
+            assertThat(till.send("transports.get", "{}").reply().toString()).contains("127.0.0.1:1", "127.0.0.1:2");
+
+            till.connection.disconnect("b");
+            assertThat(till.send("sync.isActive", "{}").reply()).isEqualTo(Value.FALSE);
+            assertThat(till.send("transports.get", "{}").reply().toString()).doesNotContain("127.0.0.1:2");
+        }
     }
 
     @Test
@@ -149,11 +168,11 @@ class CallHostTest {
                 .with("callsVersion", Value.of(Calls.VERSION))
                 .with("databaseID", Value.of("shop"))
                 .with("directory", Value.of(directory.toString()));
-        CallHost host = CallHost.open(Cbor.encode(options), (client, id, kind, cbor) -> {
+        CallHost host = CallHost.open(OpenOptions.checked(options), (client, id, kind, cbor) -> {
             entered.complete(true);
             hasReturned.set(resume.join());
         });
-        host.call("a", 1, "store.observe", Cbor.encode(TestClient.json(OBSERVE_CARS)));
+        host.execute(calls -> calls.start("a", 1, "store.observe", Cbor.encode(TestClient.json(OBSERVE_CARS))));
         Wait.until("the observer's thread is in the callback", entered::isDone);
 
         host.close(() -> closedAfterCallback.complete(hasReturned.get()));

@@ -38,7 +38,7 @@ class CallsReferenceTest {
         ProcessCalls.register(process, (work, done) -> {}, folder -> {});
         List<String> names = new ArrayList<>(List.of("database.open", "database.attach", "database.close"));
         names.addAll(process.names());
-        try (TestClient client = new TestClient(directory, Value.Struct.EMPTY)) {
+        try (TestClient client = new TestClient(directory, Value.Struct.EMPTY.with("hasTabs", Value.TRUE))) {
             names.addAll(client.host().callNames());
         }
 

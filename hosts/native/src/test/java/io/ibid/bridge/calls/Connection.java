@@ -1,8 +1,8 @@
 package io.ibid.bridge.calls;
 
-import io.ibid.core.value.Cbor;
 import io.ibid.core.value.Value;
 import io.ibid.runtime.calls.Calls;
+import io.ibid.runtime.calls.OpenOptions;
 import io.ibid.testkit.Wait;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -24,22 +24,22 @@ interface Connection {
     /** Calls the host in this process. */
     record Direct(CallHost host) implements Connection {
         static Direct open(Value.Struct options, Calls.Outbox callback) {
-            return new Direct(CallHost.open(Cbor.encode(options), callback));
+            return new Direct(CallHost.open(OpenOptions.checked(options), callback));
         }
 
         @Override
         public void call(String client, long id, String method, byte[] arguments) {
-            host.call(client, id, method, arguments);
+            host.execute(calls -> calls.start(client, id, method, arguments));
         }
 
         @Override
         public void cancel(String client, long id) {
-            host.cancel(client, id);
+            host.execute(calls -> calls.cancel(client, id));
         }
 
         @Override
         public void disconnect(String client) {
-            host.disconnect(client);
+            host.execute(calls -> calls.disconnect(client));
         }
 
         @Override

@@ -9,10 +9,10 @@ import io.ibid.runtime.calls.OpenOptions;
 import io.ibid.runtime.sync.DialOnlyTransports;
 import io.ibid.runtime.sync.SyncLifecycle;
 import io.ibid.web.device.EngineLog;
-import io.ibid.web.tabs.LastLogout;
-import io.ibid.web.tabs.TabAddresses;
+import io.ibid.runtime.tabs.LastLogout;
+import io.ibid.runtime.tabs.TabAddresses;
 import io.ibid.web.tabs.TabFailover;
-import io.ibid.web.tabs.TabSync;
+import io.ibid.runtime.tabs.TabSync;
 
 /** Registers the engine's calls, and those for the storage and tabs. */
 public final class WebCalls {

@@ -12,7 +12,7 @@ import io.ibid.runtime.link.ServerAddress;
 import io.ibid.runtime.login.Logins;
 import io.ibid.web.TestEngine;
 import io.ibid.web.engine.TestCalls.Sent;
-import io.ibid.web.tabs.LastLogout;
+import io.ibid.runtime.tabs.LastLogout;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

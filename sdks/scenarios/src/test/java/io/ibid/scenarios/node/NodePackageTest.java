@@ -46,6 +46,7 @@ final class NodePackageTest {
                 "long/copies",
                 "long/device",
                 "long/links",
+                "long/misconfiguration",
                 "long/runners",
                 "long/shop",
                 "long/storage",

@@ -1,4 +1,4 @@
-package io.ibid.web.tabs;
+package io.ibid.runtime.tabs;
 
 import io.ibid.core.env.Timers;
 import io.ibid.core.value.Value;

@@ -1,4 +1,4 @@
-package io.ibid.web.tabs;
+package io.ibid.runtime.tabs;
 
 import io.ibid.core.value.Value;
 import io.ibid.runtime.calls.Call;
@@ -8,20 +8,24 @@ import io.ibid.runtime.calls.TransportFields;
 import io.ibid.runtime.sync.Addresses;
 import io.ibid.runtime.sync.SetterOrder;
 import io.ibid.runtime.sync.SyncLifecycle;
+import io.ibid.runtime.sync.TransportConfig;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 
 /**
- * Combines the transport configurations of the pages. Their valid URLs add up, and the last configuration decides all
+ * Combines the transport configurations of the pages. Their valid addresses add up, and the last configuration decides all
  * else. An invalid URL is the problem of its page alone, and fails no start. Loop only.
  */
 public final class TabAddresses {
+    private record Dialled(List<String> tcpServers, List<String> urls) {}
+
     private final SyncLifecycle lifecycle;
     private final SyncCalls sync;
-    private final Map<String, List<String>> urlsByClient = new LinkedHashMap<>();
+    private final Map<String, Dialled> dialledByClient = new LinkedHashMap<>();
     private final Map<String, String> problemByClient = new HashMap<>();
 
     /** All fields of the last configuration. */
@@ -45,12 +49,13 @@ public final class TabAddresses {
         TransportFields given = TransportFields.of(request.arguments());
         last = given.fields();
         problemByClient.remove(request.client());
+        TransportConfig.Connect connect = given.config().connect();
         List<String> urls =
-                Addresses.ofServers(null, given.config().connect().websocketUrls(), valid -> {}, invalid -> {
+                Addresses.ofServers(null, connect.websocketUrls(), valid -> {}, invalid -> {
                     SyncLifecycle.warnOfUnusable(invalid);
                     problemByClient.put(request.client(), String.valueOf(invalid.getMessage()));
                 });
-        urlsByClient.put(request.client(), urls);
+        dialledByClient.put(request.client(), new Dialled(connect.tcpServers(), urls));
         sync.configure(combined(), request::end);
     }
 
@@ -61,16 +66,21 @@ public final class TabAddresses {
 
     private void onDisconnect(String client) {
         problemByClient.remove(client);
-        List<String> urls = urlsByClient.remove(client);
-        if (urls != null && !urls.isEmpty()) {
-            sync.configure(combined(), SetterOrder.logFailure("Dropping the URLs of a closed tab"));
+        Dialled left = dialledByClient.remove(client);
+        if (left != null && !(left.tcpServers.isEmpty() && left.urls.isEmpty())) {
+            sync.configure(combined(), SetterOrder.logFailure("Dropping the addresses of a closed tab"));
         }
     }
 
     private Value.Struct combined() {
-        List<Value> urls = new ArrayList<>();
-        urlsByClient.values().forEach(ofClient -> ofClient.forEach(url -> urls.add(Value.of(url))));
         Value.Struct connect = (Value.Struct) last.get("connect");
-        return last.with("connect", connect.with("websocketUrls", new Value.Array(urls)));
+        return last.with(
+                "connect", connect.with("tcpServers", all(Dialled::tcpServers)).with("websocketUrls", all(Dialled::urls)));
+    }
+
+    private Value all(Function<Dialled, List<String>> kind) {
+        List<Value> addresses = new ArrayList<>();
+        dialledByClient.values().forEach(dialled -> kind.apply(dialled).forEach(each -> addresses.add(Value.of(each))));
+        return new Value.Array(addresses);
     }
 }

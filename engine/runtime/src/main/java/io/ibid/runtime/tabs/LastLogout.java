@@ -1,4 +1,4 @@
-package io.ibid.web.tabs;
+package io.ibid.runtime.tabs;
 
 import io.ibid.core.env.Clock;
 import io.ibid.core.env.Logs;
@@ -8,6 +8,7 @@ import io.ibid.core.value.Value;
 import io.ibid.runtime.calls.Call;
 import io.ibid.runtime.login.LoginStore;
 import java.io.IOException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
@@ -26,16 +27,17 @@ public final class LastLogout {
 
     private static final Logger LOG = Logs.of(LastLogout.class);
 
-    private final LoginStore store;
+    private final @Nullable LoginStore store;
     private final Clock clock;
     private final long openedAtMs;
     private long logoutMs;
 
-    public LastLogout(LoginStore store, Clock clock) {
+    /** @param store null on a host whose pages end with their engine, and so never send a call again */
+    public LastLogout(@Nullable LoginStore store, Clock clock) {
         this.clock = clock;
         this.store = store;
         this.openedAtMs = clock.wallMs();
-        byte[] stored = store.read();
+        byte[] stored = store == null ? null : store.read();
         logoutMs = stored == null ? 0 : new ByteReader(stored).fixed64();
     }
 
@@ -71,7 +73,9 @@ public final class LastLogout {
     /** Makes the last logout durable. The login is discarded first, so a logout that a crash interrupts runs again. */
     public void saveLogout() {
         try {
-            store.write(new ByteWriter().fixed64(logoutMs).toByteArray());
+            if (store != null) {
+                store.write(new ByteWriter().fixed64(logoutMs).toByteArray());
+            }
         } catch (IOException e) {
             LOG.warn("Saving the logout in {} failed, so a frozen tab may miss it: {}", store, e.getMessage());
         }
