@@ -307,6 +307,27 @@
     - execute: DELETE FROM cars WHERE _id = 2
     - {event: slow, is: {rows: [{_id: 1}, {_id: 3}]}}
 
+- name: a late or resumed listener of a stream gets the present result
+  steps:
+    - open: till
+    - {stream: SELECT COUNT(*) AS n FROM cars, as: counts}
+    - {observe: SELECT COUNT(*) AS n FROM cars, as: witness}
+    - {repeat: 3, command: &newCar {execute: "INSERT INTO cars DOCUMENTS ({'doors': 4})"}}
+    - {event: witness, until: {rows: [{n: 3}]}}
+    - {listen: $counts, as: late}
+    - {event: late, is: {rows: [{n: 3}]}}
+    - *newCar
+    - {event: witness, until: {rows: [{n: 4}]}}
+    - *newCar
+    - {event: witness, until: {rows: [{n: 5}]}}
+    - signal: $late
+    - {event: late, is: {rows: [{n: 5}]}}
+    - cancel: $late
+    - *newCar
+    - {event: witness, until: {rows: [{n: 6}]}}
+    - {listen: $counts, as: later}
+    - {event: later, is: {rows: [{n: 6}]}}
+
 - name: a cancelled observer is not called again, and cancelling twice does nothing
   steps:
     - open: till
@@ -424,6 +445,63 @@
     - execute: "INSERT INTO cars DOCUMENTS ({'_id': 'b'})"
     - {execute: SELECT * FROM cars ORDER BY _id, ok: {rows: [{_id: a}, {_id: b}]}}
 
+- name: a transaction that has ended says so, and does not ask to be run again
+  except: {rust: the compiler rejects a transaction that outlives its scope}
+  steps:
+    - open: till
+    - {transaction: commit, as: committed, steps: [{execute: "INSERT INTO cars DOCUMENTS ({'_id': 'a'})", inTransaction: true}]}
+    - {transaction: rollback, as: undone, steps: []}
+    - {transaction: commit, readOnly: true, as: read, steps: []}
+    - {executeLate: "INSERT INTO cars DOCUMENTS ({'_id': 'b'})", target: $committed, error: query/execution, message: has ended}
+    - {executeLate: "INSERT INTO cars DOCUMENTS ({'_id': 'c'})", target: $undone, error: query/execution, message: has ended}
+    - {executeLate: SELECT * FROM cars, target: $read, error: query/execution, message: has ended}
+    - {execute: SELECT * FROM cars, ok: {rows: [{_id: a}]}}
+
+- name: a cancelled transaction does not commit, whether it waits or runs
+  except: {cpp: a blocking call has no cancellation, dart: a future has no cancellation, js: a promise has no cancellation}
+  steps:
+    - open: till
+    - transaction: commit
+      cancellable: true
+      async: true
+      as: running
+      steps:
+        - {execute: "INSERT INTO cars DOCUMENTS ({'_id': 'running'})", inTransaction: true}
+        - {wait: null, as: pause}
+    - event: running
+    - event: pause
+    - transaction: commit
+      cancellable: true
+      async: true
+      as: waiting
+      steps: [{execute: "INSERT INTO cars DOCUMENTS ({'_id': 'waiting'})", inTransaction: true}]
+    - event: waiting
+    - cancel: $waiting
+    - {await: waiting, error: cancelled}
+    - cancel: $running
+    - signal: $pause
+    - {await: running, error: cancelled}
+    - execute: "INSERT INTO cars DOCUMENTS ({'_id': 'after'})"
+    - {execute: SELECT * FROM cars, ok: {rows: [{_id: after}]}}
+
+- name: a thread of a user interface can block on a transaction, also behind another writer
+  except: {dart: an isolate cannot block on a future, js: a thread cannot block on a promise}
+  steps:
+    - open: till
+    - {transaction: commit, async: true, as: first, steps: [{wait: null, as: pause}]}
+    - event: pause
+    - transaction: commit
+      blocksUi: true
+      async: true
+      as: blocking
+      steps: [{execute: "INSERT INTO cars DOCUMENTS ({'_id': 'a'})", inTransaction: true}]
+    - event: blocking
+    - {status: null}
+    - signal: $pause
+    - await: first
+    - await: blocking
+    - {execute: SELECT * FROM cars, ok: {rows: [{_id: a}]}}
+
 # --- Logins and sync ------------------------------------------------------------------------------------------------
 
 - name: a login has a user and client info, and outlasts a restart
@@ -466,6 +544,16 @@
     - {execute: "INSERT INTO eve DOCUMENTS ({'_id': 'renewed'})", as: written}
     - awaitSynced: $written.commit
     - {status: null, ok: {userID: eve}}
+
+- name: a store that keeps its database open keeps its logins too
+  steps:
+    - {open: till, url: $url, caFile: $caFile, as: till}
+    - {onExpiration: ["eve:2", eve], as: handler}
+    - sync: true
+    - keepOnlyStore: $till
+    - {event: handler, is: {secondsLeft: *zero}}
+    - {event: handler, is: {error: null}}
+    - {execute: SELECT COUNT(*) AS n FROM cars, ok: {rows: [{n: 0}]}}
 
 - name: writes reach the server, and a subscription brings what it selects until it is cancelled
   steps:

@@ -19,6 +19,11 @@ import org.jspecify.annotations.Nullable;
 public interface Failover {
     Failover NONE = new Failover() {};
 
+    /** Returns whether a client can outlive its transaction without having ended it, as a frozen tab does. */
+    default boolean losesTransactions() {
+        return false;
+    }
+
     /** Returns the reply to an earlier copy of a write, or null if the write must run. */
     default Value.@Nullable Struct earlierReply(Call call) {
         return null;

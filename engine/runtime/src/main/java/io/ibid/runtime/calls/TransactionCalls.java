@@ -190,7 +190,7 @@ final class TransactionCalls {
                         ended.run();
                     }));
         } else {
-            throw rolledBack(phase);
+            throw notOpen(phase);
         }
     }
 
@@ -234,18 +234,23 @@ final class TransactionCalls {
             writes.submit(
                     call,
                     head -> {
-                        throw rolledBack(phase);
+                        throw notOpen(phase);
                     },
                     Writes.Outcome.IGNORED);
         }
     }
 
-    private static IbidException rolledBack(@Nullable Phase phase) {
-        return phase instanceof Expired
-                ? Lease.expired()
-                : new IbidException(
-                        ErrorCode.STORE_TRANSACTION_TIMEOUT,
-                        "The transaction was rolled back, because its client or the one that ran the database was closed, suspended or unresponsive. Run it again");
+    private IbidException notOpen(@Nullable Phase phase) {
+        if (phase instanceof Expired) {
+            return Lease.expired();
+        }
+        return failover.losesTransactions() ? lost() : Lease.ended();
+    }
+
+    private static IbidException lost() {
+        return new IbidException(
+                ErrorCode.STORE_TRANSACTION_TIMEOUT,
+                "The transaction was rolled back, because its client or the one that ran the database was closed, suspended or unresponsive. Run it again");
     }
 
     void rollBack(Call call) {
@@ -301,7 +306,7 @@ final class TransactionCalls {
                 if (isRejected.getAsBoolean()) {
                     database.writer().release();
                 } else if (hangsWhileOthersWait()) {
-                    call.fail(rolledBack(null));
+                    call.fail(lost());
                     database.writer().release();
                 } else {
                     begin();

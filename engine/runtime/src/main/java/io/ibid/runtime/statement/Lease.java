@@ -36,11 +36,17 @@ public final class Lease {
     void begin() {
         int now = running.updateAndGet(count -> count >= 0 ? count + 1 : count);
         if (now == OVER) {
-            throw new IbidException(ErrorCode.QUERY_EXECUTION, "The transaction has ended");
+            throw ended();
         }
         if (now < 0) {
             throw expired();
         }
+    }
+
+    /** Returns the error for the use of a transaction after its commit or rollback. */
+    public static IbidException ended() {
+        return new IbidException(
+                ErrorCode.QUERY_EXECUTION, "The transaction has ended. Finish its statements inside its callback");
     }
 
     /** Throws if the lease has expired. */

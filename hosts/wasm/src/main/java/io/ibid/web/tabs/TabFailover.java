@@ -209,6 +209,11 @@ public final class TabFailover implements Failover {
     }
 
     @Override
+    public boolean losesTransactions() {
+        return true;
+    }
+
+    @Override
     public void ping(String client) {
         pings.ping(client);
     }
