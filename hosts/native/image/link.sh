@@ -12,10 +12,14 @@ trap 'rm -rf "$work"' EXIT
 flags=(-std=c11 -O2 -Wall -Wextra -fPIC -fstack-protector-strong -pthread "-I$image_jdk/include" "-I$image_jdk/include/linux"
   "-I$image_folder/../include" "-I$image_folder/../src/main/c" "-I$image_folder/src/c" "-ffile-prefix-map=${image_folder%/*}=.")
 
-"$image_jdk/bin/java" -XX:TieredStopAtLevel=1 "$image_folder/src/link/StaticJdk.java" "$work" "$image_jdk"/lib/lib{java,net,nio,zip,extnet}.so
-(cd "$work" && gcc -c -fvisibility=hidden "${flags[@]}" "-I$image/include" jdk.s "$image_folder"/src/c/*.c)
+(cd "$work" && gcc -c -fvisibility=hidden "${flags[@]}" "-I$image/include" "$image_folder"/src/c/*.c)
 
-objcopy --redefine-sym={malloc=runtime_malloc,calloc=runtime_calloc,realloc=runtime_realloc} "$image/image.o" "$work/image.o"
+# A function runtime_NAME of src/c replaces NAME, mostly a function of the C library, for the JDK and for the image.
+nm --defined-only --extern-only --format=posix "$work"/*.o | sed -n -E 's/^runtime_([^ ]*) .*/\1/p' >"$work/redirected"
+"$image_jdk/bin/java" -XX:TieredStopAtLevel=1 "$image_folder/src/link/StaticJdk.java" "$work" "$image_jdk"/lib/lib{java,net,nio,zip,extnet}.so
+(cd "$work" && gcc -c jdk.s)
+sed 's/.*/& runtime_&/' "$work/redirected" >"$work/renamed"
+objcopy --redefine-syms="$work/renamed" "$image/image.o" "$work/image.o"
 
 # The JDK's libraries name all functions of a JVM, and the image names native methods of further libraries. Calling one throws an error.
 symbols() { nm "$1" --format=posix "$work"/*.o | awk '$1 ~ /^(JVM|Java)_/ { print $1 }' | sort -u; }

@@ -86,7 +86,7 @@ int32_t ibid_next(ibid_queue queue, int32_t timeout_ms, uint64_t *id, ibid_bytes
 typedef void (*ibid_listener)(void *context, uint64_t id, int32_t status, uint8_t *data, size_t length);
 
 /* Starts a thread that passes the messages of a queue to a listener. Returns IBID_REPLY, or IBID_ERROR if the listener
- * is NULL or the thread cannot start; the listener is then never called. */
+ * is NULL or the thread cannot start; the listener is then never called. The thread blocks asynchronous signals. */
 int32_t ibid_listen(ibid_queue queue, ibid_listener listener, void *context);
 
 /* Dart_PostCObject of Dart's VM. */

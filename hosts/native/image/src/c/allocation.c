@@ -1,4 +1,4 @@
-/* The runtime's malloc, to which link.sh redirects it. The runtime keeps the addresses in its own heap, where
+/* The malloc of the runtime and the JDK. The runtime keeps the addresses in its own heap, where
  * LeakSanitizer does not look. So an app under that sanitizer would be told of leaks that are none. */
 #include <stdlib.h>
 

@@ -1,6 +1,5 @@
 /* The functions that the image's runtime, Substrate VM, expects of a GraalVM's static libraries. */
 #define _GNU_SOURCE
-#include <fcntl.h>
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -32,7 +31,7 @@ int fprintfSD(FILE *file, const char *format, const char *text, int number) {
     return fprintf(file, format, text, number);
 }
 
-int openSII(const char *path, int flags, int mode) { return open(path, flags | O_CLOEXEC, mode); }
+int openSII(const char *path, int flags, int mode) { return runtime_open64(path, flags, mode); }
 
 void *mremapP(void *from, size_t size, size_t new_size, int flags, void *to) {
     return mremap(from, size, new_size, flags, to);

@@ -23,24 +23,27 @@ import java.util.stream.Stream;
  * linker to fill in. The code reaches its data by relative addresses, so {@code jdk.ld} keeps the distances between the
  * sections. {@code jdk.libraries} lists the libraries of the system that the JDK needs.
  *
- * <p>Usage: {@code java StaticJdk.java OUTPUT_FOLDER LIBRARY...}
+ * <p>Usage: {@code java StaticJdk.java FOLDER LIBRARY...}. The folder gets the output. Its file {@code
+ * redirected} has a line for each function that the libraries call with the prefix {@code runtime_}.
  */
 final class StaticJdk {
     private static final int ADDRESS_BYTES = 8;
 
-    /** The functions of the C library that {@code descriptors.c} replaces. */
-    private static final Set<String> REDIRECTED = Set.of("open64", "socket", "socketpair", "accept", "eventfd", "dup");
+    /** The functions of the C library that the folder {@code c} replaces. */
+    private final Set<String> redirected;
 
     private final StringBuilder assembly = new StringBuilder(".section .note.GNU-stack, \"\", @progbits\n");
     private final StringBuilder script = new StringBuilder();
     private final Set<String> systemLibraries = new TreeSet<>();
     private final Set<String> symbolVersions = new TreeSet<>();
 
-    private StaticJdk() {}
+    private StaticJdk(Set<String> redirected) {
+        this.redirected = redirected;
+    }
 
     public static void main(String[] arguments) throws IOException {
         Path output = Path.of(arguments[0]);
-        StaticJdk jdk = new StaticJdk();
+        StaticJdk jdk = new StaticJdk(Set.copyOf(Files.readAllLines(output.resolve("redirected"))));
         for (String argument : List.of(arguments).subList(1, arguments.length)) {
             Path file = Path.of(argument);
             Files.copy(file, output.resolve(file.getFileName()));
@@ -80,7 +83,7 @@ final class StaticJdk {
         if (symbol.isDefined() || symbol.name().isEmpty()) {
             return base + " + " + symbol.address();
         }
-        if (REDIRECTED.contains(symbol.name())) {
+        if (redirected.contains(symbol.name())) {
             return "runtime_" + symbol.name();
         }
         if (symbol.isWeak() && symbol.version().isEmpty()) {

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <time.h>
 
+#include "guest.h"
 #include "ibid.h"
 
 /* A thread without work ends after this time. */
@@ -105,12 +106,7 @@ static bool reserve_thread(void) {
         spare_threads--;
         return true;
     }
-    pthread_t thread;
-    if (pthread_create(&thread, NULL, do_jobs, NULL) != 0) {
-        return false;
-    }
-    pthread_detach(thread);
-    return true;
+    return ibid_start_thread(NULL, do_jobs, NULL);
 }
 
 int32_t ibid_post_next(ibid_queue queue, ibid_dart_post post, int64_t port) {

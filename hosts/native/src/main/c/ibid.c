@@ -8,13 +8,14 @@
 #include <stdatomic.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/wait.h>
 #include <time.h>
-#include <unistd.h>
 
 #include "errors.h"
+#include "floating_point.h"
+#include "guest.h"
 #include "requests.h"
 #include "runtime.h"
+#include "sanitizer.h"
 
 #define MIB ((uint64_t)1 << 20)
 #define HEAP_BYTES_MIN (32 * MIB)
@@ -23,7 +24,6 @@
 
 /* A thread with less free stack than this does not enter Java itself. */
 #define FREE_STACK_BYTES_MIN (MIB / 2)
-#define OWN_STACK_BYTES (8 * MIB)
 
 /* A longer name is cut, which is harmless because no call has such a name. */
 enum { METHOD_BYTES_MAX = 80 };
@@ -44,8 +44,12 @@ static const ibid_problem HEAP_FULL = {
     "store/backend",
     "The heap of Ibid is full, so the call has failed; a write may or may not be stored. Raise the limit with "
     "ibid_set_heap_limit or IBID_HEAP_MB. If writes keep failing, close the database and open it again"};
-static const ibid_problem NO_THREAD = {"store/backend",
-                                       "The system has no memory or no thread left for the call, which has not run"};
+static const ibid_problem NO_THREAD = {
+    "store/backend", "The call has not run, because a thread cannot start. The process is at its limit of threads "
+                     "(ulimit -u), or has no memory or address space (ulimit -v) for a stack. Try again later"};
+static const ibid_problem NOT_ATTACHED = {
+    "store/backend", "The call has not run, because the process has no memory for another calling thread, or the heap "
+                     "of Ibid is full. Try again later"};
 static const ibid_problem QUEUE_CLOSED = {"store/closed", "The queue is closed"};
 static const ibid_problem FORKED = {
     "store/closed", "Ibid does not survive fork(); fork before the first ibid_queue_open, or call exec in the child"};
@@ -69,11 +73,14 @@ static pthread_mutex_t start_lock = PTHREAD_MUTEX_INITIALIZER;
 /* Guarded by `start_lock`. The limit is 0 until it is chosen. A runtime that has failed to start cannot try again. */
 static uint64_t heap_bytes;
 static const char *start_failure;
+static bool is_fork_noticed;
 
 static void detach(void *unused) {
     (void)unused;
     if (!is_forked) {
+        sanitizer_enter_java();
         (*java.vm)->DetachCurrentThread(java.vm);
+        sanitizer_leave_java();
     }
 }
 
@@ -114,8 +121,8 @@ static bool connect_bridge(JavaVM *vm, JNIEnv *env, bool is_own_runtime) {
     return !(*env)->ExceptionCheck(env) && pthread_key_create(&java.detacher, detach) == 0;
 }
 
-/* Blocks SIGPIPE. The threads that the runtime starts from this one inherit that, so a write to a broken connection
- * neither ends the process nor reaches a handler of the application. */
+/* Blocks SIGPIPE. The threads that a JVM starts from this one inherit that, so a write to a broken connection neither
+ * ends the process nor reaches a handler of the application. Other signals must still reach a thread that waits. */
 static sigset_t block_sigpipe(void) {
     sigset_t blocked;
     sigset_t before;
@@ -125,38 +132,22 @@ static sigset_t block_sigpipe(void) {
     return before;
 }
 
-static bool start_thread(pthread_t *thread, void *(*work)(void *), void *argument) {
-    pthread_attr_t attributes;
-    if (pthread_attr_init(&attributes) != 0) {
-        return false;
-    }
-    bool has_started = pthread_attr_setstacksize(&attributes, OWN_STACK_BYTES) == 0 &&
-                       pthread_create(thread, &attributes, work, argument) == 0;
-    pthread_attr_destroy(&attributes);
-    return has_started;
-}
-
 static bool run_on_new_thread(void *(*work)(void *), void *argument) {
     pthread_t thread;
-    return start_thread(&thread, work, argument) && pthread_join(thread, NULL) == 0;
+    return ibid_start_thread(&thread, work, argument) && pthread_join(thread, NULL) == 0;
 }
 
-/* The JDK resets the action for SIGCHLD, once, when Bridge starts. This undoes that, and repeats a signal that the
- * application may have missed meanwhile. */
-static void restore_sigchld(const struct sigaction *action) {
-    siginfo_t ended = {0};
-    sigaction(SIGCHLD, action, NULL);
-    if (waitid(P_ALL, 0, &ended, WEXITED | WNOHANG | WNOWAIT) == 0 && ended.si_pid != 0) {
-        kill(getpid(), SIGCHLD);
-    }
-}
-
-static void *create_runtime(void *unused) {
+/* The argument receives the message of a lack, after which nothing has started. */
+static void *create_runtime(void *argument) {
+    const char **lack = argument;
     JavaVM *vm = NULL;
     JNIEnv *env = NULL;
-    block_sigpipe();
-    struct sigaction on_sigchld;
-    sigaction(SIGCHLD, NULL, &on_sigchld);
+    fesetenv(FE_DFL_ENV);
+    *lack = ibid_check_resources(heap_bytes);
+    if (*lack != NULL) {
+        return NULL;
+    }
+    sanitizer_enter_java();
     start_failure = ibid_create_runtime(heap_bytes, &vm, &env);
     if (start_failure == NULL) {
         if (!connect_bridge(vm, env, true)) {
@@ -165,9 +156,9 @@ static void *create_runtime(void *unused) {
         }
         (*vm)->DetachCurrentThread(vm);
     }
-    restore_sigchld(&on_sigchld);
+    sanitizer_leave_java();
     is_running = start_failure == NULL;
-    return unused;
+    return NULL;
 }
 
 /* Returns 0 if the variable is invalid. */
@@ -189,8 +180,13 @@ static int32_t start_runtime(ibid_bytes *error) {
             return ibid_fail((ibid_problem){"validation/invalid", "IBID_HEAP_MB must be a number from 32 to 32768"},
                              true, error);
         }
-        if (pthread_atfork(NULL, NULL, mark_forked) != 0 || !run_on_new_thread(create_runtime, NULL)) {
+        const char *lack = NULL;
+        is_fork_noticed = is_fork_noticed || pthread_atfork(NULL, NULL, mark_forked) == 0;
+        if (!is_fork_noticed || !run_on_new_thread(create_runtime, &lack)) {
             return ibid_fail(NO_THREAD, true, error);
+        }
+        if (lack != NULL) {
+            return ibid_fail((ibid_problem){"store/backend", lack}, true, error);
         }
     }
     return is_running ? IBID_REPLY : ibid_fail((ibid_problem){"sdk/unsupported", start_failure}, true, error);
@@ -205,6 +201,9 @@ JNIEXPORT jint JNICALL JNI_OnLoad(JavaVM *vm, void *reserved) {
         heap_bytes = 0;
         is_running = connect_bridge(vm, env, false) && pthread_atfork(NULL, NULL, mark_forked) == 0;
         clear_exception(env);
+        if (is_running) {
+            ibid_admit_jvm_signal();
+        }
     }
     pthread_mutex_unlock(&start_lock);
     return JNI_VERSION_1_6;
@@ -276,12 +275,11 @@ static void fail(crossing *call, ibid_problem problem) {
 /* A crossing refers to a method's name, a request and a message. */
 enum { LOCAL_REFERENCES_MAX = 3 };
 
-static void *cross_here(void *argument) {
-    crossing *call = argument;
+static void attach_and_perform(crossing *call) {
     JNIEnv *env = attach();
     if (env == NULL) {
-        fail(call, HEAP_FULL);
-        return NULL;
+        fail(call, NOT_ATTACHED);
+        return;
     }
     /* An image reuses the slot of a deleted local reference only once its frame ends, and a thread stays attached. A
      * full heap may have no room for the frame, and must not keep a queue from closing. */
@@ -297,18 +295,28 @@ static void *cross_here(void *argument) {
     if (has_frame) {
         (*env)->PopLocalFrame(env, NULL);
     }
+}
+
+static void *cross_here(void *call) {
+    sanitizer_enter_java();
+    attach_and_perform(call);
+    sanitizer_leave_java();
     return NULL;
 }
 
 /* Requires a running runtime. A cancellation of the thread is deferred, because it cannot unwind Java's frames. */
 static int32_t cross(crossing *call) {
     int cancel_state = 0;
+    floating_point_state floating_point;
+    sanitizer_release(&java);
     pthread_setcancelstate(PTHREAD_CANCEL_DISABLE, &cancel_state);
+    enter_default_floating_point(&floating_point);
     if (has_room_for_java()) {
         cross_here(call);
     } else if (!run_on_new_thread(cross_here, call)) {
         fail(call, NO_THREAD);
     }
+    restore_floating_point(&floating_point);
     pthread_setcancelstate(cancel_state, &cancel_state);
     return call->status;
 }
@@ -457,6 +465,7 @@ int32_t ibid_queue_open(ibid_queue *queue, ibid_bytes *error) {
     }
     int cancel_state = 0;
     pthread_setcancelstate(PTHREAD_CANCEL_DISABLE, &cancel_state);
+    ibid_reserve_standard_descriptors();
     pthread_mutex_lock(&start_lock);
     int32_t status = start_runtime(error);
     pthread_mutex_unlock(&start_lock);
@@ -574,6 +583,7 @@ int32_t ibid_next(ibid_queue queue, int32_t timeout_ms, uint64_t *id, ibid_bytes
             back_off();
         }
         if (status != IBID_PENDING || timeout_ms >= 0) {
+            sanitizer_acquire(&java);
             if (id != NULL) {
                 *id = call.id;
             }
@@ -612,11 +622,9 @@ int32_t ibid_listen(ibid_queue queue, ibid_listener listener, void *context) {
         return IBID_ERROR;
     }
     *target = (subscriber){queue, listener, context};
-    pthread_t thread;
-    if (!start_thread(&thread, pass_messages, target)) {
+    if (!ibid_start_thread(NULL, pass_messages, target)) {
         free(target);
         return IBID_ERROR;
     }
-    pthread_detach(thread);
     return IBID_REPLY;
 }

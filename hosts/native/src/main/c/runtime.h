@@ -5,8 +5,13 @@
 #include <jni.h>
 #include <stdint.h>
 
-/* Creates the runtime, and attaches the calling thread, which is a new one with a large stack. It is called at most
- * once. Returns NULL, or a constant message in ASCII without quotes or backslashes. */
+/* Both functions run on a new thread with a large stack, and on one thread at a time. They return NULL, or a message in
+ * ASCII without quotes or backslashes, which stays valid until the next call. */
+
+/* Names a resource that the process lacks for the runtime. That may pass, so this function may be called again. */
+const char *ibid_check_resources(uint64_t heap_bytes);
+
+/* Creates the runtime, and attaches the calling thread. It is called at most once. */
 const char *ibid_create_runtime(uint64_t heap_bytes, JavaVM **vm, JNIEnv **env);
 
 #endif

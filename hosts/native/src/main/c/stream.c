@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "errors.h"
+#include "guest.h"
 #include "ibid.h"
 #include "requests.h"
 
@@ -19,11 +20,9 @@ enum { LENGTH_BYTES = 4, ID_BYTES = 8, LAST_BYTE = LENGTH_BYTES + ID_BYTES, HEAD
 
 enum { SKIP_BYTES = 16 << 10 };
 
-/* With much less, each call would run on a further thread. */
-#define STACK_BYTES ((size_t)8 << 20)
-
-static const ibid_problem NO_RESOURCES = {"store/backend",
-                                          "The system has no memory, thread or file descriptor left for a stream"};
+static const ibid_problem NO_DESCRIPTOR = {"store/backend",
+                                           "The process has no file descriptor left for a stream; see ulimit -n"};
+static const ibid_problem NO_THREAD = {"store/backend", "The process has no thread left for a stream; see ulimit -u"};
 static const ibid_problem NO_MEMORY = {"store/backend", "The process has no memory for the request, which has not run"};
 
 typedef struct {
@@ -166,36 +165,28 @@ static void *serve_frames(void *argument) {
     return NULL;
 }
 
-static bool start_reader(stream *self) {
-    pthread_t thread;
-    pthread_attr_t attributes;
-    if (pthread_attr_init(&attributes) != 0) {
-        return false;
-    }
-    bool has_started = pthread_attr_setstacksize(&attributes, STACK_BYTES) == 0 &&
-                       pthread_attr_setdetachstate(&attributes, PTHREAD_CREATE_DETACHED) == 0 &&
-                       pthread_create(&thread, &attributes, serve_frames, self) == 0;
-    pthread_attr_destroy(&attributes);
-    return has_started;
-}
-
-/* Returns the client's socket, or -1. The caller must then close the queue, which ends a listener that has started. */
-static int serve(ibid_queue queue) {
+/* Returns NULL, or a problem. The caller must then close the queue, which ends a listener that has started. */
+static const ibid_problem *serve(ibid_queue queue, int *client_socket) {
     int sockets[2];
     stream *self = malloc(sizeof *self);
-    if (self == NULL || socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, sockets) != 0) {
+    if (self == NULL) {
+        return &NO_MEMORY;
+    }
+    if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, sockets) != 0) {
+        const ibid_problem *problem = errno == EMFILE || errno == ENFILE ? &NO_DESCRIPTOR : &NO_MEMORY;
         free(self);
-        return -1;
+        return problem;
     }
     *self = (stream){queue, sockets[0], PTHREAD_MUTEX_INITIALIZER, 2};
     if (ibid_listen(queue, on_message, self) != IBID_REPLY) {
         atomic_store(&self->users, 1);
-    } else if (start_reader(self)) {
-        return sockets[1];
+    } else if (ibid_start_thread(NULL, serve_frames, self)) {
+        *client_socket = sockets[1];
+        return NULL;
     }
     release(self);
     close(sockets[1]);
-    return -1;
+    return &NO_THREAD;
 }
 
 int32_t ibid_stream_open(int *socket, ibid_bytes *error) {
@@ -207,10 +198,10 @@ int32_t ibid_stream_open(int *socket, ibid_bytes *error) {
     if (ibid_queue_open(&queue, error) != IBID_REPLY) {
         return IBID_ERROR;
     }
-    *socket = serve(queue);
-    if (*socket < 0) {
+    const ibid_problem *problem = serve(queue, socket);
+    if (problem != NULL) {
         ibid_queue_close(queue);
-        return ibid_fail(NO_RESOURCES, true, error);
+        return ibid_fail(*problem, true, error);
     }
     return IBID_REPLY;
 }

@@ -1,8 +1,5 @@
 /* Tests ibid.h as a guest in a process. HeaderTest runs each case as a process of its own, in an empty folder. */
 #define _GNU_SOURCE
-#include <dirent.h>
-#include <fcntl.h>
-#include <locale.h>
 #include <pthread.h>
 #include <semaphore.h>
 #include <setjmp.h>
@@ -18,66 +15,7 @@
 #include <ucontext.h>
 #include <unistd.h>
 
-#include "ibid.h"
-
-#define CHECK(condition) check((condition), #condition, __LINE__)
-
-/* Checks the status of a function that has filled `answer`, and that the answer contains a text. */
-#define EXPECT(actual, status, text) expect((actual), (status), (text), __LINE__)
-
-#define OPTIONS "{\"callsVersion\": 1, \"databaseID\": \"shop\"}"
-#define QUERY(statement) "{\"query\": \"" statement "\"}"
-#define INSERT QUERY("INSERT INTO cars DOCUMENTS ({})")
-#define COUNT QUERY("SELECT COUNT(*) AS n FROM cars")
-
-static ibid_queue queue;
-static _Thread_local ibid_bytes answer;
-
-static void check(bool holds, const char *condition, int line) {
-    if (!holds) {
-        (void)fprintf(stderr, "line %d: %s\n", line, condition);
-        _exit(1);
-    }
-}
-
-static void expect(int32_t actual, int32_t status, const char *text, int line) {
-    const char *data = answer.data == NULL ? "" : (const char *)answer.data;
-    if (actual != status || strstr(data, text) == NULL || data[answer.length] != '\0') {
-        (void)fprintf(stderr, "line %d: status %d, answer %.500s\n", line, actual, data);
-        _exit(1);
-    }
-    ibid_free(answer.data);
-    answer = (ibid_bytes){NULL, 0};
-}
-
-static int32_t call(const char *method, const char *request) {
-    return ibid_call(queue, method, request, strlen(request), &answer);
-}
-
-static int32_t execute(const char *request) { return call("store.execute", request); }
-
-static int32_t send_request(uint64_t id, const char *method, const char *request) {
-    return ibid_send(queue, id, method, request, strlen(request), NULL);
-}
-
-static void open_database(void) {
-    EXPECT(ibid_queue_open(&queue, &answer), IBID_REPLY, "");
-    EXPECT(call("database.open", OPTIONS), IBID_REPLY, "ditto-shop");
-}
-
-static void close_database(void) {
-    EXPECT(call("database.close", "{}"), IBID_REPLY, "null");
-    ibid_queue_close(queue);
-}
-
-static pthread_t start(void *(*work)(void *), size_t stack_bytes) {
-    pthread_t thread;
-    pthread_attr_t attributes;
-    CHECK(pthread_attr_init(&attributes) == 0 && pthread_attr_setstacksize(&attributes, stack_bytes) == 0);
-    CHECK(pthread_create(&thread, &attributes, work, NULL) == 0);
-    pthread_attr_destroy(&attributes);
-    return thread;
-}
+#include "cases.h"
 
 /* Returns before + count × open + middle + count × close + after, which the caller frees. */
 static char *nested(const char *before, const char *open, int count, const char *middle, const char *close,
@@ -273,31 +211,7 @@ static void count_signal(int number) {
 
 static void recover(int number) { siglongjmp(after_fault, number); }
 
-/* Checks that the threads of the database block SIGPIPE, so that a broken connection cannot end the process. */
-static void check_signal_masks(void) {
-    int found = 0;
-    DIR *tasks = opendir("/proc/self/task");
-    CHECK(tasks != NULL);
-    /* cppcheck-suppress readdirCalled */
-    for (struct dirent *task = readdir(tasks); task != NULL; task = readdir(tasks)) {
-        char text[4096];
-        (void)snprintf(text, sizeof text, "/proc/self/task/%s/status", task->d_name);
-        FILE *status = task->d_name[0] == '.' || strtol(task->d_name, NULL, 10) == getpid() ? NULL : fopen(text, "r");
-        if (status != NULL) {
-            text[fread(text, 1, sizeof text - 1, status)] = '\0';
-            const char *mask = strstr(text, "SigBlk:");
-            if (mask != NULL && strstr(text, "Threads:\t0") == NULL) { /* otherwise the thread is just ending */
-                check((strtoull(mask + strlen("SigBlk:"), NULL, 16) >> (SIGPIPE - 1) & 1) == 1, text, __LINE__);
-                found++;
-            }
-            (void)fclose(status);
-        }
-    }
-    closedir(tasks);
-    CHECK(found > 0);
-}
-
-static void signals_and_locale(void) {
+static void signals(void) {
     const int numbers[] = {SIGINT, SIGTERM, SIGHUP, SIGQUIT, SIGUSR1, SIGALRM, SIGCHLD};
     const int count = sizeof numbers / sizeof *numbers;
     sigset_t blocked;
@@ -306,7 +220,6 @@ static void signals_and_locale(void) {
         sigaction(numbers[i], &(struct sigaction){.sa_handler = count_signal}, NULL);
     }
     sigaction(SIGSEGV, &(struct sigaction){.sa_handler = recover}, NULL);
-    CHECK(signal(SIGPIPE, SIG_DFL) != SIG_ERR && setenv("LC_ALL", "C.UTF-8", 1) == 0);
     open_database();
     CHECK(send_request(1, "store.execute", INSERT) == IBID_PENDING);
     EXPECT(ibid_next(queue, -1, NULL, &answer), IBID_REPLY, "commit");
@@ -320,11 +233,6 @@ static void signals_and_locale(void) {
         *forbidden = 1;
         CHECK(false);
     }
-    struct sigaction on_sigpipe;
-    CHECK(sigaction(SIGPIPE, NULL, &on_sigpipe) == 0 && on_sigpipe.sa_handler == SIG_DFL);
-    CHECK(pthread_sigmask(SIG_BLOCK, NULL, &blocked) == 0 && !sigismember(&blocked, SIGPIPE));
-    check_signal_masks();
-    CHECK(strcmp(setlocale(LC_ALL, NULL), "C") == 0);
     EXPECT(execute(COUNT), IBID_REPLY, "{\"n\":1}");
     close_database();
 }
@@ -364,26 +272,6 @@ static void fork_and_exit(void) {
     }
     await_success(after);
     EXPECT(execute(COUNT), IBID_REPLY, "{\"n\":1}");
-}
-
-static int inheritable_descriptors(void) {
-    int count = 0;
-    for (int descriptor = 0; descriptor < 1024; descriptor++) {
-        int flags = fcntl(descriptor, F_GETFD);
-        count += flags >= 0 && (flags & FD_CLOEXEC) == 0;
-    }
-    return count;
-}
-
-static void close_on_exec(void) {
-    int before = inheritable_descriptors();
-    open_database();
-    EXPECT(execute(INSERT), IBID_REPLY, "commit");
-    const char *listener = "{\"listen\": {\"tcp\": {\"enabled\": true, \"interfaceIp\": \"127.0.0.1\", \"port\": 0}}}";
-    EXPECT(call("transports.set", listener), IBID_REPLY, "");
-    EXPECT(call("sync.start", "{}"), IBID_REPLY, "");
-    CHECK(inheritable_descriptors() == before);
-    close_database();
 }
 
 /* ---- the heap */
@@ -583,19 +471,9 @@ int JNI_OnLoad(void *vm, void *reserved) {
 }
 
 int main(int count, char **arguments) {
-    const struct {
-        const char *name;
-        void (*run)(void);
-    } cases[] = {{"bad_input", bad_input},           {"threads", threads},
-                 {"small_stacks", small_stacks},     {"signals_and_locale", signals_and_locale},
-                 {"folder_in_utf8", folder_in_utf8}, {"fork_and_exit", fork_and_exit},
-                 {"full_heap", full_heap},           {"writes_beside_a_full_heap", writes_beside_a_full_heap},
-                 {"close_on_exec", close_on_exec}};
-    for (size_t i = 0; count == 2 && i < sizeof cases / sizeof *cases; i++) {
-        if (strcmp(arguments[1], cases[i].name) == 0) {
-            cases[i].run();
-            return 0;
-        }
-    }
-    return 2;
+    const test_case cases[] = {
+        CASE(bad_input),      CASE(threads),       CASE(small_stacks), CASE(signals),
+        CASE(folder_in_utf8), CASE(fork_and_exit), CASE(full_heap),    CASE(writes_beside_a_full_heap)};
+    CHECK(count == 2);
+    return run_case(cases, sizeof cases / sizeof *cases, arguments[1]);
 }

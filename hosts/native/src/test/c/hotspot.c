@@ -9,6 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "guest.h"
 #include "runtime.h"
 
 typedef jint (*create_function)(JavaVM **, void **, void *);
@@ -41,6 +42,29 @@ static jint create_in_utf8(create_function create, JavaVM **vm, JNIEnv **env, Ja
     return status;
 }
 
+/* The JDK resets the action for SIGCHLD, once, when this class is initialized. */
+static void initialize_processes(JNIEnv *env) {
+    struct sigaction on_sigchld;
+    sigaction(SIGCHLD, NULL, &on_sigchld);
+    (*env)->FindClass(env, "java/lang/ProcessImpl");
+    sigaction(SIGCHLD, &on_sigchld, NULL);
+}
+
+/* The threads that HotSpot starts from this one inherit the mask. */
+static void admit_jvm_signal(void) {
+    sigset_t admitted;
+    sigemptyset(&admitted);
+    sigaddset(&admitted, SIGRTMAX - 2);
+    pthread_sigmask(SIG_UNBLOCK, &admitted, NULL);
+    ibid_admit_jvm_signal();
+}
+
+/* HotSpot makes its own checks. */
+const char *ibid_check_resources(uint64_t heap_bytes) {
+    (void)heap_bytes;
+    return NULL;
+}
+
 const char *ibid_create_runtime(uint64_t heap_bytes, JavaVM **vm, JNIEnv **env) {
     static void *library; /* It is never closed. */
     library = dlopen(IBID_JVM, RTLD_NOW | RTLD_GLOBAL);
@@ -56,8 +80,13 @@ const char *ibid_create_runtime(uint64_t heap_bytes, JavaVM **vm, JNIEnv **env) 
     /* The image leaves SIGPIPE alone, so the tests must not profit from HotSpot's handler. */
     struct sigaction on_sigpipe;
     sigaction(SIGPIPE, NULL, &on_sigpipe);
+    admit_jvm_signal();
     jint status = create_in_utf8(create, vm, env, &arguments);
     sigaction(SIGPIPE, &on_sigpipe, NULL);
     handle_on_alternate_stack();
-    return status == JNI_OK ? NULL : "HotSpot has failed to start";
+    if (status != JNI_OK) {
+        return "HotSpot has failed to start";
+    }
+    initialize_processes(*env);
+    return NULL;
 }

@@ -74,6 +74,7 @@ final class HotSpotLibrary {
             "-Xms32m",
             "-Xss8m",
             "-Xrs",
+            "-XX:-MaxFDLimit",
             "-XX:+DisplayVMOutputToStderr",
             "-Xlog:disable",
             "--enable-native-access=ALL-UNNAMED");
@@ -226,8 +227,8 @@ final class HotSpotLibrary {
                 .arguments("-DIBID_JVM=\"" + Command.JDK.resolve("lib/server/libjvm.so") + '"')
                 .arguments("-DIBID_JVM_OPTIONS=\"" + folder.resolve("runtime/options") + '"')
                 .arguments(sources.resolve("ibid.c"), sources.resolve("errors.c"), sources.resolve("dart_port.c"))
-                .arguments(sources.resolve("stream.c"), TEST_SOURCES.resolve("hotspot.c"))
-                .arguments("-o", Files.createDirectories(lib).resolve("libibid.so"))
+                .arguments(sources.resolve("stream.c"), sources.resolve("guest.c"), TEST_SOURCES.resolve("hotspot.c"))
+                .arguments("-lm", "-o", Files.createDirectories(lib).resolve("libibid.so"))
                 .output();
     }
 

@@ -24,7 +24,7 @@ public final class Bridge {
         if (isOwnRuntime) {
             System.setProperty(Host.HEAP_OPTION_PROPERTY, "ibid_set_heap_limit");
             Host.install(new GuestHost());
-            // The first use of the environment resets the handler of SIGCHLD, which ibid.c restores only now.
+            // The JDK copies the environment on its first use, which must not race with a later setenv of the app.
             Objects.requireNonNull(System.getenv());
         }
         Limits limits = Limits.ofHeap(Runtime.getRuntime().maxMemory());

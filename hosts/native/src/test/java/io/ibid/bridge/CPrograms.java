@@ -27,7 +27,7 @@ public final class CPrograms {
         Command.of(Programs.require("gcc"), "-std=c11", "-g", "-Wall", "-Wextra", "-Werror", "-pthread")
                 .arguments((Object[]) flags)
                 .arguments("-I", NativeLibrary.folder().resolve("include"), source, "-o", target)
-                .arguments("-L", lib, "-libid", "-Wl,-rpath," + lib)
+                .arguments("-L", lib, "-libid", "-lm", "-Wl,-rpath," + lib)
                 .output();
         return target;
     }

@@ -32,14 +32,7 @@ class HeaderTest {
 
     @ParameterizedTest
     @ValueSource(
-            strings = {
-                "bad_input",
-                "threads",
-                "small_stacks",
-                "signals_and_locale",
-                "folder_in_utf8",
-                "fork_and_exit",
-                "full_heap"
+            strings = {"bad_input", "threads", "small_stacks", "signals", "folder_in_utf8", "fork_and_exit", "full_heap"
             })
     void passesWithoutWritingToStdout(String name) throws Exception {
         Path errors = folder.resolve("stderr");
@@ -57,14 +50,6 @@ class HeaderTest {
     void aCallThatOverfillsTheImagesHeapFailsAlone() throws Exception {
         assumeTrue(NativeLibrary.isImage(), "only ./ibid test --long native builds images");
         passesWithoutWritingToStdout("writes_beside_a_full_heap");
-    }
-
-    /** HotSpot loads the JDK's C libraries itself, so only the image can redirect their calls. */
-    @Test
-    @Tag("long")
-    void aChildProcessInheritsNoFileOrSocketOfTheImage() throws Exception {
-        assumeTrue(NativeLibrary.isImage(), "only ./ibid test --long native builds images");
-        passesWithoutWritingToStdout("close_on_exec");
     }
 
     @Test

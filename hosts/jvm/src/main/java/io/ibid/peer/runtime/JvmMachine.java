@@ -41,17 +41,21 @@ public record JvmMachine(Path directory, boolean isInMemory) implements Machine 
                 return DeviceName.shortened(name);
             }
         }
-        return DeviceName.shortened(systemName(Path.of("/etc/hostname")));
+        return DeviceName.shortened(systemName(Path.of("/etc/hostname"), Path.of("/proc/sys/kernel/hostname")));
     }
 
     /**
-     * Returns the content of the file. Without that file, as on macOS, returns the output of {@code uname -n}.
+     * Returns the first name in the files. Without one, as on macOS, returns the output of {@code uname -n}.
      * {@code InetAddress.getLocalHost} would look the name up, which takes seconds without a network.
      */
-    static String systemName(Path hostnameFile) {
+    static String systemName(Path... hostnameFiles) {
         try {
-            String name =
-                    Files.exists(hostnameFile) ? Files.readString(hostnameFile).strip() : "";
+            String name = "";
+            for (Path file : hostnameFiles) {
+                if (name.isEmpty() && Files.exists(file)) {
+                    name = Files.readString(file).strip();
+                }
+            }
             if (name.isEmpty()) {
                 Process uname = new ProcessBuilder("uname", "-n")
                         .redirectError(new File("/dev/null"))

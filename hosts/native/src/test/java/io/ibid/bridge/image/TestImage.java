@@ -58,6 +58,7 @@ final class TestImage {
                 .strip();
         ImageScripts.of("link.sh")
                 .arguments(image, program, ImageScripts.TEST_C.resolve("probe.c"))
+                .arguments(ImageScripts.FOLDER.resolveSibling("src/main/c/guest.c"))
                 .output();
     }
 
