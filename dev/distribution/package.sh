@@ -188,6 +188,12 @@ build_image() {
 
 stage_native() { stage_folder "$native" "${native##*/}.tar.gz"; }
 
+stage_symbols() {
+  local symbols=$home/package/ibid-symbols-$version-$PLATFORM
+  mv "$native.symbols" "$symbols" || abort "cannot move $native.symbols"
+  stage_folder "$symbols" "${symbols##*/}.tar.gz"
+}
+
 # docs/internals/native-image.md describes the variables.
 run_sdk_script() {
   cd "$root/sdks/$1" && IBID_VERSION=$version IBID_NATIVE=$native IBID_PLATFORM=$PLATFORM \
@@ -312,6 +318,7 @@ package_all() {
   next_step "building the native library"
   build_image
   stage_native
+  stage_symbols
   for name in $(sdk_names); do
     next_step "building the package of the SDK $name"
     stage_sdk "$name"

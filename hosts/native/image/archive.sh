@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # archive.sh VERSION CLASS_PATH FOLDER builds the native library, and writes the files of its archive into the new folder FOLDER.
-# The library with the names of its functions, for profilers and debuggers, goes to FOLDER.debug.so.
+# The names of its functions, for profilers and debuggers, go to FOLDER.symbols/libibid.so.debug.
 set -euo pipefail
 # shellcheck source=requirements.sh
 . "$(dirname "${BASH_SOURCE[0]}")/requirements.sh"
@@ -18,12 +18,14 @@ read -r -a options <<<"${IBID_IMAGE_OPTIONS:-}"
 image=$("$image_folder/compile.sh" "$class_path" "${options[@]}")
 
 echo "linking libibid.so" >&2
-rm -rf "$folder"
-mkdir -p "${folder%/*}"
+rm -rf "$folder" "$folder.symbols"
+mkdir -p "$folder.symbols"
 cp -r "$image_folder/archive" "$folder"
-"$image_folder/link.sh" "$image" "$folder.debug.so" -shared "$host"/src/main/c/*.c \
-  -Wl,-soname,libibid.so,-z,nodelete -Xlinker "--version-script=$host/src/main/c/exports.map"
-strip -o "$folder/lib/libibid.so" "$folder.debug.so"
+"$image_folder/link.sh" "$image" "$folder/lib/libibid.so" -shared "$host"/src/main/c/*.c \
+  -Wl,-soname,libibid.so,-z,nodelete,--build-id=sha1 -Xlinker "--version-script=$host/src/main/c/exports.map"
+objcopy --only-keep-debug "$folder/lib/libibid.so" "$folder.symbols/libibid.so.debug"
+chmod a-x "$folder.symbols/libibid.so.debug"
+objcopy --strip-all --add-gnu-debuglink="$folder.symbols/libibid.so.debug" "$folder/lib/libibid.so"
 
 cp -r "$host/include" "$root/LICENSE" "$folder"
 cp "$root"/dev/distribution/src/archive/licenses/{MIT,BSD-3-Clause,Unicode}.txt "$folder/licenses"

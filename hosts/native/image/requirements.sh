@@ -22,7 +22,7 @@ check_image_requirements() {
   else
     [ "$version" = 25 ] || lack "the native library needs JDK 25, and $image_jdk is ${version:+JDK }${version:-none}. Set JAVA_HOME to a JDK 25"
   fi
-  for program in gcc nm objcopy strip; do
+  for program in gcc nm objcopy; do
     command -v $program >/dev/null ||
       lack "the native library needs a C compiler with its tools, and $program is not on the PATH. On Debian: sudo apt-get install gcc libc6-dev"
   done

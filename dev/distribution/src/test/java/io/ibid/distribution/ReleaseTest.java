@@ -70,7 +70,7 @@ class ReleaseTest {
         String page = Files.readString(archive.home().resolve("docs/guide/install.md"));
         assertThat(release.toFile().list())
                 .filteredOn(name -> !name.equals("SHA256SUMS"))
-                .hasSize(12)
+                .hasSize(13)
                 .allMatch(name -> verified.contains(name + ": OK"))
                 .allMatch(name -> name.endsWith(".zip") || page.contains("`" + name + "`"));
     }

@@ -186,17 +186,18 @@ class LauncherTest {
                         "ibid-maven-1.2.tar.gz",
                         "ibid-sdk-1.2.tgz",
                         "ibid-native-1.2-linux-x64.tar.gz",
+                        "ibid-symbols-1.2-linux-x64.tar.gz",
                         "go",
                         "zig",
                         "SHA256SUMS");
         Command verification = Command.of("sha256sum", "-c", "SHA256SUMS").in(out);
-        assertThat(verification.output()).hasLineCount(7);
+        assertThat(verification.output()).hasLineCount(8);
 
         writeScript(launcher.resolveSibling("sdks/go/package.sh"), "echo newer >\"$IBID_OUT/go\"");
         writeScript(launcher.resolveSibling("sdks/zig/package.sh"), "exit 1");
         assertThat(run(environment, launcher, release).code()).isEqualTo(1);
-        assertThat(out.toFile().list()).hasSize(8);
-        assertThat(verification.output()).hasLineCount(7);
+        assertThat(out.toFile().list()).hasSize(9);
+        assertThat(verification.output()).hasLineCount(8);
     }
 
     /** Adds scripts for Maven, Node and the image to {@code programs} and to a checkout. Builds append to its file {@code builds}. */
@@ -215,7 +216,7 @@ class LauncherTest {
         writeScript(launcher.resolveSibling("hosts/native/image/requirements.sh"), "check_image_requirements() { :; }");
         writeScript(
                 launcher.resolveSibling("hosts/native/image/archive.sh"),
-                "mkdir \"$3\" && echo image >>\"${0%/hosts/*}/builds\"");
+                "mkdir \"$3\" \"$3.symbols\" && echo image >>\"${0%/hosts/*}/builds\"");
         writeScript(launcher.resolveSibling("sdks/go/package.sh"), "echo go >\"$IBID_OUT/go\"");
         return launcher;
     }

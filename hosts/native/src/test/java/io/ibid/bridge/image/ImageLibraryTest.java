@@ -73,6 +73,41 @@ class ImageLibraryTest {
                 .allMatch(line -> line.matches(".*\\[(lib(c|m|dl|rt|pthread|z)\\.so|ld-linux).*"));
     }
 
+    /** Each of these creates a descriptor that children inherit, or changes the process. */
+    @Test
+    void the_library_calls_no_function_that_must_be_redirected() throws Exception {
+        String names =
+                "accept creat creat64 dup dup2 epoll_create inotify_init mkstemp mkstemp64 pipe tmpfile tmpfile64"
+                        + " fork vfork posix_spawn popen system pthread_kill setrlimit setrlimit64 sigaltstack mallopt prctl"
+                        + " putenv setenv umask";
+        assertThat(Command.of("nm", "-D", "--undefined-only", "--format=just-symbols", library)
+                        .output()
+                        .lines()
+                        .map(symbol -> symbol.replaceFirst("@.*", "")))
+                .contains("getrandom")
+                .doesNotContain(names.split(" "));
+    }
+
+    @Test
+    void the_symbols_belong_to_the_library() throws Exception {
+        Path symbols = Path.of(CallsProgram.archive() + ".symbols", "libibid.so.debug");
+        assertThat(buildId(symbols)).isEqualTo(buildId(library));
+        assertThat(Command.of("readelf", "--string-dump=.gnu_debuglink", library)
+                        .output())
+                .contains("libibid.so.debug");
+        assertThat(Command.of("nm", symbols).output()).contains(" t CallQueue_", " t runtime_open64");
+        assertThat(Command.of("readelf", "--sections", library).output()).doesNotContain(".symtab");
+    }
+
+    private static String buildId(Path file) throws Exception {
+        return Command.of("readelf", "--notes", file)
+                .output()
+                .lines()
+                .filter(line -> line.contains("Build ID"))
+                .findFirst()
+                .orElseThrow();
+    }
+
     @Test
     void the_library_has_no_simulator_and_no_path_of_the_building_machine() throws Exception {
         String bytes = Files.readString(library, ISO_8859_1);
