@@ -2,8 +2,8 @@
  * others' changes as soon as they arrive. A removed task is only marked, so it stays removed if another user ticks it
  * off at the same time. */
 #define _POSIX_C_SOURCE 200809L
-#include <cJSON.h>
 #include <ibid.h>
+#include <jansson.h>
 #include <pthread.h>
 #include <stdbool.h>
 #include <stdio.h>
@@ -25,7 +25,7 @@ static ibid_queue queue;
 static pthread_mutex_t screen = PTHREAD_MUTEX_INITIALIZER;
 
 /* The observer's last event, whose rows are the tasks as they are numbered on the screen. Guarded by `screen`. */
-static cJSON *shown;
+static json_t *shown;
 
 static _Noreturn void fail(const char *what, const char *why) {
     (void)fprintf(stderr, "%s: %s\n", what, why);
@@ -39,86 +39,89 @@ static void report(const char *what, ibid_bytes error) {
     }
 }
 
-/* Makes a request, and frees it. Reports a failure, and returns whether it has succeeded. */
-static bool call(const char *method, cJSON *request) {
-    char *json = cJSON_PrintUnformatted(request);
+/* Frees a request, and returns its text, which the caller frees. Jansson builds no request from invalid UTF-8. */
+static char *text_of(const char *method, json_t *request) {
+    char *text = json_dumps(request, JSON_COMPACT);
+    if (text == NULL) {
+        fail(method, "a text is not UTF-8, or there is no memory");
+    }
+    json_decref(request);
+    return text;
+}
+
+/* Reports a failure, and returns whether the request has succeeded. */
+static bool call(const char *method, json_t *request) {
+    char *text = text_of(method, request);
     ibid_bytes answer;
-    bool has_succeeded = ibid_call(queue, method, json, strlen(json), &answer) == IBID_REPLY;
+    bool has_succeeded = ibid_call(queue, method, text, strlen(text), &answer) == IBID_REPLY;
     if (!has_succeeded) {
         report(method, answer);
     }
     ibid_free(answer.data);
-    cJSON_free(json);
-    cJSON_Delete(request);
+    free(text);
     return has_succeeded;
 }
 
-static void require(const char *method, cJSON *request) {
+static void require(const char *method, json_t *request) {
     if (!call(method, request)) {
         exit(1);
     }
 }
 
-static void watch(uint64_t id, const char *method, const char *request) {
+static void watch(uint64_t id, const char *method, json_t *request) {
+    char *text = text_of(method, request);
     ibid_bytes error;
-    if (ibid_watch(queue, id, method, request, strlen(request), &error) == IBID_ERROR) {
+    if (ibid_watch(queue, id, method, text, strlen(text), &error) == IBID_ERROR) {
         fail(method, (const char *)error.data);
     }
-}
-
-static cJSON *with_number(const char *name, double value) {
-    cJSON *object = cJSON_CreateObject();
-    cJSON_AddNumberToObject(object, name, value);
-    return object;
+    free(text);
 }
 
 /* ---- the list */
 
 static void list(void) {
     pthread_mutex_lock(&screen);
-    int number = 0;
-    const cJSON *first = cJSON_GetArrayItem(cJSON_GetObjectItem(shown, "rows"), 0);
-    for (const cJSON *task = first; task != NULL; task = task->next) {
-        const char *title = cJSON_GetStringValue(cJSON_GetObjectItem(task, "title"));
-        printf("%d [%c] %s\n", ++number, cJSON_IsTrue(cJSON_GetObjectItem(task, "done")) ? 'x' : ' ',
+    const json_t *tasks = json_object_get(shown, "rows");
+    for (size_t i = 0; i < json_array_size(tasks); i++) {
+        const json_t *task = json_array_get(tasks, i);
+        const char *title = json_string_value(json_object_get(task, "title"));
+        printf("%zu [%c] %s\n", i + 1, json_is_true(json_object_get(task, "done")) ? 'x' : ' ',
                title == NULL ? "" : title);
     }
-    if (number == 0) {
+    if (json_array_size(tasks) == 0) {
         puts("(nothing to do)");
     }
     (void)fflush(stdout);
     pthread_mutex_unlock(&screen);
 }
 
-static void execute(const char *query, cJSON *arguments) {
-    cJSON *request = cJSON_CreateObject();
-    cJSON_AddStringToObject(request, "query", query);
-    cJSON_AddItemToObject(request, "args", arguments);
-    call("store.execute", request);
+static void execute(const char *query, json_t *arguments) {
+    call("store.execute", json_pack("{s:s, s:o}", "query", query, "args", arguments));
 }
 
 static void add(const char *title) {
     struct timespec now;
     clock_gettime(CLOCK_REALTIME, &now);
-    long long now_ms = now.tv_sec * 1000LL + now.tv_nsec / 1000000;
-    cJSON *arguments = with_number("now", (double)now_ms);
-    cJSON_AddStringToObject(arguments, "title", title);
+    json_int_t now_ms = now.tv_sec * 1000LL + now.tv_nsec / 1000000;
+    json_t *arguments = json_pack("{s:s, s:I}", "title", title, "now", now_ms);
+    if (arguments == NULL) {
+        puts("the title is not UTF-8");
+        return;
+    }
     execute("INSERT INTO tasks DOCUMENTS ({'title': :title, 'done': false, 'deleted': false, 'createdAt': :now})",
             arguments);
 }
 
 static void change(const char *number, const char *query) {
     pthread_mutex_lock(&screen);
-    const cJSON *task = cJSON_GetArrayItem(cJSON_GetObjectItem(shown, "rows"), (int)strtol(number, NULL, 10) - 1);
-    cJSON *id = cJSON_Duplicate(cJSON_GetObjectItem(task, "_id"), true);
+    const json_t *task = json_array_get(json_object_get(shown, "rows"), strtoul(number, NULL, 10) - 1);
+    json_t *id = json_deep_copy(json_object_get(task, "_id"));
     pthread_mutex_unlock(&screen);
     if (id == NULL) {
         printf("there is no task %s\n", number);
         return;
     }
-    cJSON *arguments = cJSON_CreateObject();
-    cJSON_AddItemToObject(arguments, "id", id);
-    execute(query, arguments);
+    execute(query, json_pack("{s:o}", "id", id));
 }
 
 static void perform(const char *command, const char *rest) {
@@ -140,39 +143,35 @@ static void perform(const char *command, const char *rest) {
 /* ---- the messages of the queue */
 
 /* A login may take long, so it is sent, and its reply comes back here. Its id tells which question it answers. */
-static void log_in(const char *token, const cJSON *event) {
-    cJSON *request = cJSON_CreateObject();
-    cJSON_AddStringToObject(request, "provider", "__playgroundProvider");
-    cJSON_AddStringToObject(request, "token", token);
-    char *json = cJSON_PrintUnformatted(request);
-    uint64_t question = (uint64_t)cJSON_GetNumberValue(cJSON_GetObjectItem(event, "question"));
-    ibid_send(queue, FIRST_LOGIN + question, "auth.login", json, strlen(json), NULL);
-    cJSON_free(json);
-    cJSON_Delete(request);
+static void log_in(const char *token, const json_t *event) {
+    char *text = text_of("auth.login", json_pack("{s:s, s:s}", "provider", "__playgroundProvider", "token", token));
+    uint64_t question = (uint64_t)json_integer_value(json_object_get(event, "question"));
+    ibid_send(queue, FIRST_LOGIN + question, "auth.login", text, strlen(text), NULL);
+    free(text);
 }
 
 static void *receive(void *token) {
     uint64_t id = 0;
     ibid_bytes bytes;
     for (int32_t status; (status = ibid_next(queue, -1, &id, &bytes)) != IBID_CLOSED; ibid_free(bytes.data)) {
-        cJSON *message = cJSON_Parse((const char *)bytes.data);
-        if (status == IBID_ERROR || cJSON_IsObject(cJSON_GetObjectItem(message, "error"))) {
+        json_t *message = json_loads((const char *)bytes.data, JSON_DECODE_ANY | JSON_ALLOW_NUL, NULL);
+        if (status == IBID_ERROR || message == NULL || json_is_object(json_object_get(message, "error"))) {
             report("error", bytes);
         } else if (id == OBSERVER) {
             pthread_mutex_lock(&screen);
-            cJSON *earlier = shown;
+            json_t *earlier = shown;
             shown = message;
             message = earlier;
             pthread_mutex_unlock(&screen);
             list();
-            call("store.next", with_number("observer", OBSERVER));
+            call("store.next", json_pack("{s:i}", "observer", OBSERVER));
         } else if (id == LOGIN_HANDLER) {
             log_in(token, message);
         }
         if (id >= FIRST_LOGIN && status == IBID_REPLY) {
-            call("auth.handled", with_number("question", (double)(id - FIRST_LOGIN)));
+            call("auth.handled", json_pack("{s:I}", "question", (json_int_t)(id - FIRST_LOGIN)));
         }
-        cJSON_Delete(message);
+        json_decref(message);
     }
     return NULL;
 }
@@ -198,40 +197,32 @@ static options parse(int count, char **words) {
     return chosen;
 }
 
-static void open_database(const options *chosen) {
-    cJSON *request = with_number("callsVersion", 1);
-    cJSON_AddStringToObject(request, "databaseID", "tasks");
-    cJSON_AddStringToObject(request, "directory", chosen->data);
-    cJSON *connect = cJSON_AddObjectToObject(request, "connect");
-    cJSON_AddStringToObject(connect, "mode", chosen->server == NULL ? "smallPeersOnly" : "server");
+static json_t *connect_options(const options *chosen) {
     if (chosen->server != NULL) {
-        cJSON_AddStringToObject(connect, "url", chosen->server);
-    } else if (chosen->shared_key != NULL) {
-        /* With a shared key, the terminals find each other on the local network. */
-        char key[4096] = "";
-        FILE *file = fopen(chosen->shared_key, "r");
-        if (file == NULL || fread(key, 1, sizeof key - 1, file) == 0 || fclose(file) != 0) {
-            fail(chosen->shared_key, "cannot read the key");
-        }
-        cJSON_AddStringToObject(connect, "privateKey", key);
+        return json_pack("{s:s, s:s}", "mode", "server", "url", chosen->server);
     }
-    require("database.open", request);
+    if (chosen->shared_key == NULL) {
+        return json_pack("{s:s}", "mode", "smallPeersOnly");
+    }
+    /* With a shared key, the terminals find each other on the local network. */
+    char key[4096] = "";
+    FILE *file = fopen(chosen->shared_key, "r");
+    if (file == NULL || fread(key, 1, sizeof key - 1, file) == 0 || fclose(file) != 0) {
+        fail(chosen->shared_key, "cannot read the key");
+    }
+    return json_pack("{s:s, s:s}", "mode", "smallPeersOnly", "privateKey", key);
 }
 
 /* Replaces the default transports, which are the local network and the radios, with ports on this machine. */
 static void use_ports(const options *chosen) {
-    cJSON *transports = cJSON_CreateObject();
+    json_t *transports = json_object();
     if (chosen->listen != NULL) {
-        cJSON *tcp = with_number("port", strtod(chosen->listen, NULL));
-        cJSON_AddTrueToObject(tcp, "enabled");
-        cJSON_AddStringToObject(tcp, "interfaceIp", "127.0.0.1");
-        cJSON_AddItemToObject(cJSON_AddObjectToObject(transports, "listen"), "tcp", tcp);
+        json_int_t port = strtoll(chosen->listen, NULL, 10);
+        json_t *tcp = json_pack("{s:b, s:s, s:I}", "enabled", true, "interfaceIp", "127.0.0.1", "port", port);
+        json_object_set_new(transports, "listen", json_pack("{s:o}", "tcp", tcp));
     }
     if (chosen->connect != NULL) {
-        char address[32];
-        (void)snprintf(address, sizeof address, "127.0.0.1:%s", chosen->connect);
-        cJSON *servers = cJSON_AddArrayToObject(cJSON_AddObjectToObject(transports, "connect"), "tcpServers");
-        cJSON_AddItemToArray(servers, cJSON_CreateString(address));
+        json_object_set_new(transports, "connect", json_pack("{s:[s+]}", "tcpServers", "127.0.0.1:", chosen->connect));
     }
     require("transports.set", transports);
 }
@@ -242,18 +233,19 @@ int main(int count, char **words) {
     if (ibid_queue_open(&queue, &error) != IBID_REPLY) {
         fail("ibid_queue_open", (const char *)error.data);
     }
-    open_database(&chosen);
+    require("database.open", json_pack("{s:i, s:s, s:s, s:o}", "callsVersion", 1, "databaseID", "tasks", "directory",
+                                       chosen.data, "connect", connect_options(&chosen)));
     if (chosen.listen != NULL || chosen.connect != NULL) {
         use_ports(&chosen);
     }
     if (chosen.server != NULL) {
-        watch(LOGIN_HANDLER, "auth.handler", "{}");
+        watch(LOGIN_HANDLER, "auth.handler", json_object());
     }
-    watch(SUBSCRIPTION, "sync.subscribe", "{\"query\": \"SELECT * FROM tasks\"}");
-    require("sync.start", cJSON_CreateObject());
+    watch(SUBSCRIPTION, "sync.subscribe", json_pack("{s:s}", "query", "SELECT * FROM tasks"));
+    require("sync.start", json_object());
     puts(HELP);
     watch(OBSERVER, "store.observe",
-          "{\"query\": \"SELECT * FROM tasks WHERE deleted = false ORDER BY createdAt, _id\"}");
+          json_pack("{s:s}", "query", "SELECT * FROM tasks WHERE deleted = false ORDER BY createdAt, _id"));
     pthread_t receiver;
     if (pthread_create(&receiver, NULL, receive, (void *)chosen.token) != 0) {
         fail("pthread_create", "cannot start a thread");
@@ -271,9 +263,9 @@ int main(int count, char **words) {
             perform(command, rest);
         }
     }
-    require("database.close", cJSON_CreateObject());
+    require("database.close", json_object());
     ibid_queue_close(queue);
     pthread_join(receiver, NULL);
-    cJSON_Delete(shown);
+    json_decref(shown);
     return 0;
 }

@@ -16,7 +16,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,6 +25,8 @@ import org.junit.jupiter.api.io.TempDir;
 class CProgramsTest {
     private static final Path GUIDE = Checkout.ROOT.resolve("docs/guide/c.md");
     private static final Path EXAMPLE = Checkout.ROOT.resolve("examples/c");
+
+    private static final String JANSSON = "/usr/include/jansson.h";
 
     @TempDir
     private Path folder;
@@ -42,6 +43,7 @@ class CProgramsTest {
     private void build(Path page) throws Exception {
         Programs.require("cc");
         Programs.require("pkg-config");
+        Programs.requireFile(JANSSON);
         String command = blocks(page, "sh").stream()
                 .flatMap(String::lines)
                 .filter(line -> line.startsWith("cc "))
@@ -64,11 +66,43 @@ class CProgramsTest {
                 .results()
                 .map(comment -> comment.group(1))
                 .toList();
-        assertThat(promised).hasSize(2);
+        assertThat(promised).hasSize(3);
         assertThat(CPrograms.command(folder.resolve("cars")).in(folder).output().lines())
                 .containsSubsequence(promised)
-                .anyMatch(line -> line.contains("\"reason\":\"waiting\""));
+                .anyMatch(line -> line.equals("cars: waiting"));
         assertThat(folder.resolve("copy.jpg")).hasContent("pixels");
+    }
+
+    @Test
+    @Tag("long")
+    void theShippedFolderRunsElsewhereWithoutTheBuildAndTheArchive() throws Exception {
+        Programs.requireFile(JANSSON);
+        Path build = Files.createDirectory(folder.resolve("build"));
+        Path archive = Files.createDirectory(build.resolve("ibid-native"));
+        Path library = NativeLibrary.folder();
+        Command.of("cp", "-r", library.resolve("include"), library.resolve("lib"), archive)
+                .output();
+        Path licenses = NativeLibrary.isImage() ? library : CPrograms.MODULE.resolve("image/archive");
+        Command.of("cp", "-r", licenses.resolve("licenses"), archive).output();
+        Files.writeString(build.resolve("cars.c"), blocks(GUIDE, "c").getFirst());
+        String script = blocks(GUIDE, "sh").stream()
+                .filter(block -> block.contains("$ORIGIN"))
+                .findFirst()
+                .orElseThrow();
+        Command.shell("set -e\n" + script)
+                .with("PKG_CONFIG_PATH", archive.resolve("lib/pkgconfig"))
+                .in(build)
+                .output();
+
+        Path shipped = Files.move(build.resolve("cars-app"), folder.resolve("another machine"));
+        Command.of("rm", "-r", build).output();
+        assertThat(Command.of("readelf", "--dynamic", shipped.resolve("cars")).output())
+                .doesNotContain(folder.toString(), "jansson");
+        assertThat(Command.of(shipped.resolve("cars"))
+                        .withoutVariables()
+                        .in(folder)
+                        .output())
+                .contains("cars: 1");
     }
 
     /** The snippets run before the database closes. That on logins needs a server, so it is only compiled. */
@@ -78,16 +112,13 @@ class CProgramsTest {
         for (String snippet : blocks.subList(1, blocks.size())) {
             snippets.append(snippet.contains("auth.login") ? "if (0) " : "").append("{\n" + snippet + "}\n");
         }
-        String close = "call(\"database.close\"";
+        String close = "run(\"database.close\"";
         return blocks.getFirst().replace(close, snippets + close);
     }
 
     @Test
     @Tag("long")
     void twoTerminalsShareTheTasks() throws Exception {
-        Command.Result cjson =
-                Command.of(Programs.require("pkg-config"), "libcjson").run();
-        Assumptions.assumeTrue(cjson.code() == 0 || System.getenv("IBID_TEST_REQUIRES_PROGRAMS") != null, "no cJSON");
         Files.copy(EXAMPLE.resolve("tasks.c"), folder.resolve("tasks.c"));
         build(EXAMPLE.resolve("README.md"));
         int port = FreePort.choose();
