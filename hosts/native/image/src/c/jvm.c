@@ -8,7 +8,6 @@
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <sys/resource.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -51,16 +50,7 @@ jlong JVM_GetNanoTimeAdjustment(JNIEnv *env, jclass type, jlong second) {
 
 static uint64_t processor_quota;
 
-/* Pools have a thread for each processor, and each thread takes address space for its stack and an arena of malloc. */
-#define ADDRESS_SPACE_PER_PROCESSOR (UINT64_C(1) << 30)
-
-static void read_processor_quota(void) {
-    struct rlimit space;
-    uint64_t fitting =
-        getrlimit(RLIMIT_AS, &space) == 0 ? space.rlim_cur / ADDRESS_SPACE_PER_PROCESSOR + 1 : UINT64_MAX;
-    uint64_t quota = container_processors("");
-    processor_quota = quota < fitting ? quota : fitting;
-}
+static void read_processor_quota(void) { processor_quota = container_processors(""); }
 
 jint JVM_ActiveProcessorCount(void) {
     static pthread_once_t once = PTHREAD_ONCE_INIT;

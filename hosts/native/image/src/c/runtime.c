@@ -5,11 +5,13 @@
 #include <fcntl.h>
 #include <inttypes.h>
 #include <jni.h>
+#include <malloc.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/eventfd.h>
 #include <sys/mman.h>
+#include <sys/resource.h>
 #include <unistd.h>
 
 #include "guest.h"
@@ -32,6 +34,17 @@ static uint64_t within_container(uint64_t heap_bytes) {
 /* A collection that finds no address space ends the process. The heap may exceed its limit by a quarter, a full
  * collection copies all of it, and the rest is for the image's own objects and for the gaps between large arrays. */
 static uint64_t address_space_for(uint64_t heap_bytes) { return 4 * heap_bytes + 256 * MIB; }
+
+/* glibc gives each new thread an arena of 64 MiB, up to eight for each processor. Under a limit of the address space,
+ * those would leave nothing for further stacks or for the app. So they get a quarter of what the heap leaves. */
+static void bound_arenas(uint64_t reserved_bytes) {
+    struct rlimit space;
+    if (getenv("MALLOC_ARENA_MAX") || getrlimit(RLIMIT_AS, &space) != 0 || space.rlim_cur <= reserved_bytes)
+        return;
+    uint64_t arenas = (space.rlim_cur - reserved_bytes) / 4 / (64 * MIB) + 1;
+    if (arenas < 8 * (uint64_t)sysconf(_SC_NPROCESSORS_ONLN))
+        mallopt(M_ARENA_MAX, (int)arenas);
+}
 
 static bool has_address_space(uint64_t bytes) {
     void *space = mmap(NULL, bytes, PROT_NONE, MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
@@ -105,6 +118,7 @@ const char *ibid_create_runtime(uint64_t heap_bytes, JavaVM **vm, JNIEnv **env) 
         options[arguments.nOptions++].optionString = word;
     }
 
+    bound_arenas(address_space_for(heap_bytes));
     if (JNI_CreateJavaVM(vm, (void **)env, &arguments) == JNI_OK)
         return NULL;
     return variable ? "The runtime could not start. Check IBID_RUNTIME_OPTIONS."

@@ -430,6 +430,16 @@ static void small_address_space(void) {
     while_syncing(use_the_heap);
 }
 
+/* A limit that is just enough for the start is enough for the threads of sync too. */
+static void least_address_space(void) {
+    EXPECT(ibid_set_heap_limit(128 << 20, &answer), IBID_REPLY, "");
+    rlim_t bytes = (rlim_t)1 << 30;
+    do {
+        limit(RLIMIT_AS, bytes += 32 << 20);
+    } while (ibid_queue_open(&queue, NULL) != IBID_REPLY && bytes < (rlim_t)4 << 30);
+    while_syncing(do_nothing);
+}
+
 /* The folder has no /dev, /proc or /etc. Returns 77 if the system allows no chroot. */
 static void empty_root(void) {
     if (chroot(".") != 0 && (unshare(CLONE_NEWUSER) != 0 || chroot(".") != 0)) {
@@ -449,6 +459,7 @@ int main(int count, char **arguments) {
                                CASE(lacks_of_the_c_layer),
                                CASE(lacks_at_the_start),
                                CASE(small_address_space),
+                               CASE(least_address_space),
                                CASE(empty_root)};
     CHECK(count == 3);
     port = (int)strtol(arguments[2], NULL, 10);

@@ -78,7 +78,6 @@ class ProcessTest {
         assertThat(outputOf(command(name))).isEmpty();
     }
 
-    /** Each thread gets an arena of malloc, as on a machine with many processors. */
     @ParameterizedTest
     @Tag("long")
     @ValueSource(
@@ -87,11 +86,12 @@ class ProcessTest {
                 "closed_after_the_start",
                 "lacks_at_the_start",
                 "small_address_space",
+                "least_address_space",
                 "empty_root"
             })
     void passesOnTheImage(String name) throws Exception {
         assumeImage();
-        assertThat(outputOf(command(name).with("MALLOC_ARENA_MAX", 1024))).isEmpty();
+        assertThat(outputOf(command(name))).isEmpty();
     }
 
     @Test

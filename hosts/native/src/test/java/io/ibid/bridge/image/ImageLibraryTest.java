@@ -78,7 +78,7 @@ class ImageLibraryTest {
     void the_library_calls_no_function_that_must_be_redirected() throws Exception {
         String names =
                 "accept creat creat64 dup dup2 epoll_create inotify_init mkstemp mkstemp64 pipe tmpfile tmpfile64"
-                        + " fork vfork posix_spawn popen system pthread_kill setrlimit setrlimit64 sigaltstack mallopt prctl"
+                        + " fork vfork posix_spawn popen system pthread_kill setrlimit setrlimit64 sigaltstack prctl"
                         + " putenv setenv umask";
         assertThat(Command.of("nm", "-D", "--undefined-only", "--format=just-symbols", library)
                         .output()
