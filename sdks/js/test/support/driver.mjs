@@ -1,6 +1,8 @@
 // The driver of the shared scenarios; sdks/scenarios/README.md has its protocol. Its argument is the path of the package's index.js.
 import { Console } from 'node:console';
 import { pathToFileURL } from 'node:url';
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
 
 globalThis.console = new Console(process.stderr);
 const { Ditto, DittoConfig, DittoEncryptionKey, DittoError } = await import(pathToFileURL(process.argv[2]));
@@ -12,6 +14,8 @@ const databases = new Map();
 const attachments = new Map();
 const signals = new Map();
 const cancellers = new Map();
+const transactions = new Map();
+const streams = new Map();
 
 const write = (message) => process.stdout.write(`${JSON.stringify(message)}\n`);
 const emit = (id, event) => write({ id, event });
@@ -90,8 +94,15 @@ const commands = {
   async resave({ query, statement }, ditto) {
     return describeResult(await ditto.store.execute(statement, { doc: await firstValue(ditto, query) }));
   },
-  async transaction({ readOnly, steps, end }, ditto) {
+  keepOnlyStore({ db }, { store }) {
+    databases.set(db, { store, close: () => store.ditto.close() });
+    setFlagsFromString('--expose-gc');
+    runInNewContext('gc')();
+  },
+  executeLate: async ({ target, query }) => describeResult(await transactions.get(target).execute(query)),
+  async transaction({ id, readOnly, steps, end }, ditto) {
     const scope = async (transaction) => {
+      transactions.set(id, transaction);
       for (const step of steps) {
         await answer(step, transaction);
       }
@@ -119,6 +130,12 @@ const commands = {
       const observer = register.call(store, query, handler, untag(args), reject);
       cancellers.set(id, () => observer.cancel());
     }),
+  // This SDK has no type for streams. An app that pulls results registers an observer with `signalNext` for each listener.
+  stream({ id, query }) {
+    streams.set(id, query);
+  },
+  listen: ({ id, target }, ditto) =>
+    commands.observe({ id, query: streams.get(target), args: {}, manual: true }, ditto),
   async observeOnce({ query, args }, { store }) {
     const { promise, resolve, reject } = Promise.withResolvers();
     const observer = store.registerObserver(query, resolve, untag(args), reject);

@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DittoTransaction implements DittoQueryExecuting {
     private final DittoTransactionInfo info;
-    private final RunningTransaction running;
+    private final RunningTransaction<?> running;
 
-    DittoTransaction(DittoTransactionInfo info, RunningTransaction running) {
+    DittoTransaction(DittoTransactionInfo info, RunningTransaction<?> running) {
         this.info = info;
         this.running = running;
     }

@@ -5,7 +5,6 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.query.execution.Result;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
-import io.ibid.peer.sdk.PlainValues;
 import io.ibid.peer.sdk.Stages;
 import io.ibid.runtime.statement.ExecuteOptions;
 import io.ibid.runtime.statement.StatementWarnings;
@@ -25,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * The application's function, and the callbacks on its statements' stages, run on other threads. Those threads are
  * marked as part of the transaction, so that a write through the store fails instead of deadlocking.
  */
-final class RunningTransaction {
+final class RunningTransaction<T> {
     private static final long POLL_MS = 1_000;
 
     private final OpenDatabase database;
@@ -34,7 +33,8 @@ final class RunningTransaction {
     private final boolean marks;
     private final LinkedBlockingQueue<Statement<?>> statements = new LinkedBlockingQueue<>();
     private final AtomicReference<@Nullable Long> commitId = new AtomicReference<>();
-    private final Statement<?> wake = new Statement<>("", null, result -> result);
+    private final Statement<?> wake = new Statement<>("", Value.Struct.EMPTY, result -> result);
+    private final CompletableFuture<DittoTransaction.Result<T>> outcome = new CompletableFuture<>();
     private boolean over;
 
     RunningTransaction(OpenDatabase database, Stages stages, StatementWarnings warnings, boolean readOnly) {
@@ -61,10 +61,11 @@ final class RunningTransaction {
 
     /** Calls the function, and runs its statements until it ends. Runs on the thread that holds the write lock. */
     @SuppressWarnings("FutureReturnValueIgnored") // adding to the queue does not fail
-    <T> DittoTransaction.Result<T> serve(
+    DittoTransaction.Result<T> serve(
             TransactionScope scope, DittoTransaction transaction, DittoTransactionFunction<T> function) {
-        CompletableFuture<DittoTransaction.Result<T>> outcome = new CompletableFuture<>();
-        callback(() -> call(function, transaction, outcome));
+        if (!outcome.isDone()) {
+            callback(() -> call(function, transaction));
+        }
         outcome.whenComplete((result, failure) -> statements.add(wake));
         try {
             // Every statement that the function has submitted belongs to the transaction, even if the function does not
@@ -84,10 +85,12 @@ final class RunningTransaction {
         }
     }
 
-    private static <T> void call(
-            DittoTransactionFunction<T> function,
-            DittoTransaction transaction,
-            CompletableFuture<DittoTransaction.Result<T>> outcome) {
+    /** Rolls back without waiting for the function, which is not called if it has not begun. */
+    void cancel() {
+        outcome.completeExceptionally(new CompletionException(TransactionStage.cancellation()));
+    }
+
+    private void call(DittoTransactionFunction<T> function, DittoTransaction transaction) {
         try {
             Objects.requireNonNull(
                             function.onTransaction(transaction),
@@ -132,7 +135,14 @@ final class RunningTransaction {
     <R> CompletableFuture<R> execute(
             String query, @Nullable Map<String, ?> arguments, Stages.Continuation<DittoQueryResult, R> then) {
         Objects.requireNonNull(query, "query");
-        Statement<R> statement = new Statement<>(query, arguments, then);
+        Statement<R> statement;
+        try {
+            statement = new Statement<>(query, Values.arguments(arguments), then);
+        } catch (RuntimeException e) {
+            CompletableFuture<R> stage = new CompletableFuture<>();
+            callback(() -> stage.completeExceptionally(e));
+            return stage;
+        }
         synchronized (statements) {
             if (!over) {
                 statements.add(statement);
@@ -167,10 +177,10 @@ final class RunningTransaction {
     private final class Statement<R> {
         private final CompletableFuture<R> stage = new CompletableFuture<>();
         private final String query;
-        private final @Nullable Map<String, ?> arguments;
+        private final Value.Struct arguments;
         private final Stages.Continuation<DittoQueryResult, R> then;
 
-        Statement(String query, @Nullable Map<String, ?> arguments, Stages.Continuation<DittoQueryResult, R> then) {
+        Statement(String query, Value.Struct arguments, Stages.Continuation<DittoQueryResult, R> then) {
             this.query = query;
             this.arguments = arguments;
             this.then = then;
@@ -178,9 +188,8 @@ final class RunningTransaction {
 
         void run(TransactionScope scope) {
             try {
-                Value.Struct values = PlainValues.arguments(arguments);
                 DittoQueryResult result;
-                try (Result rows = scope.execute(query, values, ExecuteOptions.STANDARD)) {
+                try (Result rows = scope.execute(query, arguments, ExecuteOptions.STANDARD)) {
                     result = DittoQueryResult.of(rows, commitId);
                     warnings.log(query, rows.warnings());
                 }

@@ -48,7 +48,18 @@ final class StoreStatements {
     <R> CompletableFuture<R> submit(
             String query, @Nullable Map<String, ?> arguments, Stages.Continuation<DittoQueryResult, R> then) {
         Objects.requireNonNull(query, "query");
-        Callable<DittoQueryResult> statement = () -> run(query, arguments);
+        Value.Struct values;
+        try {
+            values = Values.arguments(arguments);
+        } catch (RuntimeException e) {
+            return stages.<DittoQueryResult, R>submit(outcome -> outcome.accept(null, e), then);
+        }
+        return enqueue(query, values, then);
+    }
+
+    private <R> CompletableFuture<R> enqueue(
+            String query, Value.Struct arguments, Stages.Continuation<DittoQueryResult, R> then) {
+        Callable<DittoQueryResult> statement = () -> runOffMainThread(query, arguments);
         if (database.isPartOfTransaction()) {
             // The transaction may block the statement queue, so this statement bypasses it. A statement that would wait
             // for the transaction's end is rejected.
@@ -89,7 +100,7 @@ final class StoreStatements {
 
     /** Cancelling the future stops the query, so that it does not delay the statements behind it. */
     private <R> CompletableFuture<R> submitSelect(
-            String query, @Nullable Map<String, ?> arguments, Stages.Continuation<DittoQueryResult, R> then) {
+            String query, Value.Struct arguments, Stages.Continuation<DittoQueryResult, R> then) {
         AtomicReference<BooleanSupplier> isCancelled = new AtomicReference<>(() -> false);
         ExecuteOptions options = new ExecuteOptions(
                 null, 0, () -> Objects.requireNonNull(isCancelled.get()).getAsBoolean(), Caller.SDK);
@@ -130,12 +141,12 @@ final class StoreStatements {
 
     private void begin(
             String query,
-            @Nullable Map<String, ?> arguments,
+            Value.Struct arguments,
             BiConsumer<? super @Nullable Execution, ? super @Nullable Throwable> ended) {
         try {
             database.begin(
                     query,
-                    PlainValues.arguments(arguments),
+                    arguments,
                     ExecuteOptions.STANDARD,
                     (execution, failure) -> ended.accept(
                             execution, failure instanceof IbidException e ? DittoException.of(e) : failure));
@@ -146,13 +157,16 @@ final class StoreStatements {
 
     /** Runs a statement, and blocks the calling thread. */
     DittoQueryResult run(String query, @Nullable Map<String, ?> arguments) throws DittoException {
+        return runOffMainThread(query, Values.arguments(arguments));
+    }
+
+    private DittoQueryResult runOffMainThread(String query, Value.Struct arguments) {
         return MainThread.callOff(() -> runHere(query, arguments, ExecuteOptions.STANDARD));
     }
 
-    private DittoQueryResult runHere(String query, @Nullable Map<String, ?> arguments, ExecuteOptions options) {
+    private DittoQueryResult runHere(String query, Value.Struct arguments, ExecuteOptions options) {
         try {
-            return database.execute(
-                    query, PlainValues.arguments(arguments), options, execution -> result(query, execution));
+            return database.execute(query, arguments, options, execution -> result(query, execution));
         } catch (IbidException e) {
             throw DittoException.of(e);
         }

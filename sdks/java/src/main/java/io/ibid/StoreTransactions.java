@@ -31,38 +31,50 @@ final class StoreTransactions {
         this.warnings = warnings;
     }
 
+    @SuppressWarnings("FutureReturnValueIgnored") // the returned stage gets the result and the failure
     <T> CompletionStage<DittoTransaction.Result<T>> run(
             @Nullable String hint, boolean readOnly, DittoTransactionFunction<T> function) {
         Objects.requireNonNull(function, "function");
+        TransactionStage<T> stage = new TransactionStage<>();
+        Work<DittoTransaction.Result<T>> transaction;
         if (database.isPartOfTransaction()) {
             // In the statement queue, it would wait behind the enclosing transaction. A nested read-write transaction
             // is rejected.
-            return stages.submit(
-                    Work.on(
-                            stages::callback,
-                            () -> database.asPartOfTransaction(() -> run(hint, readOnly, function, () -> {}))),
-                    result -> result);
+            transaction = Work.on(
+                    stages::callback,
+                    () -> database.asPartOfTransaction(() -> run(hint, readOnly, function, stage, () -> {})));
+        } else {
+            // Later statements wait only until the transaction has its snapshot or the write lock, or is cancelled.
+            transaction = stages.statements().inTurnUntil(Access.EXCLUSIVE, endTurn -> {
+                stage.onCancel(endTurn);
+                return Work.on(stages::callback, () -> run(hint, readOnly, function, stage, endTurn));
+            });
         }
-        // Later statements wait only until the transaction has its snapshot or the write lock.
-        Work<DittoTransaction.Result<T>> transaction = stages.statements()
-                .inTurnUntil(
-                        Access.EXCLUSIVE,
-                        endTurn -> Work.on(stages::callback, () -> run(hint, readOnly, function, endTurn)));
-        return stages.submit(transaction, result -> result);
+        stages.submit(transaction, stage::complete).exceptionally(stage::completeExceptionally);
+        return stage;
     }
 
     private <T> DittoTransaction.Result<T> run(
-            @Nullable String hint, boolean readOnly, DittoTransactionFunction<T> function, Runnable begun)
+            @Nullable String hint,
+            boolean readOnly,
+            DittoTransactionFunction<T> function,
+            TransactionStage<T> stage,
+            Runnable begun)
             throws Exception {
-        RunningTransaction running = new RunningTransaction(database, stages, warnings, readOnly);
+        RunningTransaction<T> running = new RunningTransaction<>(database, stages, warnings, readOnly);
         DittoTransaction transaction =
                 new DittoTransaction(new DittoTransactionInfo("t" + IDS.incrementAndGet(), hint, readOnly), running);
+        stage.onCancel(running::cancel);
         holders.add(Thread.currentThread());
         try {
             Committed<Object> committed = database.transaction(new TransactionOptions(readOnly, hint), scope -> {
                 begun.run();
                 DittoTransaction.Result<T> ended = running.serve(scope, transaction, function);
-                return ended instanceof DittoTransaction.Result.Rollback ? TransactionScope.ROLLBACK : ended;
+                if (ended instanceof DittoTransaction.Result.Rollback) {
+                    return TransactionScope.ROLLBACK;
+                }
+                stage.beginCommit();
+                return ended;
             });
             if (committed.value() == TransactionScope.ROLLBACK) {
                 return DittoTransaction.Result.rollback();

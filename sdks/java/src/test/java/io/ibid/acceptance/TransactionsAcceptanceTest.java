@@ -10,6 +10,7 @@ import io.ibid.DittoTransaction;
 import io.ibid.testkit.Wait;
 import java.io.ByteArrayInputStream;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -17,6 +18,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -61,6 +63,74 @@ class TransactionsAcceptanceTest extends OneInstance {
             }));
             assertThat(Peers.count(ditto, "orders")).isEqualTo(2 * (i + 1));
         }
+    }
+
+    @Test
+    void cancelling_frees_the_write_lock_and_never_calls_a_function_that_waits() throws Exception {
+        CompletableFuture<DittoQueryResult> written = new CompletableFuture<>();
+        var running = ditto.getStore()
+                .<String>transaction(tx -> tx.execute(insert("1"))
+                        .thenAccept(written::complete)
+                        .thenCompose(done -> new CompletableFuture<>()))
+                .toCompletableFuture();
+        Peers.await(written);
+        CountDownLatch called = new CountDownLatch(1);
+        var waiting = ditto.getStore()
+                .transaction(tx -> {
+                    called.countDown();
+                    return tx.execute(insert("2")).thenApply(DittoTransaction.Result::commit);
+                })
+                .toCompletableFuture();
+        assertThat(waiting.cancel(false)).isTrue();
+        assertThat(Peers.await(ditto.getStore().executeRaw("SELECT * FROM orders"))
+                        .getItems())
+                .isEmpty();
+        assertThat(running.cancel(false)).isTrue();
+        Peers.await(ditto.getStore().execute(insert("3")));
+        assertThat(Peers.count(ditto, "orders")).isEqualTo(1);
+        assertThat(called.getCount()).isEqualTo(1);
+    }
+
+    @Test
+    void a_transaction_is_either_cancelled_or_committed() throws Exception {
+        int committed = 0;
+        for (int round = 0; round < 60; round++) {
+            String statement = insert("a" + round);
+            CompletableFuture<DittoQueryResult> written = new CompletableFuture<>();
+            var stage = ditto.getStore()
+                    .transaction(tx -> tx.execute(statement)
+                            .thenApply(written::complete)
+                            .thenApply(DittoTransaction.Result::commit))
+                    .toCompletableFuture();
+            Peers.await(written);
+            LockSupport.parkNanos(round * 10_000L);
+            if (!stage.cancel(false)) {
+                Peers.await(stage);
+                committed++;
+            }
+        }
+        Peers.await(ditto.getStore().execute(insert("last")));
+        assertThat(Peers.count(ditto, "orders")).isEqualTo(committed + 1);
+    }
+
+    @Test
+    void a_queued_statement_keeps_the_arguments_of_its_call() throws Exception {
+        String statement = "INSERT INTO orders DOCUMENTS ({'_id': :id})";
+        Map<String, Object> arguments = new HashMap<>();
+        Peers.await(ditto.getStore().transaction(tx -> {
+            for (int id = 0; id < 20; id++) {
+                arguments.put("id", id);
+                var unused = tx.execute(statement, arguments);
+            }
+            return CompletableFuture.completedFuture(DittoTransaction.Result.commit("done"));
+        }));
+        for (int id = 20; id < 40; id++) {
+            arguments.put("id", id);
+            var unused = ditto.getStore().execute(statement, arguments);
+        }
+        assertThat(Peers.await(ditto.getStore().executeRaw("SELECT * FROM orders"))
+                        .getItems())
+                .hasSize(40);
     }
 
     @Test

@@ -27,7 +27,8 @@ class DittoStore internal constructor(private val bridge: Bridge) : DittoQueryEx
 
     /**
      * Runs statements atomically, and returns the block's decision once it is durable. An exception or a cancellation in the block rolls
-     * the transaction back. The block runs on a thread of the SDK, so a busy caller's thread never keeps the write lock taken.
+     * the transaction back. A caller that is cancelled during the commit gets the decision, and no `CancellationException`.
+     * The block runs on a thread of the SDK, so a busy caller's thread never keeps the write lock taken.
      * In a block that may write, a write through the store fails, because it would wait for the transaction.
      *
      * @param hint the transaction's name in the log

@@ -1,14 +1,18 @@
 package io.ibid.kotlin
 
 import java.util.concurrent.CompletableFuture
+import java.util.concurrent.CompletionStage
+import kotlinx.coroutines.CancellationException
 import kotlinx.coroutines.CompletableDeferred
 import kotlinx.coroutines.Job
+import kotlinx.coroutines.NonCancellable
 import kotlinx.coroutines.async
 import kotlinx.coroutines.coroutineScope
 import kotlinx.coroutines.currentCoroutineContext
 import kotlinx.coroutines.ensureActive
 import kotlinx.coroutines.future.await
 import kotlinx.coroutines.job
+import kotlinx.coroutines.withContext
 
 /** Runs the statements of one [DittoStore.transaction]. They see each other's writes. A failed statement does not end the transaction. */
 class DittoTransaction internal constructor(private val delegate: io.ibid.DittoTransaction, private val block: Job) :
@@ -17,7 +21,9 @@ class DittoTransaction internal constructor(private val delegate: io.ibid.DittoT
 
     override suspend fun submit(query: String, arguments: Map<String, Any?>?): io.ibid.DittoQueryResult {
         currentCoroutineContext().ensureActive()
-        check(!block.isCompleted) { "The transaction ${info.hintOrNull ?: info.id} has ended; use it only inside its block" }
+        if (block.isCompleted) {
+            throw exceptionOf("query/execution", "The transaction has ended. Use ${info.hintOrNull ?: info.id} only inside its block")
+        }
         return translating { delegate.executeRaw(query, arguments).await() }
     }
 
@@ -48,19 +54,28 @@ internal suspend fun <T> runTransaction(
     hint: String?,
     isReadOnly: Boolean,
     block: suspend (DittoTransaction) -> DittoTransaction.Result<T>,
-): DittoTransaction.Result<T> = coroutineScope {
+): DittoTransaction.Result<T> {
+    // The first of the block's end and the caller's cancellation completes this.
     val outcome = CompletableDeferred<Result<DittoTransaction.Result<T>>>()
-    // The block is a child of this scope, so it is cancelled with the caller, and when the Java SDK aborts the transaction.
-    val function = io.ibid.DittoTransactionFunction { delegate ->
-        val result = bridge.hostTransaction(isReadOnly) { context ->
-            async(context) { runCatching { block(DittoTransaction(delegate, coroutineContext.job)) } }.await()
+    val submitted = CompletableDeferred<CompletionStage<*>>()
+    try {
+        coroutineScope {
+            // The block is a child of this scope, so it is cancelled with the caller, and when the Java SDK aborts the transaction.
+            val function = io.ibid.DittoTransactionFunction { delegate ->
+                val result = bridge.hostTransaction(isReadOnly) { context ->
+                    async(context) { runCatching { block(DittoTransaction(delegate, coroutineContext.job)) } }.await()
+                }
+                val isCommit = outcome.complete(result) && result.getOrNull() is DittoTransaction.Result.Commit
+                CompletableFuture.completedFuture(
+                    if (isCommit) io.ibid.DittoTransaction.Result.commit(Unit) else io.ibid.DittoTransaction.Result.rollback(),
+                )
+            }
+            bridge.await { bridge.ditto.getStore().transaction(hint, isReadOnly, function).also { submitted.complete(it) } }
         }
-        outcome.complete(result)
-        val isCommit = result.getOrNull() is DittoTransaction.Result.Commit
-        CompletableFuture.completedFuture(
-            if (isCommit) io.ibid.DittoTransaction.Result.commit(Unit) else io.ibid.DittoTransaction.Result.rollback(),
-        )
+    } catch (cancellation: CancellationException) {
+        if (outcome.complete(Result.failure(cancellation))) throw cancellation
+        // The commit may have begun, so even a cancelled caller learns how it ended.
+        withContext(NonCancellable) { translating { submitted.await().await() } }
     }
-    bridge.await { bridge.ditto.getStore().transaction(hint, isReadOnly, function) }
-    outcome.await()
-}.getOrThrow()
+    return outcome.await().getOrThrow()
+}

@@ -4,15 +4,24 @@ import io.ibid.kotlin.serialization.DittoCborSerializable
 import io.ibid.kotlin.transports.DittoTransportConfig
 import java.io.File
 import java.io.PrintStream
+import java.lang.ref.WeakReference
 import java.util.HexFormat
 import java.util.concurrent.ConcurrentHashMap
+import java.util.concurrent.Executors
 import java.util.concurrent.atomic.AtomicInteger
+import kotlinx.coroutines.CancellationException
 import kotlinx.coroutines.CoroutineScope
 import kotlinx.coroutines.Dispatchers
 import kotlinx.coroutines.Job
 import kotlinx.coroutines.SupervisorJob
+import kotlinx.coroutines.asCoroutineDispatcher
+import kotlinx.coroutines.currentCoroutineContext
+import kotlinx.coroutines.flow.Flow
 import kotlinx.coroutines.flow.first
+import kotlinx.coroutines.job
 import kotlinx.coroutines.launch
+import kotlinx.coroutines.runBlocking
+import kotlinx.coroutines.withContext
 import kotlinx.serialization.json.Json
 import kotlinx.serialization.json.JsonArray
 import kotlinx.serialization.json.JsonElement
@@ -40,7 +49,7 @@ private class Request(val fields: JsonObject, val transaction: DittoTransaction?
 
     fun number(name: String) = text(name).toLong()
 
-    fun flag(name: String) = fields.getValue(name).jsonPrimitive.boolean
+    fun flag(name: String) = fields[name]?.jsonPrimitive?.boolean == true
 
     fun texts(name: String) = fields.getValue(name).jsonArray.map { it.jsonPrimitive.content }
 
@@ -50,11 +59,18 @@ private class Request(val fields: JsonObject, val transaction: DittoTransaction?
 /** The error with which the block of a transaction fails. */
 private class AppFailure : RuntimeException()
 
+/** What an app has left of a database. The weak reference serves only to close it. */
+private class OnlyStore(val store: DittoStore, private val owner: WeakReference<Ditto>) : AutoCloseable {
+    override fun close() = checkNotNull(owner.get()) { "An open database has lost its Ditto" }.close()
+}
+
 private class Driver : AutoCloseable {
     private val out = PrintStream(System.out, true, Charsets.UTF_8)
     private val scope = CoroutineScope(SupervisorJob() + Dispatchers.IO)
     private val objects = ConcurrentHashMap<Long, AutoCloseable>()
     private val signals = ConcurrentHashMap<Long, () -> Unit>()
+    private val transactions = ConcurrentHashMap<Long, DittoTransaction>()
+    private val streams = ConcurrentHashMap<Long, Flow<DittoQueryResult>>()
 
     fun start(request: Request) {
         scope.launch { answer(request) }
@@ -78,7 +94,16 @@ private class Driver : AutoCloseable {
         "signal" -> signals.getValue(request.number("target"))()
         "cancel" -> objects.getValue(request.number("target")).close()
         "repeat" -> repeat(request.number("times").toInt()) { run(Request(request.fields.getValue("command").jsonObject)) }
-        else -> run(request, objects.getValue(request.number("db")) as Ditto)
+        "executeLate" -> describe(transactions.getValue(request.number("target")).execute(request.query))
+        "listen" -> launch(request) { streams.getValue(request.number("target")).collect { pause(request, mapOf("rows" to rows(it))) } }
+        "keepOnlyStore" -> {
+            objects.compute(request.number("db")) { _, ditto -> OnlyStore((ditto as Ditto).store, WeakReference(ditto)) }
+            System.gc()
+        }
+        else -> when (val database = objects.getValue(request.number("db"))) {
+            is OnlyStore -> if (request.text("op") == "close") database.close() else describe(database.store.execute(request.query))
+            else -> run(request, database as Ditto)
+        }
     }
 
     private suspend fun run(request: Request, ditto: Ditto): Any = when (val op = request.text("op")) {
@@ -88,7 +113,8 @@ private class Driver : AutoCloseable {
             describe(target.execute(request.query, arguments(request)))
         }
         "resave" -> describe(ditto.store.execute(request.text("statement"), mapOf("doc" to firstValue(request, ditto))))
-        "transaction" -> transaction(request, ditto)
+        "transaction" -> if (request.flag("blocksUi")) blockUi { transaction(request, ditto) } else transaction(request, ditto)
+        "stream" -> streams.set(request.id, ditto.store.observe(request.query))
         "observe" -> keep(request, observe(request, ditto))
         "observeOnce" -> mapOf("rows" to rows(ditto.store.observe(request.query, arguments(request)).first()))
         "subscribe" -> keep(request, subscribe(request, ditto.sync))
@@ -153,8 +179,15 @@ private class Driver : AutoCloseable {
         return DittoFactory.open(config).apply { transportConfig = DittoTransportConfig() }
     }
 
+    private suspend fun blockUi(work: suspend () -> Unit) =
+        Executors.newSingleThreadExecutor().asCoroutineDispatcher().use { ui -> withContext(ui) { runBlocking { work() } } }
+
     private suspend fun transaction(request: Request, ditto: Ditto) {
+        val job = currentCoroutineContext().job
+        keep(request) { job.cancel() }
+        if (request.flag("cancellable") || request.flag("blocksUi")) write(request, "event", null)
         ditto.store.transaction(isReadOnly = request.flag("readOnly")) { transaction ->
+            transactions[request.id] = transaction
             request.fields.getValue("steps").jsonArray.forEach { answer(Request(it.jsonObject, transaction)) }
             when (request.text("end")) {
                 "commit" -> DittoTransaction.Result.Commit()
@@ -164,13 +197,13 @@ private class Driver : AutoCloseable {
         }
     }
 
-    /** In this SDK a handler that suspends holds back the next result. */
     private fun subscribe(request: Request, sync: DittoSync): DittoSyncSubscription {
         val priority = request.textOrNull("priority") ?: return sync.registerSubscription(request.query, arguments(request))
         val options = DittoSyncSubscriptionOptions(DittoSyncSubscriptionPriority.valueOf(priority))
         return sync.registerSubscription(request.query, arguments(request), options)
     }
 
+    /** In this SDK a handler that suspends holds back the next result. */
     private fun observe(request: Request, ditto: Ditto) = ditto.store.registerObserver(request.query, arguments(request)) { result ->
         val event = mapOf("rows" to rows(result))
         if (request.flag("manual")) pause(request, event) else write(request, "event", event)
@@ -224,6 +257,7 @@ private val HEX = HexFormat.of()
 private fun codeOf(thrown: Throwable) = when (thrown) {
     is DittoException -> thrown.code
     is AppFailure -> "app"
+    is CancellationException -> "cancelled"
     else -> "driver"
 }
 

@@ -7,6 +7,7 @@ import io.ibid.kotlin.DittoTransaction.Result.Rollback
 import io.ibid.kotlin.serialization.toDittoCbor
 import io.ibid.testkit.Wait
 import java.io.InputStream
+import java.util.concurrent.locks.LockSupport
 import kotlinx.coroutines.CoroutineStart
 import kotlinx.coroutines.Dispatchers
 import kotlinx.coroutines.Job
@@ -119,8 +120,25 @@ class StoreTest : Databases() {
             assertThat(transaction.ids()).containsExactly("kept")
             Commit(transaction)
         }
-        assertThat(assertThrows<IllegalStateException> { (committed as Commit).value.ids() }).hasMessageContaining("sale")
+        assertThat(assertThrows<StoreException> { (committed as Commit).value.ids() }).hasMessageContaining("sale")
         assertThat(store.ids()).containsExactly("kept")
+    }
+
+    @Test
+    fun a_transaction_that_is_cancelled_around_its_commit_reports_what_has_happened() = test {
+        val reported = mutableListOf<String>()
+        for (round in 100..160) {
+            val ending = Job()
+            val transaction = launch {
+                store.transaction { Commit(it.insert("$round")).also { ending.complete() } }
+                reported += "$round"
+            }
+            ending.join()
+            LockSupport.parkNanos((round - 100) * 20_000L)
+            transaction.cancelAndJoin()
+        }
+        store.insert("last")
+        assertThat(store.ids()).isEqualTo(reported + "last")
     }
 
     @Test

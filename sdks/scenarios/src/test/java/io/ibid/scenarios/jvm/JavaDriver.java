@@ -16,6 +16,7 @@ import io.ibid.DittoFactory;
 import io.ibid.DittoPeer;
 import io.ibid.DittoQueryResult;
 import io.ibid.DittoQueryResultItem;
+import io.ibid.DittoStore;
 import io.ibid.DittoStoreObserver;
 import io.ibid.DittoSyncSubscriptionOptions;
 import io.ibid.DittoSyncSubscriptionPriority;
@@ -26,6 +27,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
+import java.lang.ref.WeakReference;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.file.Path;
@@ -36,10 +38,12 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Flow;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** The driver of the Java SDK. The module's README has its protocol. */
@@ -47,6 +51,16 @@ final class JavaDriver {
     private final PrintStream out = new PrintStream(System.out, true, UTF_8);
     private final Map<Long, AutoCloseable> objects = new ConcurrentHashMap<>();
     private final Map<Long, Runnable> signals = new ConcurrentHashMap<>();
+    private final Map<Long, DittoTransaction> transactions = new ConcurrentHashMap<>();
+    private final Map<Long, Flow.Publisher<Object>> streams = new ConcurrentHashMap<>();
+
+    /** What an app has left of a database. The weak reference serves only to close it. */
+    private record OnlyStore(DittoStore store, WeakReference<Ditto> owner) implements AutoCloseable {
+        @Override
+        public void close() {
+            owner.get().close();
+        }
+    }
 
     /** The error with which the callback of a transaction fails. */
     private static final class AppFailure extends RuntimeException {}
@@ -62,7 +76,7 @@ final class JavaDriver {
         }
 
         boolean flag(String name) {
-            return (Boolean) fields.get(name);
+            return Boolean.TRUE.equals(fields.get(name));
         }
 
         List<String> texts(String name) {
@@ -104,6 +118,7 @@ final class JavaDriver {
             String code = switch (cause) {
                 case DittoException known -> known.getCode();
                 case AppFailure own -> "app";
+                case CancellationException cancelled -> "cancelled";
                 default -> "driver";
             };
             write(command, "error", Map.of("code", code, "message", cause.toString()));
@@ -115,9 +130,32 @@ final class JavaDriver {
     }
 
     private Object run(Command command) throws Exception {
-        Ditto ditto = command.fields.containsKey("db") ? (Ditto) objects.get(command.number("db")) : null;
+        return switch (command.text("op")) {
+            case "keepOnlyStore" -> {
+                objects.compute(
+                        command.number("db"),
+                        (id, ditto) -> new OnlyStore(((Ditto) ditto).getStore(), new WeakReference<>((Ditto) ditto)));
+                System.gc();
+                yield null;
+            }
+            case "close" -> {
+                objects.get(command.number("db")).close();
+                yield null;
+            }
+            default -> {
+                Object database = command.fields.containsKey("db") ? objects.get(command.number("db")) : null;
+                yield database instanceof OnlyStore kept
+                        ? describe(join(kept.store.executeRaw(command.text("query"))))
+                        : run((Ditto) database, command);
+            }
+        };
+    }
+
+    private Object run(Ditto ditto, Command command) throws Exception {
         String query = command.text("query");
         return switch (command.text("op")) {
+            case "executeLate" ->
+                describe(join(transactions.get(command.number("target")).executeRaw(query)));
             case "execute" ->
                 describe(join(
                         command.flag("inTransaction")
@@ -160,7 +198,6 @@ final class JavaDriver {
     private void perform(Ditto ditto, Command command) throws Exception {
         switch (command.text("op")) {
             case "open" -> keep(command, open(command));
-            case "close" -> ditto.close();
             case "transaction" -> transaction(ditto, command);
             case "wait" -> {
                 CompletableFuture<Void> signalled = new CompletableFuture<>();
@@ -169,6 +206,12 @@ final class JavaDriver {
                 signalled.join();
             }
             case "observe" -> keep(command, observe(ditto, command));
+            case "stream" ->
+                streams.put(
+                        command.number("id"),
+                        ditto.getStore()
+                                .<Object>observe(command.text("query"), result -> Map.of("rows", rows(result))));
+            case "listen" -> streams.get(command.number("target")).subscribe(new Listener(command));
             case "signal" -> signals.get(command.number("target")).run();
             case "cancel" -> objects.get(command.number("target")).close();
             case "subscribe" ->
@@ -246,8 +289,10 @@ final class JavaDriver {
         return config.build();
     }
 
+    /** The command's own thread starts the transaction and blocks on it, as {@code blocksUi} asks. */
     private void transaction(Ditto ditto, Command command) {
-        join(ditto.getStore().<Void>transaction(null, command.flag("readOnly"), transaction -> {
+        var stage = ditto.getStore().<Void>transaction(null, command.flag("readOnly"), transaction -> {
+            transactions.put(command.number("id"), transaction);
             for (Map<String, Object> step : Notation.objects(command.fields.get("steps"))) {
                 answer(new Command(step, transaction));
             }
@@ -256,7 +301,41 @@ final class JavaDriver {
                 case "rollback" -> completedFuture(DittoTransaction.Result.<Void>rollback());
                 default -> throw new AppFailure();
             };
-        }));
+        });
+        keep(command, () -> stage.toCompletableFuture().cancel(false));
+        if (command.flag("cancellable") || command.flag("blocksUi")) {
+            write(command, "event", null);
+        }
+        join(stage);
+    }
+
+    /** Asks for one result at first, and for one more at each signal. */
+    private final class Listener implements Flow.Subscriber<Object> {
+        private final Command command;
+
+        Listener(Command command) {
+            this.command = command;
+        }
+
+        @Override
+        public void onSubscribe(Flow.Subscription subscription) {
+            keep(command, subscription::cancel);
+            signals.put(command.number("id"), () -> subscription.request(1));
+            subscription.request(1);
+        }
+
+        @Override
+        public void onNext(Object event) {
+            write(command, "event", event);
+        }
+
+        @Override
+        public void onError(Throwable failure) {
+            write(command, "event", Map.of("failure", failure.toString()));
+        }
+
+        @Override
+        public void onComplete() {}
     }
 
     private DittoStoreObserver observe(Ditto ditto, Command command) {
