@@ -2,6 +2,7 @@ import { check, isObject } from './checks.ts';
 import type { Connection, Watch } from './connection.ts';
 import { DittoError, messageOf } from './errors.ts';
 import { logFailure } from './logger.ts';
+import { wholeJsonOf } from './values.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: apps read metadata without a cast, as in Ditto's API
 export type Metadata = Record<string, any>;
@@ -86,7 +87,7 @@ export function metadataError(error: DittoError): DittoError {
 export function metadataToJSON(name: string, metadata: Metadata): string {
   check(isObject(metadata), `The ${name}`, metadata, 'an object', 'validation/not-an-object');
   try {
-    return JSON.stringify(metadata) ?? 'null';
+    return wholeJsonOf(metadata) ?? 'null';
   } catch (cause) {
     throw new DittoError('validation/not-json-compatible', `The ${name} cannot be JSON: ${messageOf(cause)}`, {
       cause,

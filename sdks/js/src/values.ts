@@ -1,6 +1,7 @@
 import { decode } from './cbor.ts';
 import { CborWriter } from './cbor-writer.ts';
-import { DittoError } from './errors.ts';
+import { kindOf } from './checks.ts';
+import { DittoError, messageOf } from './errors.ts';
 import { Logger } from './logger.ts';
 
 /** A value whose shape only the app knows. */
@@ -9,7 +10,7 @@ export type Untyped = any;
 
 /**
  * What JSON can hold, a bigint of 64 bits, or bytes (`Uint8Array`, `ArrayBuffer`). As in JSON, an `undefined` property is left out, and
- * `toJSON` is called, so that a `Date` becomes a string. A `Map` with string keys becomes an object.
+ * `toJSON` is called, so that a `Date` becomes a string. A `Map` with strings or numbers as keys becomes an object.
  */
 export type DQLQueryArgumentValue = Untyped;
 
@@ -20,6 +21,8 @@ export type DQLQueryArguments = { [name: string]: DQLQueryArgumentValue };
 const MAX_DEPTH = 255;
 const MAX_STEPS_SHOWN = 12;
 const BYTE_KINDS = ['Uint8Array', 'Uint8ClampedArray', 'ArrayBuffer'];
+const BOXED_KINDS = ['Number', 'String', 'Boolean', 'BigInt'];
+const KEY_TYPES = ['string', 'number', 'bigint'];
 /** Bounds `warnedFields`, which starts anew when it is full. */
 const MAX_WARNED_FIELDS = 256;
 
@@ -47,19 +50,63 @@ export function checkQuery(query: unknown): void {
   }
 }
 
-/** Unlike `instanceof`, this recognizes the objects of another frame. */
-function kindOf(value: unknown): string {
-  return Object.prototype.toString.call(value).slice('[object '.length, -1);
+/** Returns whether `toJSON` is not called: a `Buffer` stays bytes, and an invalid `Date` is kept for its error. */
+function ignoresToJson(given: Untyped): boolean {
+  const kind = kindOf(given);
+  return kind === 'Date' ? Number.isNaN(given.getTime()) : kind === 'Uint8Array' && given.constructor.isBuffer?.(given);
 }
 
-/** The value as JSON would see it. Bytes and maps keep their type, and an invalid `Date` is kept for its error. */
-function afterToJson(given: Untyped): Untyped {
-  if (typeof given !== 'object' || typeof given?.toJSON !== 'function' || Array.isArray(given)) {
-    return given;
+/** Returns whether an object inherits getters, methods or fields. Without enumerable properties, it is then still more than `{}`. */
+function inheritsMembers(given: object): boolean {
+  // The last prototype is `Object.prototype`, perhaps that of another frame.
+  for (
+    let type = Object.getPrototypeOf(given);
+    type && Object.getPrototypeOf(type);
+    type = Object.getPrototypeOf(type)
+  ) {
+    if (Reflect.ownKeys(type).some((name) => name !== 'constructor')) {
+      return true;
+    }
   }
-  const kind = kindOf(given);
-  const isKept = BYTE_KINDS.includes(kind) || kind === 'Map' || (kind === 'Date' && Number.isNaN(given.getTime()));
-  return isKept ? given : given.toJSON();
+  return false;
+}
+
+/** Returns the text of a result of `JSON.rawJSON`, or of a number of the package lossless-json. */
+function rawJsonOf(given: Untyped): string | undefined {
+  if ((JSON as Untyped).isRawJSON?.(given)) {
+    return given.rawJSON;
+  }
+  return given.isLosslessNumber === true && inheritsMembers(given) ? String(given) : undefined;
+}
+
+function significantDigits(number: string): string {
+  return number.replace(/e.*|[-.]/gi, '').replace(/^0+|0+$/g, '');
+}
+
+/** Returns the text of `JSON.stringify`, with each `Map` as an object. Throws a `TypeError` for a value whose content that would drop. */
+export function wholeJsonOf(root: unknown): string | undefined {
+  const paths = new Map<unknown, string>();
+  return JSON.stringify(root, function (this: unknown, name: string, given: Untyped) {
+    const kind = kindOf(given);
+    if (typeof given !== 'object' || given === null || BOXED_KINDS.includes(kind)) {
+      return given;
+    }
+    const raw = rawJsonOf(given);
+    if (raw !== undefined) {
+      return (JSON as Untyped).rawJSON(raw);
+    }
+    const path = paths.get(this) ? `${paths.get(this)}.${name}` : name;
+    const isKept =
+      kind === 'Array' ||
+      (kind === 'Map' && [...given.keys()].every((key) => KEY_TYPES.includes(typeof key))) ||
+      (kind === 'Object' && (Object.keys(given).length > 0 || !inheritsMembers(given)));
+    if (!isKept) {
+      throw new TypeError(`"${path}" would lose the content of its ${given.constructor?.name ?? kind}`);
+    }
+    const value = kind === 'Map' ? Object.fromEntries(given) : given;
+    paths.set(value, path);
+    return value;
+  });
 }
 
 class ArgumentEncoder {
@@ -68,8 +115,31 @@ class ArgumentEncoder {
   readonly #parents: object[] = [];
 
   encode(args: object): Uint8Array {
-    this.#value(afterToJson(args));
+    try {
+      this.#value(this.#afterToJson(args, undefined));
+    } catch (cause) {
+      // A getter, a proxy or a `toJSON` of the app has thrown, and the path still leads to it.
+      throw cause instanceof DittoError
+        ? cause
+        : new DittoError('query/arguments-invalid', `${this.#subject()} cannot be read: ${messageOf(cause)}`, {
+            cause,
+          });
+    }
     return this.#out.toBytes();
+  }
+
+  /** The value as JSON would see it, at this step from the present path. */
+  #afterToJson(given: Untyped, step: string | number | undefined): Untyped {
+    if ((typeof given !== 'object' && typeof given !== 'function') || typeof given?.toJSON !== 'function') {
+      return given;
+    }
+    const depth = this.#path.length;
+    if (step !== undefined) {
+      this.#path.push(step);
+    }
+    const value = ignoresToJson(given) ? given : given.toJSON(String(step ?? ''));
+    this.#path.length = depth;
+    return value;
   }
 
   #value(given: Untyped): void {
@@ -119,22 +189,31 @@ class ArgumentEncoder {
     const { length } = given;
     this.#out.startArray(length);
     for (let index = 0; index < length; index++) {
-      this.#child(index, afterToJson(given[index]));
+      this.#child(index, this.#afterToJson(given[index], index));
     }
   }
 
   #object(given: Untyped): void {
-    const kind = Object.getPrototypeOf(given) === Object.prototype ? 'Object' : kindOf(given);
-    if (kind === 'Object') {
+    const isPlain = Object.getPrototypeOf(given) === Object.prototype;
+    const kind = isPlain ? 'Object' : kindOf(given);
+    const raw = isPlain ? undefined : rawJsonOf(given);
+    if (raw !== undefined) {
+      this.#rawJson(raw);
+    } else if (kind === 'Object') {
       const names = Object.keys(given);
+      if (names.length === 0 && this.#path.length > 0 && inheritsMembers(given)) {
+        this.#reject('has no enumerable properties, so its content would be lost. Give its class a toJSON');
+      }
       this.#fields(
         names,
-        names.map((name) => afterToJson(given[name])),
+        names.map((name) => this.#afterToJson(given[name], name)),
       );
     } else if (kind === 'Map') {
-      this.#fields([...given.keys()], [...given.values()].map(afterToJson));
+      this.#map(given);
     } else if (BYTE_KINDS.includes(kind)) {
       this.#out.bytes(new Uint8Array(given));
+    } else if (BOXED_KINDS.includes(kind)) {
+      this.#value(given.valueOf());
     } else if (kind === 'Date' && Number.isNaN(given.getTime())) {
       this.#reject('is an invalid Date');
     } else if (typeof given.toJSON === 'function') {
@@ -145,12 +224,33 @@ class ArgumentEncoder {
     }
   }
 
-  #fields(names: unknown[], values: unknown[]): void {
+  #rawJson(text: string): void {
+    const value = /^-?\d+$/.test(text) ? BigInt(text) : JSON.parse(text);
+    if (typeof value === 'number' && significantDigits(text) !== significantDigits(String(value))) {
+      this.#warnOnce('has more digits than a float holds, and is stored as the nearest one');
+    }
+    this.#value(value);
+  }
+
+  #map(given: Map<unknown, unknown>): void {
+    const names = Array.from(given.keys(), (key) =>
+      KEY_TYPES.includes(typeof key) ? String(key) : this.#reject('has a key that is neither a string nor a number'),
+    );
+    if (new Set(names).size < names.length) {
+      this.#reject('has two keys with the same text');
+    }
+    this.#fields(
+      names,
+      Array.from(given.values(), (value, index) => this.#afterToJson(value, names[index])),
+    );
+  }
+
+  #fields(names: string[], values: unknown[]): void {
     this.#out.startMap(values.reduce((size: number, value) => (value === undefined ? size : size + 1), 0));
     for (let index = 0; index < names.length; index++) {
-      const name = names[index];
+      const name = names[index] as string;
       if (values[index] !== undefined) {
-        if (typeof name !== 'string' || !this.#out.tryString(name)) {
+        if (!this.#out.tryString(name)) {
           this.#reject('has a key that is not a well-formed string');
         }
         this.#child(name, values[index]);

@@ -77,7 +77,7 @@ test('an invalid argument is named', async () => {
   cycle.push(cycle);
   const deep = JSON.parse('['.repeat(5000) + ']'.repeat(5000));
   const exotic = [() => {}, Symbol(), new Set(), Promise.resolve(), new Float32Array(1), new Date(Number.NaN)];
-  for (const bad of [cycle, deep, '\ud800', { '\udc00': 1 }, 2n ** 63n, new Map([[1, 1]]), ...exotic]) {
+  for (const bad of [cycle, deep, '\ud800', { '\udc00': 1 }, 2n ** 63n, new Map([[{}, 1]]), ...exotic]) {
     await assert.rejects(insert('things', { list: [1, bad] }), {
       code: 'query/arguments-invalid',
       message: /:doc\.list\[1]/,
