@@ -35,7 +35,7 @@ public sealed class DittoSmallPeerInfo
     public Fields Metadata
     {
         get => client.Call("smallPeerInfo.get").Get<Fields>("metadata");
-        set => client.Call("smallPeerInfo.set", ("metadata", value ?? throw new ArgumentNullException(nameof(value))));
+        set => client.Call("smallPeerInfo.set", ("metadata", new AppValue(value ?? throw new ArgumentNullException(nameof(value)))));
     }
 
     /// <summary>The same metadata as JSON.</summary>

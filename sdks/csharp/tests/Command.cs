@@ -13,11 +13,14 @@ internal sealed class Command(JsonElement fields)
 {
     private static readonly ConcurrentDictionary<long, object> Created = [];
     private static readonly ConcurrentDictionary<long, Action> Signals = [];
+    private static readonly ConcurrentDictionary<long, DittoTransaction> Transactions = [];
     private static readonly StreamWriter Output = new(Console.OpenStandardOutput());
 
     private long Id => Number("id");
 
     private Ditto Database => (Ditto)Created[Number("db")];
+
+    private DittoStore Store => Created[Number("db")] as DittoStore ?? Database.Store;
 
     private Document Arguments => (Document)FromNotation(fields.GetProperty("args"))!;
 
@@ -92,6 +95,7 @@ internal sealed class Command(JsonElement fields)
     {
         DittoException known => known.Code,
         AppException => "app",
+        OperationCanceledException => "cancelled",
         _ => "driver",
     };
 
@@ -104,7 +108,7 @@ internal sealed class Command(JsonElement fields)
 
     private long Number(string name) => fields.GetProperty(name).GetInt64();
 
-    private bool Flag(string name) => fields.GetProperty(name).GetBoolean();
+    private bool Flag(string name) => fields.TryGetProperty(name, out var flag) && flag.GetBoolean();
 
     private List<string> Texts(string name) => [.. fields.GetProperty(name).EnumerateArray().Select(text => text.GetString()!)];
 
@@ -138,12 +142,32 @@ internal sealed class Command(JsonElement fields)
         switch (this["op"])
         {
             case "open": Created[Id] = await OpenAsync(); break;
+            // An app closes such a database by dropping its store too, but only a collection tells when.
+            case "close" when Created[Number("db")] is DittoStore kept: kept.Client.Dispose(); break;
             case "close": await Database.DisposeAsync(); break;
             case "execute":
-                IDittoQueryExecuting target = Flag("inTransaction") ? transaction! : Database.Store;
+                IDittoQueryExecuting target = Flag("inTransaction") ? transaction! : Store;
                 return Describe(await target.ExecuteAsync(this["query"], Arguments));
             case "resave": return Describe(await Database.Store.ExecuteAsync(this["statement"], new() { ["doc"] = await FirstRowAsync() }));
-            case "transaction": await Database.Store.TransactionAsync(RunStepsAsync, isReadOnly: Flag("readOnly")); break;
+            case "transaction" when Flag("blocksUi"):
+                using (var ui = new UiThread())
+                {
+                    await ui.Run(() => TransactAsync().GetAwaiter().GetResult());
+                }
+                break;
+            case "transaction": await TransactAsync(); break;
+            case "executeLate": return Describe(await Transactions[Number("target")].ExecuteAsync(this["query"]));
+            case "keepOnlyStore":
+                Created[Number("db")] = Store;
+                GC.Collect();
+                GC.WaitForPendingFinalizers();
+                break;
+            case "stream": Created[Id] = Store.ObserveAsync(this["query"]); break;
+            case "listen":
+                var stop = new CancellationTokenSource();
+                Created[Id] = stop;
+                _ = ListenAsync((IAsyncEnumerable<DittoQueryResult>)Created[Number("target")], stop.Token);
+                break;
             case "wait":
                 var signalled = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
                 Signals[Id] = () => signalled.TrySetResult();
@@ -153,6 +177,7 @@ internal sealed class Command(JsonElement fields)
             case "observe": Created[Id] = Observe(); break;
             case "observeOnce": return await ObserveOnceAsync();
             case "signal": Signals[Number("target")](); break;
+            case "cancel" when Created[Number("target")] is CancellationTokenSource source: source.Cancel(); break;
             case "cancel": ((DittoObserver)Created[Number("target")]).Cancel(); break;
             case "subscribe": Created[Id] = Database.Sync.RegisterSubscription(this["query"], Arguments, SubscriptionOptions()); break;
             case "transports": Database.UpdateTransportConfig(EditTransports); break;
@@ -203,8 +228,31 @@ internal sealed class Command(JsonElement fields)
 
     private async Task<Document> FirstRowAsync() => (await Database.Store.ExecuteAsync(this["query"])).Items[0].Value;
 
+    private async Task ListenAsync(IAsyncEnumerable<DittoQueryResult> results, CancellationToken cancellationToken)
+    {
+        var signals = new SemaphoreSlim(0);
+        Signals[Id] = () => signals.Release();
+        await foreach (var result in results.WithCancellation(cancellationToken))
+        {
+            Write("event", RowsOf(result));
+            await signals.WaitAsync(cancellationToken);
+        }
+    }
+
+    private Task<DittoTransactionCompletionAction> TransactAsync()
+    {
+        var cancellation = new CancellationTokenSource();
+        Created[Id] = cancellation;
+        if (Flag("cancellable") || Flag("blocksUi"))
+        {
+            Write("event", null);
+        }
+        return Store.TransactionAsync(RunStepsAsync, isReadOnly: Flag("readOnly"), cancellationToken: cancellation.Token);
+    }
+
     private async Task<DittoTransactionCompletionAction> RunStepsAsync(DittoTransaction transaction)
     {
+        Transactions[Id] = transaction;
         foreach (var step in fields.GetProperty("steps").EnumerateArray())
         {
             await new Command(step).AnswerAsync(transaction);

@@ -73,6 +73,11 @@ internal sealed class DeviceTests : Fixture
         Equal((till.Presence.Graph.LocalPeer.PeerKey, 4L), (first.PeerKey, (long)first.PeerMetadata["lane"]));
         await connections.Next(isConnected => isConnected);
         await Until(() => Database.Presence.Graph.GetAllConnectionsByID().Values.Any(link => link.ConnectionType == DittoConnectionType.AccessPoint));
+        var local = till.Presence.Graph.LocalPeer;
+        var connection = Database.Presence.Graph.LocalPeer.Connections[0];
+        Equal((local.PeerKey, local.PeerKey, local.DittoSdkVersion), (first.PeerKeyString, local.PeerKeyString, local.DittoSDKVersion));
+        Equal((connection.PeerKey1, connection.PeerKey2), (connection.PeerKeyString1, connection.PeerKeyString2));
+        Check(connection.ApproximateDistanceInMeters is null);
         till.Sync.Reconnect();
     }
 

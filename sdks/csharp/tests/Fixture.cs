@@ -22,6 +22,7 @@ internal abstract class Fixture : IDisposable
 
     public void Dispose()
     {
+        DittoJson.Options = new();
         opened.ForEach(database => database.Dispose());
         Directory.Delete(Folder, recursive: true);
     }

@@ -1,3 +1,5 @@
+using IbidSDK.Internal;
+
 namespace IbidSDK.Tests;
 
 internal sealed class TransactionTests : Fixture
@@ -33,6 +35,78 @@ internal sealed class TransactionTests : Fixture
         release.SetResult();
         await Throws<OperationCanceledException>(() => running);
         Equal("3", await Ids());
+    }
+
+    public async Task A_cancellation_after_the_commit_is_not_reported()
+    {
+        using var cancellation = new CancellationTokenSource();
+        var ended = await Store.TransactionAsync(Task.FromResult, cancellationToken: cancellation.Token);
+        cancellation.Cancel();
+        Equal("query/execution", (await Throws<DittoQueryException>(() => Insert(new { _id = 1 }, ended), "has ended")).Code);
+    }
+
+    public async Task A_scope_runs_on_the_ui_thread_that_awaits_it()
+    {
+        var usual = CallerContext.Patience;
+        CallerContext.Patience = Limit;
+        try
+        {
+            using var ui = new UiThread();
+            Task? running = null;
+            await ui.Run(() => running = Store.TransactionAsync(async transaction =>
+            {
+                Check(ui.IsCurrent);
+                await Insert(new { _id = 1 }, transaction);
+                Check(ui.IsCurrent);
+            }));
+            await running!;
+            Equal("1", await Ids());
+        }
+        finally
+        {
+            CallerContext.Patience = usual;
+        }
+    }
+
+    public async Task A_ui_thread_can_block_on_any_call()
+    {
+        using var ui = new UiThread();
+        await ui.Run(() =>
+        {
+            var database = Ditto.OpenAsync(Config("main")).Result;
+            var store = database.Store;
+            store.TransactionAsync(async transaction => { await Insert(new { _id = 1 }, transaction); }).Wait();
+            store.TransactionAsync(async transaction => await transaction.ExecuteAsync("SELECT * FROM cars"), isReadOnly: true).Wait();
+            Insert(new { _id = 2 }, store).Wait();
+            Equal(2, store.ObserveAsync("SELECT * FROM cars").ToBlockingEnumerable().First().Items.Count);
+            Check(store.FetchAttachmentAsync(store.NewAttachmentAsync(new byte[] { 7 }).Result.Token).Result.DataAsync().Result is [7]);
+            database.DisposeAsync().AsTask().Wait();
+        });
+    }
+
+    public async Task A_transaction_that_is_cancelled_before_its_ui_thread_is_free_runs_no_scope()
+    {
+        var usual = CallerContext.Patience;
+        CallerContext.Patience = Limit;
+        try
+        {
+            using var ui = new UiThread();
+            using var cancellation = new CancellationTokenSource();
+            bool hasRun = false;
+            await Throws<OperationCanceledException>(() => ui.Run(() =>
+            {
+                var running = Store.TransactionAsync(_ => Task.FromResult(hasRun = true), cancellationToken: cancellation.Token);
+                Check(SpinWait.SpinUntil(() => ui.HasWork, Limit));
+                cancellation.Cancel();
+                running.GetAwaiter().GetResult();
+            }));
+            await ui.Run(() => Check(!hasRun));
+            await Insert(new { _id = 1 });
+        }
+        finally
+        {
+            CallerContext.Patience = usual;
+        }
     }
 
     public async Task A_cancelled_write_still_takes_effect_after_the_transaction_before_it()

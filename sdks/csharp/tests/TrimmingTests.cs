@@ -15,7 +15,7 @@ internal sealed class TrimmingTests : Fixture
     private static readonly string[] Annotations =
         ["RequiresUnreferencedCodeAttribute", "RequiresDynamicCodeAttribute", "RequiresAssemblyFilesAttribute", "DynamicallyAccessedMembersAttribute"];
 
-    public static void Only_the_branch_that_trimming_removes_uses_reflection()
+    public static void Only_calls_that_tolerate_trimming_use_reflection()
     {
         var calls =
             from type in typeof(Ditto).Assembly.GetTypes()
@@ -23,7 +23,15 @@ internal sealed class TrimmingTests : Fixture
             from callee in CalleesOf(caller)
             where NeedsReflection(callee)
             select $"{type.Name}.{caller.Name} calls {callee.DeclaringType!.Name}.{callee.Name}";
-        Equal("DittoJson.DefaultResolver calls DefaultJsonTypeInfoResolver..ctor", string.Join('\n', calls));
+        // Each of these callers has an UnconditionalSuppressMessage with the reason.
+        string[] expected =
+        [
+            "JsonMapping.DefaultResolver calls DefaultJsonTypeInfoResolver..ctor",
+            "LostContent.FieldsOf calls Type.GetFields",
+            "NewtonsoftTokens.Get calls Type.GetProperty",
+            "NewtonsoftTokens.Parse calls Type.GetMethod",
+        ];
+        Equal(string.Join('\n', expected), string.Join('\n', calls.Order(StringComparer.Ordinal)));
     }
 
     private static bool NeedsReflection(MethodBase method)

@@ -100,7 +100,7 @@ internal sealed class ValueTests : Fixture
         await Throws<DittoQueryArgumentsInvalidException>(() => Insert(new Document { ["n"] = (ulong)long.MaxValue + 1 }), "9223372036854775808");
         await Throws<DittoQueryArgumentsInvalidException>(() => Insert(new { n = ulong.MaxValue }), "64 signed bits");
         await Throws<DittoQueryArgumentsInvalidException>(() => Insert(new Document { ["text"] = "\ud800" }), "D800");
-        await Throws<DittoQueryArgumentsInvalidException>(() => Insert(new Dictionary<int, int> { [1] = 2 }), "key 1");
+        await Throws<DittoQueryArgumentsInvalidException>(() => Insert(new Dictionary<int[], int> { [[1]] = 2 }), "key");
         await Insert(new Document { ["_id"] = (ulong)long.MaxValue });
         Equal($"{long.MaxValue}", await Ids());
     }

@@ -12,8 +12,23 @@ internal static class Callbacks
     private static readonly TimeSpan IdleLifetime = TimeSpan.FromSeconds(10);
     private static readonly Queue<Action> Jobs = [];
 
-    /// <summary>The threads that are waiting or starting. There is at least one whenever a job is queued.</summary>
+    /// <summary>The threads that are waiting or starting. There is at least one whenever a job is queued, unless the process lacks threads.</summary>
     private static int idleThreads;
+
+    private static bool hasLastingThread;
+
+    /// <summary>Starts the one thread that never ends, so that jobs also run while the process cannot start another.</summary>
+    public static void Prepare()
+    {
+        lock (Jobs)
+        {
+            if (!hasLastingThread)
+            {
+                StartThread(Timeout.InfiniteTimeSpan);
+                hasLastingThread = true;
+            }
+        }
+    }
 
     public static void Run(Action job)
     {
@@ -64,29 +79,41 @@ internal static class Callbacks
 
     private static void WakeThread()
     {
-        if (idleThreads == 0)
+        try
         {
-            new Thread(Work) { Name = "Ibid callbacks", IsBackground = true }.UnsafeStart();
-            idleThreads++;
+            if (idleThreads == 0)
+            {
+                StartThread(IdleLifetime);
+            }
+        }
+        catch (Exception lack) when (lack is OutOfMemoryException or ThreadStartException)
+        {
+            // The job stays queued until a busy thread is done, or until the next job starts a thread.
         }
         Monitor.Pulse(Jobs);
     }
 
-    private static void Work()
+    private static void StartThread(TimeSpan idleLifetime)
     {
-        while (RunNext())
+        new Thread(() => Work(idleLifetime)) { Name = "Ibid callbacks", IsBackground = true }.UnsafeStart();
+        idleThreads++;
+    }
+
+    private static void Work(TimeSpan idleLifetime)
+    {
+        while (RunNext(idleLifetime))
         {
         }
     }
 
     // A frame of its own ensures that a waiting thread does not keep its last job alive.
     [MethodImpl(MethodImplOptions.NoInlining)]
-    private static bool RunNext()
+    private static bool RunNext(TimeSpan idleLifetime)
     {
         Action? job;
         lock (Jobs)
         {
-            while (Jobs.Count == 0 && Monitor.Wait(Jobs, IdleLifetime))
+            while (Jobs.Count == 0 && Monitor.Wait(Jobs, idleLifetime))
             {
             }
             idleThreads--;

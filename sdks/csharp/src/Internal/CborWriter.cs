@@ -14,15 +14,23 @@ namespace IbidSDK.Internal;
 /// <summary>The arguments of a statement. They travel as a byte string, so that the request adds no level of nesting.</summary>
 internal sealed record EncodedArguments(ReadOnlyMemory<byte> Cbor, IReadOnlyList<AttachmentHandle> Attachments);
 
-/// <summary>Encodes requests, and the app's values in them.</summary>
+/// <summary>An argument of a call to which <see cref="DittoJson.Options"/> applies, such as metadata.</summary>
+internal sealed record AppValue(object Value)
+{
+    public static AppValue? Of(object? value) => value is null ? null : new(value);
+}
+
+/// <summary>Encodes requests, and the app's values in them. It writes the common types itself, as the serializer would, unless the app converts them.</summary>
 internal sealed class CborWriter
 {
     /// <summary>Stops a cycle. The library checks its own, lower limit.</summary>
     public const int DepthMax = 512;
 
+    private const int PathLengthMax = 200;
     private const byte Break = 0xff;
     private static readonly UTF8Encoding StrictUtf8 = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
 
+    private readonly JsonMapping mapping = DittoJson.Mapping;
     private byte[] buffer = new byte[128];
     private int length;
     private ImmutableList<AttachmentHandle> attachments = [];
@@ -30,20 +38,30 @@ internal sealed class CborWriter
     /// <summary>The name of the innermost field that is being written.</summary>
     private string? fieldName;
 
-    /// <summary>The values that a JSON string stands for, by <see cref="DittoJson.Serialize"/>.</summary>
-    private Fields? placeholders;
+    /// <summary>Whether the value that is being written is the SDK's own or comes from the database, so that the app's options do not apply.</summary>
+    private bool isLiteral;
+
+    /// <summary>The path of a value that has failed, such as ".car.doors[2]". It grows as the exception leaves each level.</summary>
+    private string failedPath = "";
 
     /// <summary>Returns the map of a call's arguments, without those that are null.</summary>
     public static ReadOnlySpan<byte> EncodeRequest(string method, scoped ReadOnlySpan<(string Name, object? Value)> arguments)
     {
-        var writer = new CborWriter();
+        var writer = new CborWriter { isLiteral = true };
         writer.WriteByte(0xbf);
         foreach (var (name, value) in arguments)
         {
             if (value is not null)
             {
                 writer.WriteText(name);
-                writer.WriteOrThrow(value, "validation/invalid", name, method);
+                try
+                {
+                    writer.Write(value, 0);
+                }
+                catch (Exception cause) when (IsRejection(cause))
+                {
+                    throw writer.Failure("validation/invalid", $"the {name} of {method}", cause);
+                }
             }
         }
         writer.WriteByte(Break);
@@ -51,36 +69,68 @@ internal sealed class CborWriter
     }
 
     [return: NotNullIfNotNull(nameof(arguments))]
-    public static EncodedArguments? EncodeArguments(object? arguments)
+    public static EncodedArguments? EncodeArguments(Fields? arguments) =>
+        arguments is null ? null : Encode(arguments, static (writer, fields) => writer.WriteMap(fields, null, 1));
+
+    public static EncodedArguments EncodeLiteral(object? value) => Encode(value, static (writer, value) => writer.WriteAs(isLiteral: true, value, 0));
+
+    private static EncodedArguments Encode<T>(T value, Action<CborWriter, T> write)
     {
-        if (arguments is null)
-        {
-            return null;
-        }
         var writer = new CborWriter();
-        writer.WriteOrThrow(arguments, "query/arguments-invalid", "arguments", "a statement");
+        try
+        {
+            write(writer, value);
+        }
+        catch (Exception cause) when (IsRejection(cause))
+        {
+            throw writer.Failure("query/arguments-invalid", "the arguments of a statement", cause);
+        }
         return new(writer.buffer.AsMemory(0, writer.length), writer.attachments);
     }
 
-    private void WriteOrThrow(object value, string code, string name, string owner)
+    private static bool IsRejection(Exception cause) =>
+        cause is ArgumentException or NotSupportedException or JsonException or InvalidOperationException or FormatException or OverflowException;
+
+    private DittoException Failure(string code, string subject, Exception cause)
     {
-        try
-        {
-            Write(value, 0);
-        }
-        catch (Exception cause) when (cause is ArgumentException or NotSupportedException or JsonException or InvalidOperationException)
-        {
-            string place = fieldName is null ? "" : $" in the field {fieldName}";
-            throw Errors.Of(code, $"Encoding the {name} of {owner} failed{place}: {cause.Message}", cause);
-        }
+        string path = (failedPath + (cause as JsonException)?.Path?.TrimStart('$')).TrimStart('.');
+        string place = path.Length == 0 ? "" : $" in the field {(path.Length > PathLengthMax ? $"{path[..PathLengthMax]}..." : path)}";
+        return Errors.Of(code, $"Encoding {subject} failed{place}: {cause.Message}", cause);
+    }
+
+    /// <summary>Adds a step to the path of a failure. As a filter that catches nothing, it costs a value that succeeds no time.</summary>
+    private bool NoteFailure(string step)
+    {
+        failedPath = step + failedPath;
+        return false;
+    }
+
+    private void WriteAs(bool isLiteral, object? value, int depth)
+    {
+        (bool outer, this.isLiteral) = (this.isLiteral, isLiteral);
+        Write(value, depth);
+        this.isLiteral = outer;
     }
 
     private void Write(object? value, int depth)
+    {
+        if (!isLiteral && value is not null && mapping.Converts(value.GetType()))
+        {
+            WriteSerialized(value, depth + 1);
+        }
+        else
+        {
+            WriteUnconverted(value, depth);
+        }
+    }
+
+    private void WriteUnconverted(object? value, int depth)
     {
         if (++depth > DepthMax)
         {
             throw new ArgumentException("A value contains itself, or is nested too deeply");
         }
+        var keyPolicy = isLiteral ? null : mapping.KeyPolicy;
         switch (value)
         {
             case null: WriteByte(0xf6); break;
@@ -91,35 +141,74 @@ internal sealed class CborWriter
             case BigInteger number: WriteInteger(number.GetBitLength() < 64 ? (long)number : throw TooLarge(number)); break;
             case double number: WriteFloat(number); break;
             case float number: WriteFloat(number); break;
-            case Fields fields: WriteMap(fields, depth); break;
             case EncodedArguments arguments: WriteBytes(arguments.Cbor.Span); break;
-            case byte[] bytes: WriteBytes(bytes); break;
+            case Fields fields when fields.GetType() == typeof(Fields): WriteMap(fields, keyPolicy, depth); break;
+            case AppValue app: WriteAs(isLiteral: false, app.Value, depth); break;
+            // To the runtime, an array of sbyte or of a small enum is also one of byte.
+            case byte[] bytes when bytes.GetType() == typeof(byte[]): WriteBytes(bytes); break;
             case ReadOnlyMemory<byte> bytes: WriteBytes(bytes.Span); break;
             case Memory<byte> bytes: WriteBytes(bytes.Span); break;
             case ArraySegment<byte> bytes: WriteBytes(bytes); break;
             case DittoAttachment attachment: WriteAttachment(attachment, depth); break;
-            case DittoDocumentId id: Write(id.Value, depth); break;
-            case JsonElement element: WriteJson(element, depth); break;
-            case JsonDocument document: WriteJson(document.RootElement, depth); break;
-            case JsonObject node: WriteMap(node, depth); break;
-            case JsonValue node when node.GetValue<object>() is double or float or DateTime or DateTimeOffset: Write(node.GetValue<object>(), depth); break;
-            case JsonValue node: WriteJson(JsonElement.Parse(node.ToJsonString()), depth); break;
-            // These have the same form as in an object's property, and need no serializer context in a trimmed app.
-            case decimal number: Write(JsonValue.Create(number), depth); break;
-            case Guid guid: Write(JsonValue.Create(guid), depth); break;
-            case DateTime time: WriteText(TimeText.Of(time, fieldName)); break;
-            case DateTimeOffset time: WriteText(TimeText.Of(time.UtcDateTime, fieldName)); break;
-            case IEnumerable<KeyValuePair<string, object?>> entries: WriteMap(entries, depth); break;
-            case IDictionary dictionary: WriteMap(EntriesOf(dictionary), depth); break;
+            case DittoDocumentId id: WriteAs(isLiteral || id.IsStored, id.Value, depth); break;
+            case JsonElement element: WriteJson(element, null, depth); break;
+            case JsonDocument document: WriteJson(document.RootElement, null, depth); break;
+            case JsonObject node: WriteMap(node, null, depth); break;
+            case JsonArray node: WriteList(node, depth); break;
+            case JsonValue node when node.TryGetValue(out object? inner) && inner is string or double or float or DateTime or DateTimeOffset:
+                WriteUnconverted(inner, depth);
+                break;
+            case JsonValue node: WriteJson(JsonElement.Parse(node.ToJsonString()), null, depth); break;
+            case decimal number: WriteUnconverted(JsonValue.Create(number), depth); break;
+            case Guid guid: WriteText(guid.ToString()); break;
+            case DateTime time: WriteTime(time); break;
+            case DateTimeOffset time: WriteTime(time.UtcDateTime); break;
+            case IEnumerable token when NewtonsoftTokens.IsToken(token.GetType()): WriteToken(token, depth); break;
+            case IEnumerable collection when !isLiteral && mapping.Serializes(collection): WriteSerialized(value, depth); break;
+            case IEnumerable<KeyValuePair<string, object?>> entries: WriteMap(entries, keyPolicy, depth); break;
+            case IDictionary dictionary: WriteMap(EntriesOf(dictionary), keyPolicy, depth); break;
+            case Array { Rank: > 1 }: throw new NotSupportedException("An array of several dimensions would lose its shape. Pass an array of arrays");
             case IEnumerable items: WriteList(items, depth); break;
-            default: WriteJson(DittoJson.Serialize(value, placeholders ??= []), depth); break;
+            default: WriteSerialized(value, depth); break;
         }
+    }
+
+    private void WriteSerialized(object value, int depth)
+    {
+        var serialized = mapping.Serialize(value);
+        WriteJson(serialized.Json, serialized, depth);
+    }
+
+    private void WriteToken(object token, int depth)
+    {
+        switch (NewtonsoftTokens.KindOf(token))
+        {
+            case "Object": WriteMap(NewtonsoftTokens.FieldsOf(token), null, depth); break;
+            case "Array": WriteList(NewtonsoftTokens.ItemsOf(token), depth); break;
+            case "Raw": WriteJson(JsonElement.Parse($"{NewtonsoftTokens.ValueOf(token) ?? "null"}"), null, depth); break;
+            case "Property" or "Constructor" or "Comment": throw new NotSupportedException($"Newtonsoft's {NewtonsoftTokens.KindOf(token)} is no JSON value");
+            default: Write(NewtonsoftTokens.ValueOf(token), depth); break;
+        }
+    }
+
+    /// <summary>Writes the text of JavaScript's Date, whose fixed width makes it sort. A time of an unspecified kind is no instant, and gets no zone.</summary>
+    private void WriteTime(DateTime time)
+    {
+        if (time.Ticks % TimeSpan.TicksPerMillisecond != 0)
+        {
+            Warnings.LogOnce($"The time in the field {fieldName} is stored without its fraction of a millisecond");
+        }
+        var written = time.Kind == DateTimeKind.Local ? time.ToUniversalTime() : time;
+        WriteText(written.ToString("yyyy-MM-dd'T'HH:mm:ss.fffK", CultureInfo.InvariantCulture));
     }
 
     /// <summary>Returns the double of a number, and rejects a decimal whose digits that would change.</summary>
     private static double FloatOf(JsonElement element)
     {
-        double number = element.GetDouble();
+        if (!element.TryGetDouble(out double number) || !double.IsFinite(number))
+        {
+            throw new ArgumentException($"No float holds the number {element}");
+        }
         if (element.GetRawText().AsSpan().ContainsAny("eE") || !element.TryGetDecimal(out decimal given))
         {
             return number;
@@ -131,36 +220,53 @@ internal sealed class CborWriter
 
     private static ArgumentException TooLarge(object number) => new($"The integer {number} does not fit into 64 signed bits");
 
+    /// <summary>Returns the entries of a dictionary whose keys are strings, or whose type a trimmed app has not named.</summary>
     private static IEnumerable<KeyValuePair<string, object?>> EntriesOf(IDictionary dictionary)
     {
         foreach (DictionaryEntry entry in dictionary)
         {
-            yield return new(entry.Key as string ?? throw new ArgumentException($"The key {entry.Key} is not a string"), entry.Value);
+            yield return entry.Key is string or Guid or int or long or short or sbyte or uint or ulong or ushort or byte
+                ? new(Convert.ToString(entry.Key, CultureInfo.InvariantCulture)!, entry.Value)
+                : throw new NotSupportedException($"The key {entry.Key} needs a JsonSerializerContext in DittoJson.Options that knows {dictionary.GetType()}");
         }
     }
 
-    private void WriteJson(JsonElement element, int depth)
+    /// <summary>Writes JSON, whose strings may be placeholders if the serializer has produced it.</summary>
+    private void WriteJson(JsonElement element, SerializedValue? origin, int depth)
     {
+        if (++depth > DepthMax)
+        {
+            throw new ArgumentException("A value is nested too deeply");
+        }
         switch (element.ValueKind)
         {
-            case JsonValueKind.Object: WriteMap(element.EnumerateObject().Select(field => KeyValuePair.Create(field.Name, field.Value)), depth); break;
-            case JsonValueKind.Array: WriteList(element.EnumerateArray(), depth); break;
-            case JsonValueKind.String when element.GetString() is { } text: Write(placeholders?.GetValueOrDefault(text) ?? text, depth); break;
+            case JsonValueKind.Object:
+                WriteMap(element.EnumerateObject().Select(field => KeyValuePair.Create(field.Name, new JsonPart(field.Value, origin))), null, depth);
+                break;
+            case JsonValueKind.Array: WriteList(element.EnumerateArray().Select(item => new JsonPart(item, origin)), depth); break;
+            case JsonValueKind.String when element.GetString() is { } text: WriteUnconverted(origin?.Resolve(text) ?? text, depth); break;
             case JsonValueKind.Number when element.GetRawText().AsSpan().ContainsAny(".eE"): WriteFloat(FloatOf(element)); break;
             case JsonValueKind.Number: WriteInteger(element.TryGetInt64(out long number) ? number : throw TooLarge(element)); break;
-            case JsonValueKind.True or JsonValueKind.False: Write(element.GetBoolean(), depth); break;
-            default: Write(null, depth); break;
+            case JsonValueKind.True or JsonValueKind.False: WriteUnconverted(element.GetBoolean(), depth); break;
+            default: WriteUnconverted(null, depth); break;
         }
     }
 
-    private void WriteMap<T>(IEnumerable<KeyValuePair<string, T>> entries, int depth)
+    private void WriteMap<T>(IEnumerable<KeyValuePair<string, T>> entries, JsonNamingPolicy? keyPolicy, int depth)
     {
         WriteByte(0xbf);
         string? outer = fieldName;
         foreach (var (key, value) in entries)
         {
-            WriteText(fieldName = key);
-            Write(value, depth);
+            try
+            {
+                WriteText(fieldName = keyPolicy?.ConvertName(key) ?? key);
+                WriteMember(value, depth);
+            }
+            catch (Exception) when (NoteFailure($".{key}"))
+            {
+                throw;
+            }
         }
         fieldName = outer;
         WriteByte(Break);
@@ -169,11 +275,32 @@ internal sealed class CborWriter
     private void WriteList(IEnumerable items, int depth)
     {
         WriteByte(0x9f);
+        int index = 0;
         foreach (object? item in items)
         {
-            Write(item, depth);
+            try
+            {
+                WriteMember(item, depth);
+                index++;
+            }
+            catch (Exception) when (NoteFailure($"[{index}]"))
+            {
+                throw;
+            }
         }
         WriteByte(Break);
+    }
+
+    private void WriteMember(object? value, int depth)
+    {
+        if (value is JsonPart part)
+        {
+            WriteJson(part.Element, part.Origin, depth);
+        }
+        else
+        {
+            Write(value, depth);
+        }
     }
 
     private void WriteAttachment(DittoAttachment attachment, int depth)
@@ -183,7 +310,7 @@ internal sealed class CborWriter
             throw new ArgumentException($"The attachment {attachment.Id} is disposed of, so its content may be gone");
         }
         attachments = attachments.Add(attachment.Handle);
-        Write(attachment.Token, depth);
+        WriteAs(isLiteral: true, attachment.Token, depth);
     }
 
     private void WriteInteger(long number) => WriteHead(number < 0 ? 1 : 0, number < 0 ? ~number : number);
@@ -236,4 +363,7 @@ internal sealed class CborWriter
         length += count;
         return buffer.AsSpan(length - count, count);
     }
+
+    /// <summary>A member of a JSON object or array, to which no converter applies any more.</summary>
+    private sealed record JsonPart(JsonElement Element, SerializedValue? Origin);
 }

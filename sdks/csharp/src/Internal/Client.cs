@@ -134,7 +134,16 @@ internal sealed class Client : IDisposable
         });
         dispatcher.Name = "Ibid dispatcher";
         dispatcher.IsBackground = true;
-        dispatcher.UnsafeStart();
+        try
+        {
+            Callbacks.Prepare();
+            dispatcher.UnsafeStart();
+        }
+        catch (Exception lack) when (lack is OutOfMemoryException or ThreadStartException)
+        {
+            lease.Dispose();
+            throw Errors.Of("internal", "The process cannot start a thread. Raise its limit of threads, or try again", lack);
+        }
         return lease;
     }
 

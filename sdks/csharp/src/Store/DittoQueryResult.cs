@@ -30,7 +30,7 @@ public sealed class DittoQueryResult : IDisposable
 
     /// <summary>The ids of the documents that the statement has written.</summary>
     public List<DittoDocumentId> MutatedDocumentIds =>
-        field ??= ids is null ? [] : ((List<object>)CborReader.Decode(ids)!).ConvertAll(id => new DittoDocumentId(id));
+        field ??= ids is null ? [] : ((List<object>)CborReader.Decode(ids)!).ConvertAll(id => new DittoDocumentId(id) { IsStored = true });
 
     /// <summary>The commit of a mutation, or null for a read. A mutation in a transaction has it once that has committed.</summary>
     public ulong? CommitID => ids is null ? null : commit ?? transaction?.CommitID;
@@ -68,9 +68,9 @@ public sealed class DittoQueryResultItem : IDisposable
     /// <summary>Returns the row as compact JSON, in which bytes are base64.</summary>
     public string JsonString() => (string)Client.Process.Call("json.write", ("cbor", Cbor))!;
 
-    /// <summary>Returns the row as one of the app's types, by <see cref="DittoJson.Options"/>.</summary>
+    /// <summary>Returns the row as one of the app's types, by <see cref="DittoJson.Options"/>. An integer type also reads a whole float.</summary>
     /// <exception cref="System.Text.Json.JsonException">The row does not fit the type.</exception>
-    public T Deserialize<T>() => DittoJson.Deserialize<T>(JsonString())!;
+    public T Deserialize<T>() => DittoJson.Mapping.Deserialize<T>(JsonString())!;
 
     /// <inheritdoc cref="Dematerialize"/>
     public void Dispose() => Dematerialize();
@@ -88,6 +88,9 @@ public sealed class DittoDocumentId(object value) : IEquatable<DittoDocumentId>
 
     /// <summary>The id if it is a string, and otherwise the empty string.</summary>
     public string StringValue => String ?? "";
+
+    /// <summary>Whether the value comes from the database, so that no converter may change it again.</summary>
+    internal bool IsStored { get; init; }
 
     /// <summary>Returns the id if it is a string, and otherwise its JSON.</summary>
     public override string ToString() => String ?? DittoJson.ToJson(Value);

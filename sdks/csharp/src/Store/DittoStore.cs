@@ -39,7 +39,8 @@ public sealed partial class DittoStore : IDittoQueryExecuting
     /// <summary>Runs statements that take effect together or not at all, and returns the value of their scope.</summary>
     /// <param name="scope">
     /// Runs the statements through its parameter; awaiting a write of the store there fails after 3 seconds. The transaction rolls back if the
-    /// scope throws or returns <see cref="DittoTransactionCompletionAction.Rollback"/>.
+    /// scope throws or returns <see cref="DittoTransactionCompletionAction.Rollback"/>. It starts in the caller's synchronization context, or
+    /// on the thread pool if the caller's thread is blocked.
     /// </param>
     /// <param name="hint">Names the transaction in the log if it is slow.</param>
     /// <param name="isReadOnly">Makes the transaction read one state of the database, without delaying any write.</param>
@@ -48,14 +49,14 @@ public sealed partial class DittoStore : IDittoQueryExecuting
         Func<DittoTransaction, Task<T>> scope, string? hint = null, bool isReadOnly = false, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(scope);
-        // This await returns to the caller's context, so that the scope runs there.
-        long number = await BeginAsync(hint, isReadOnly, cancellationToken);
+        var caller = new CallerContext();
+        long number = await BeginAsync(hint, isReadOnly, cancellationToken).ConfigureAwait(false);
         var transaction = new DittoTransaction(client, this, number, hint, isReadOnly, cancellationToken);
         if (!isReadOnly)
         {
             enclosing.Value = transaction;
         }
-        return await transaction.RunAsync(scope).ConfigureAwait(false);
+        return await transaction.RunAsync(() => caller.RunAsync(() => scope(transaction), cancellationToken)).ConfigureAwait(false);
     }
 
     /// <inheritdoc cref="TransactionAsync{T}"/>

@@ -24,12 +24,16 @@ public sealed class DittoTransaction : IDittoQueryExecuting
 {
     private readonly Client client;
     private readonly long number;
+    private readonly Lock gate = new();
     private readonly CancellationToken cancellation;
 
     /// <summary>Keeps the attachments of its writes until it has ended, since the scope may dispose of them before the commit.</summary>
     private readonly ConcurrentQueue<Lease> attachments = [];
 
     private bool isInScope = true;
+
+    /// <summary>Once this is true, a cancellation has no effect, and so no statement may report one.</summary>
+    private bool isCommitting;
 
     internal DittoTransaction(Client client, DittoStore store, long number, string? hint, bool isReadOnly, CancellationToken cancellation)
     {
@@ -63,13 +67,13 @@ public sealed class DittoTransaction : IDittoQueryExecuting
             var reply = client.SendAsync("transaction.execute", cancellationToken, ("transaction", number), ("query", query), ("args", encoded));
             return new(await reply.ConfigureAwait(false), this);
         }
-        catch (DittoException) when (cancellation.IsCancellationRequested)
+        catch (DittoException) when (IsCancelled())
         {
             throw new OperationCanceledException(cancellation);
         }
     }
 
-    internal async Task<T> RunAsync<T>(Func<DittoTransaction, Task<T>> scope)
+    internal async Task<T> RunAsync<T>(Func<Task<T>> scope)
     {
         bool isCommitted = false;
         try
@@ -78,11 +82,16 @@ public sealed class DittoTransaction : IDittoQueryExecuting
             // A cancellation frees the write lock at once, even if the scope ignores the token.
             using (cancellation.Register(RollBack))
             {
-                value = await scope(this).ConfigureAwait(false);
+                cancellation.ThrowIfCancellationRequested();
+                value = await scope().ConfigureAwait(false);
             }
             Volatile.Write(ref isInScope, false);
-            cancellation.ThrowIfCancellationRequested();
-            if (value is not DittoTransactionCompletionAction.Rollback)
+            lock (gate)
+            {
+                cancellation.ThrowIfCancellationRequested();
+                isCommitting = value is not DittoTransactionCompletionAction.Rollback;
+            }
+            if (isCommitting)
             {
                 object? reply = await client.SendAsync("transaction.commit", CancellationToken.None, ("transaction", number)).ConfigureAwait(false);
                 (isCommitted, CommitID) = (true, (ulong?)reply.Get<long?>("commit"));
@@ -99,6 +108,14 @@ public sealed class DittoTransaction : IDittoQueryExecuting
             {
                 lease.Dispose();
             }
+        }
+    }
+
+    private bool IsCancelled()
+    {
+        lock (gate)
+        {
+            return cancellation.IsCancellationRequested && !isCommitting;
         }
     }
 

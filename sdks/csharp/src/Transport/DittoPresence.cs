@@ -29,7 +29,7 @@ public sealed class DittoPresence
     }
 
     /// <summary>Sets the metadata, of at most 4,096 bytes of JSON.</summary>
-    public void SetPeerMetadata(Fields peerMetadata) => client.Call("presence.set", ("metadata", peerMetadata));
+    public void SetPeerMetadata(Fields peerMetadata) => client.Call("presence.set", ("metadata", AppValue.Of(peerMetadata)));
 
     /// <summary>Sets the metadata to a JSON object of at most 4,096 bytes.</summary>
     public void SetPeerMetadataJsonString(string jsonString) => client.Call("presence.set", ("metadataJson", jsonString));

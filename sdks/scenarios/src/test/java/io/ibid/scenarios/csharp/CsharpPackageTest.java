@@ -62,23 +62,32 @@ final class CsharpPackageTest {
     }
 
     @Test
-    void the_app_of_the_guide_is_installed_and_published() throws Exception {
+    void the_app_of_the_guide_is_shipped_without_its_build_and_its_package() throws Exception {
+        Path machine = Files.createDirectory(folder.resolve("machine"));
+        Path release = Files.createDirectory(machine.resolve("release"));
+        Files.copy(packages.resolve(PACKAGE), release.resolve(PACKAGE));
+        Path cache = machine.resolve("cache");
         // The test may not ask the public registry, which a new configuration names.
         String install = CsharpSdk.GUIDE
-                .installation(packages)
+                .installation(release)
                 .replace("new nugetconfig", "new nugetconfig && dotnet nuget remove source nuget");
-        shell(install, folder).output();
-        Path app = folder.resolve("notes");
+        shell(install, machine).with("NUGET_PACKAGES", cache).output();
+        Path app = machine.resolve("notes");
+        Path elsewhere = folder.resolve("another machine");
         try (NotesServer server = new NotesServer(folder)) {
             Files.writeString(
                     app.resolve("Program.cs"),
                     server.withPort(CsharpSdk.GUIDE.blocks("csharp").getFirst()));
-            shell("dotnet publish --output shipped", app).output();
+            shell(CsharpSdk.GUIDE.script("dotnet publish"), app)
+                    .with("NUGET_PACKAGES", cache)
+                    .output();
+            Files.move(app.resolve("shipped"), elsewhere);
+            shell("rm -r machine", folder).output();
             server.assertSync(List.of(
-                    shell("exec dotnet shipped/notes.dll ann", app), shell("exec dotnet shipped/notes.dll bob", app)));
+                    shell("exec dotnet notes.dll ann", elsewhere), shell("exec dotnet notes.dll bob", elsewhere)));
         }
-        Files.delete(app.resolve("shipped/runtimes/linux-x64/native/libibid.so"));
-        assertThat(shell("ulimit -c 0; dotnet shipped/notes.dll ann", app).run().output())
+        Files.delete(elsewhere.resolve("runtimes/linux-x64/native/libibid.so"));
+        assertThat(shell("ulimit -c 0; dotnet notes.dll ann", elsewhere).run().output())
                 .contains("DittoUnsupportedException: Loading libibid.so");
     }
 
