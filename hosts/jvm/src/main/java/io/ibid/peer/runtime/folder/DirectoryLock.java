@@ -97,13 +97,23 @@ public final class DirectoryLock implements AutoCloseable {
      * which would stop the owner.
      */
     private static DirectoryLock lock(Path directory, Path real) throws IOException {
+        requireNoOtherCopy(directory, 0);
         LockFile second = LockFile.acquire(directory, SECOND_FILE);
         try {
+            requireNoOtherCopy(directory, 1); // two copies may have passed the first check together
+
             FileStamp origin = FileStamp.require(directory);
             return new DirectoryLock(directory, real, origin, LockFile.acquire(directory, FILE), second);
         } catch (IOException | RuntimeException | Error e) {
             second.close();
             throw e;
+        }
+    }
+
+    /** Rejects a directory that another copy of the library has locked in this process, as a second plugin may have. */
+    private static void requireNoOtherCopy(Path directory, int ownFiles) throws IOException {
+        if (OwnDescriptors.countWriting(directory, Set.of(FILE, SECOND_FILE)) > ownFiles) {
+            throw LockFile.inUse(directory, "this process, through another copy of Ibid");
         }
     }
 

@@ -66,7 +66,7 @@ record LockOwner(long pid, String signature) {
      */
     boolean stillHolds(Path file) throws IOException {
         if (isThisProcess()) {
-            return false; // the JVM itself knows the locks of all its class loaders
+            return false; // DirectoryLock finds the other copies of the library in this process
         }
         if (Files.exists(Path.of("/proc/self/task", Long.toString(pid)))) {
             return false; // a thread of this process has reused the id, and would show our own descriptor

@@ -10,9 +10,13 @@ import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.testkit.Command;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.lang.reflect.Method;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -20,6 +24,8 @@ import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class DirectoryLockTest {
 
@@ -120,6 +126,48 @@ final class DirectoryLockTest {
         try (DirectoryLock first = DirectoryLock.acquire(directory)) {
             assertThat(first).isNotNull();
             assertThatThrownBy(() -> DirectoryLock.acquire(link)).hasMessageContaining(link.toString());
+        }
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void another_class_loader_is_rejected_and_leaves_the_locks_of_the_system() throws Exception {
+        List<URL> path = new ArrayList<>();
+        for (String entry : System.getProperty("java.class.path").split(":", -1)) {
+            path.add(Path.of(entry).toUri().toURL());
+        }
+        try (URLClassLoader plugin =
+                new URLClassLoader(path.toArray(URL[]::new), ClassLoader.getPlatformClassLoader())) {
+            Method acquire = plugin.loadClass(DirectoryLock.class.getName()).getMethod("acquire", Path.class);
+            try (DirectoryLock first = DirectoryLock.acquire(folder)) {
+                assertThatThrownBy(() -> acquire.invoke(null, folder))
+                        .cause()
+                        .hasMessageContaining("another copy of Ibid");
+                FolderFence.check(folder);
+                for (String name : List.of("__ditto_lock", "ibid_owner")) {
+                    assertThat(Files.readString(Path.of("/proc/locks")))
+                            .contains(":" + Files.getAttribute(folder.resolve(name), "unix:ino") + " ");
+                }
+            }
+            ((AutoCloseable) acquire.invoke(null, folder)).close();
+        }
+    }
+
+    /** The lock of another runtime is unknown to this JVM, and the system grants it to the same process again. */
+    @ParameterizedTest
+    @ValueSource(strings = {"__ditto_lock", "ibid_owner"})
+    @EnabledOnOs(OS.LINUX)
+    void another_runtime_in_this_process_keeps_the_directory_but_a_reader_does_not(String name) throws IOException {
+        try (RandomAccessFile ofOtherRuntime =
+                new RandomAccessFile(folder.resolve(name).toFile(), "rw")) {
+            assertThatThrownBy(() -> DirectoryLock.acquire(folder))
+                    .isInstanceOfSatisfying(
+                            IbidException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.STORE_DIRECTORY_LOCKED));
+            DirectoryLock.acquire(folder.resolve("another")).close();
+        }
+        try (RandomAccessFile ofBackup =
+                new RandomAccessFile(folder.resolve(name).toFile(), "r")) {
+            DirectoryLock.acquire(folder).close();
         }
     }
 
