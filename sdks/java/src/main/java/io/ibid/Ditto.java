@@ -15,6 +15,7 @@ import io.ibid.peer.app.HostedSync;
 import io.ibid.peer.app.SettingWarnings;
 import io.ibid.peer.platform.Host;
 import io.ibid.peer.platform.MainThread;
+import io.ibid.peer.platform.Threads;
 import io.ibid.peer.platform.Uninterruptibly;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.sdk.Stages;
@@ -373,7 +374,8 @@ public final class Ditto implements DittoResource {
         stages.refuseNew();
         boolean waits = !database.isPartOfTransaction();
         if (first && !waits) {
-            new Thread(this::finish, "ibid-" + database.databaseId() + "-close").start();
+            // The thread is a daemon only if the caller is one, so that the closing outlasts the main thread.
+            Threads.startUrgent(task -> new Thread(task, "ibid-" + database.databaseId() + "-close"), this::finish);
         } else if (first) {
             MainThread.runOff(this::finish);
         } else if (waits) {

@@ -5,6 +5,7 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.settings.Parameters;
 import io.ibid.core.value.Value;
 import io.ibid.peer.app.AppDirectory;
+import io.ibid.peer.platform.Descriptors;
 import io.ibid.peer.platform.Host;
 import io.ibid.peer.platform.MainThread;
 import io.ibid.peer.runtime.OpenDatabase;
@@ -117,6 +118,7 @@ public final class DittoFactory {
 
     private static OpenDatabase openHere(DittoConfig config) {
         try {
+            Descriptors.requireSpare("open the database " + config.getDatabaseId());
             if (config.getConnect() instanceof DittoConfig.Connect.Server(String url)) {
                 ServerAddress.parse(url); // rejects an invalid URL before anything is open
             }

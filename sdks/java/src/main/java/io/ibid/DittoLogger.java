@@ -116,7 +116,7 @@ public final class DittoLogger {
                 stage.completeExceptionally(e);
             }
         };
-        Threads.daemon("ibid-log-export", export).start();
+        Threads.startUrgent("ibid-log-export", export);
         return stage;
     }
 }

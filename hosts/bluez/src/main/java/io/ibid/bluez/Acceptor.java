@@ -11,6 +11,8 @@ import java.io.IOException;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.freedesktop.dbus.DBusPath;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -69,7 +71,7 @@ final class Acceptor {
         try {
             L2capSocket listening = L2capSocket.listen(Address.of(daemon, adapter, Daemon.ADAPTER));
             socket = listening;
-            Threads.daemon("ibid-bluez-accept", () -> acceptChannels(listening)).start();
+            Threads.start("ibid-bluez-accept", () -> acceptChannels(listening));
         } catch (IOException refused) {
             log.info("Bluetooth uses GATT, because listening for L2CAP channels failed: {}", refused.getMessage());
         }
@@ -78,7 +80,12 @@ final class Acceptor {
     private void acceptChannels(L2capSocket listening) {
         try (listening) {
             while (true) {
-                onChannel(listening.accept());
+                try {
+                    onChannel(listening.accept());
+                } catch (L2capSocket.ShortageException passing) {
+                    log.debug("Accepting an L2CAP channel failed, and is retried: {}", passing.getMessage());
+                    LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1));
+                }
             }
         } catch (IOException ended) {
             if (socket != null) {

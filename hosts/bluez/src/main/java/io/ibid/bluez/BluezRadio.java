@@ -54,7 +54,7 @@ final class BluezRadio implements DittoRadio {
 
     static BluezRadio open(Machine machine, @Nullable String adapterName, Listener listener, Settings settings) {
         BluezRadio radio = new BluezRadio(machine, adapterName, listener, settings);
-        Threads.daemon("ibid-bluez", radio::run).start();
+        Threads.start("ibid-bluez", radio::run);
         return radio;
     }
 

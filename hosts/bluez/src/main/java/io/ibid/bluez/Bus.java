@@ -92,7 +92,8 @@ final class Bus implements AutoCloseable {
                 }
             });
             return builder.build();
-        } catch (DBusException | RuntimeException failed) {
+        } catch (DBusException | RuntimeException | OutOfMemoryError failed) { // also a thread that cannot start
+
             throw new IOException(failed.getMessage(), failed);
         } catch (LinkageError missing) {
             throw new IOException(

@@ -1,6 +1,7 @@
 package io.ibid.bluez;
 
 import io.ibid.core.env.Logs;
+import io.ibid.peer.platform.ConcurrentBackports;
 import io.ibid.peer.platform.Threads;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -53,7 +54,8 @@ final class Connections {
          */
         @SuppressWarnings("FutureReturnValueIgnored")
         void expireAfter(long seconds) {
-            end.completeOnTimeout(true, seconds, TimeUnit.SECONDS).thenRun(() -> remove(this));
+            ConcurrentBackports.completeOnTimeout(end, true, seconds, TimeUnit.SECONDS)
+                    .thenRun(() -> remove(this));
         }
 
         /** Idempotent, and does not block. */
@@ -98,7 +100,7 @@ final class Connections {
         String device = lease.device;
         if (leases.remove(lease) && leasesOf(device).isEmpty() && !daemon.is(device, Daemon.DEVICE, "Paired")) {
             disconnecting.add(device);
-            Threads.daemon("ibid-bluez-disconnect", () -> disconnect(device)).start();
+            Threads.start("ibid-bluez-disconnect", () -> disconnect(device));
         }
     }
 

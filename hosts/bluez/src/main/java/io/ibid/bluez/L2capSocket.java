@@ -191,7 +191,20 @@ final class L2capSocket implements Connector.Socket {
 
     private static IOException failure(Libc libc, String name, int errno) {
         String message = "the L2CAP call " + name + " failed: " + libc.strerror(errno);
-        return errno == Libc.ECONNREFUSED ? new ConnectException(message) : new IOException(message);
+        return switch (errno) {
+            case Libc.ECONNREFUSED -> new ConnectException(message);
+            case Libc.ENOMEM, Libc.ENFILE, Libc.EMFILE -> new ShortageException(message);
+            default -> new IOException(message);
+        };
+    }
+
+    /** A lack of memory or of file descriptors, which may pass. */
+    static final class ShortageException extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        ShortageException(String message) {
+            super(message);
+        }
     }
 
     @Override

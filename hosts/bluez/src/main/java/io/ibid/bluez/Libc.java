@@ -24,6 +24,9 @@ interface Libc extends Library {
     int BT_RCVMTU = 13;
     int EINTR = 4;
     int EAGAIN = 11;
+    int ENOMEM = 12;
+    int ENFILE = 23;
+    int EMFILE = 24;
     int ECONNREFUSED = 111;
     int EINPROGRESS = 115;
     short POLLIN = 1;

@@ -367,9 +367,8 @@ final class CallQueue {
             return;
         }
         try {
-            Threads.daemon("ibid-open", () -> finishOpening(opening, call, opener))
-                    .start();
-        } catch (OutOfMemoryError noThread) {
+            Threads.startOrThrow(Threads.daemon("ibid-open", () -> finishOpening(opening, call, opener)));
+        } catch (IbidException | OutOfMemoryError noThread) {
             leave(opening, null);
             throw noThread;
         }

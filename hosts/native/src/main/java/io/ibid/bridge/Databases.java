@@ -2,6 +2,7 @@ package io.ibid.bridge;
 
 import io.ibid.bridge.calls.CallHost;
 import io.ibid.bridge.calls.Folders;
+import io.ibid.peer.platform.Descriptors;
 import io.ibid.runtime.calls.Calls;
 import io.ibid.runtime.calls.OpenOptions;
 import java.io.IOException;
@@ -32,6 +33,7 @@ final class Databases {
 
     /** Opens a database for a queue. It first waits for an earlier use of the folder whose client has left. */
     SharedDatabase open(OpenOptions options, CallQueue queue) {
+        Descriptors.requireSpare("open the database " + options.databaseId());
         Path folder = Folders.of(options);
         synchronized (
                 openingLocks.computeIfAbsent(Math.floorMod(folder.hashCode(), OPENING_LOCKS), key -> new Object())) {

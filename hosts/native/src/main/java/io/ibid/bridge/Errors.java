@@ -3,6 +3,7 @@ package io.ibid.bridge;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Value;
+import io.ibid.peer.platform.Threads;
 import io.ibid.runtime.calls.Calls;
 import java.util.List;
 
@@ -13,6 +14,12 @@ final class Errors {
     /** Parts of what HotSpot, an image and the engine report. An image has its own text for an array that cannot fit. */
     private static final List<String> FULL_HEAP_TEXTS =
             List.of("Java heap", "heap size", "Array allocation too large", "heap is full");
+
+    /** HotSpot and an image both report a thread that cannot start as an {@link OutOfMemoryError} with this text. */
+    private static final String NO_THREAD_TEXT = "create native thread";
+
+    /** Part of what an image reports if the system refuses memory although the heap is below its limit. */
+    private static final String NO_SYSTEM_MEMORY_TEXT = "Could not commit";
 
     private Errors() {}
 
@@ -58,9 +65,21 @@ final class Errors {
     }
 
     static byte[] message(Encoding encoding, long id, Throwable cause) {
-        return cause instanceof OutOfMemoryError
-                ? heapFull(encoding, id)
-                : message(encoding, id, Calls.describe(cause));
+        if (!(cause instanceof OutOfMemoryError lack)) {
+            return message(encoding, id, Calls.describe(cause));
+        }
+        String text = String.valueOf(lack.getMessage());
+        if (text.contains(NO_THREAD_TEXT)) {
+            return message(encoding, id, Threads.shortage(lack));
+        }
+        return text.contains(NO_SYSTEM_MEMORY_TEXT) ? message(encoding, id, noSystemMemory()) : heapFull(encoding, id);
+    }
+
+    private static IbidException noSystemMemory() {
+        return new IbidException(
+                ErrorCode.STORE_BACKEND,
+                "The system has no memory left for the process, so the call has failed; a write may or may not be stored."
+                        + " Try again later, or raise the limit of the process or its container");
     }
 
     static byte[] message(Encoding encoding, long id, Value.Struct error) {

@@ -2,6 +2,7 @@ package io.ibid.bridge;
 
 import io.ibid.core.env.Logs;
 import io.ibid.peer.logging.LogRouter;
+import io.ibid.peer.platform.Threads;
 import io.ibid.runtime.calls.Calls;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -60,6 +61,7 @@ final class Library {
                 throw Errors.queueClosed();
             }
             reserve.refill();
+            Threads.reserve();
             return queue.request(mode, id, method, request, encoding);
         } catch (RuntimeException | Error e) {
             boolean isClosed = queue == null || queue.isClosed();

@@ -58,8 +58,6 @@ final class SharedDatabase {
         this.onClosed = onClosed;
         queues.add(opener);
         database.whenTaskFails(this::onTaskFailed);
-        // Starts the loop's thread now, because it must inherit the signal mask that a read by id does not have.
-        host.execute(calls -> {});
     }
 
     /** Returns the reply to {@code database.open}. */
@@ -234,8 +232,7 @@ final class SharedDatabase {
         }
         isClosing = true;
         try {
-            Threads.daemon("ibid-" + database.databaseId() + "-drain", this::drainAndClose)
-                    .start();
+            Threads.startUrgent("ibid-" + database.databaseId() + "-drain", this::drainAndClose);
         } catch (OutOfMemoryError e) {
             isClosing = false; // so that the next attempt starts the thread
             throw e;

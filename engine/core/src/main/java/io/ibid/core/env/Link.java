@@ -26,6 +26,9 @@ public interface Link {
 
     default void resumeReading() {}
 
+    /** Called when the session waits for the next frame, so that a device does not sleep through that wait. */
+    default void onResponseExpected() {}
+
     /** Returns the remote peer's address, for messages. */
     String remoteAddress();
 

@@ -4,6 +4,7 @@ import io.ibid.core.env.Logs;
 import io.ibid.core.env.Offload;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.peer.platform.Descriptors;
 import io.ibid.peer.radio.RadioMode;
 import io.ibid.peer.runtime.HttpListener;
 import io.ibid.peer.runtime.HttpOptions;
@@ -110,6 +111,7 @@ public final class Transports implements TransportHost {
 
     @Override
     public void start(List<String> listen, List<String> dialled) {
+        Descriptors.requireSpare("start sync");
         Preloading.startForSync();
         if (!hasServer && database.options().sharedKey() == null) {
             SettingWarnings.ofMissingKey();

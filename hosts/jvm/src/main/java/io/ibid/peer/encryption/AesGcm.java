@@ -126,7 +126,7 @@ final class AesGcm implements FileCipher {
             }
             long before = BYTES_UNTIL_START.getAndAdd(-bytes);
             if (before > 0 && before <= bytes && cipher.getProvider().getName().equals("SunJCE")) {
-                Threads.daemon("ibid-cipher-warm-up", CipherWarmUp::run).start();
+                Threads.tryStart(Threads.daemons("ibid-cipher-warm-up"), CipherWarmUp::run);
             }
         }
 

@@ -18,13 +18,11 @@ import io.ibid.core.storage.sorted.StoreOptions;
 import io.ibid.core.store.image.Metadata;
 import io.ibid.peer.disk.DiskFolder;
 import io.ibid.peer.disk.DurableDirectory;
+import io.ibid.peer.platform.ThreadPool;
 import io.ibid.peer.platform.Threads;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.Future;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 
 /** Gives the core's {@link SortedStorage} a directory, threads and memory. */
@@ -35,13 +33,8 @@ public final class SortedEngine implements StoreEngine {
      * The executor of flushes and merges for all stores of the process. Each store queues a bounded number of steps,
      * and idle threads end.
      */
-    private static final ScheduledThreadPoolExecutor BACKGROUND = new ScheduledThreadPoolExecutor(
-            Math.max(2, Runtime.getRuntime().availableProcessors() / 4), Threads.daemons("ibid-store"));
-
-    static {
-        BACKGROUND.setKeepAliveTime(10, TimeUnit.SECONDS);
-        BACKGROUND.allowCoreThreadTimeOut(true);
-    }
+    private static final ThreadPool BACKGROUND = ThreadPool.urgent(
+            Threads.daemons("ibid-store"), Math.max(2, Runtime.getRuntime().availableProcessors() / 4), 10_000);
 
     private final StoreCipher cipher;
 
@@ -101,7 +94,7 @@ public final class SortedEngine implements StoreEngine {
     }
 
     private static void schedule(long delayMs, Runnable step) {
-        Future<?> unused = BACKGROUND.schedule(() -> runLogged(step), delayMs, TimeUnit.MILLISECONDS);
+        BACKGROUND.schedule(delayMs, () -> runLogged(step));
     }
 
     private static void runLogged(Runnable step) {

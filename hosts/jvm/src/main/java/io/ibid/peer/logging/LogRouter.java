@@ -6,6 +6,7 @@ import io.ibid.core.env.Logs;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.peer.platform.Host;
+import io.ibid.peer.platform.ThreadPool;
 import io.ibid.peer.platform.Threads;
 import io.ibid.runtime.encryption.DataCipher;
 import io.ibid.runtime.logging.LogLine;
@@ -26,10 +27,7 @@ import java.util.ServiceConfigurationError;
 import java.util.ServiceLoader;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -49,13 +47,15 @@ public final class LogRouter implements Logs.Sink {
 
     public static final LogRouter INSTANCE = new LogRouter();
 
+    private static final long IDLE_MS = 1_000;
+
     private final LinkedHashMap<Path, LogFiles> files = new LinkedHashMap<>();
 
     /** The folder whose files were closed last. Null if they are encrypted, since no key outlasts its database. */
     private volatile @Nullable Path lastClosed;
 
-    private final ThreadPoolExecutor callbacks = newSerialExecutor("ibid-log");
-    private final ThreadPoolExecutor mainThreadWriter = newSerialExecutor("ibid-log-of-main");
+    private final ThreadPool callbacks = ThreadPool.urgent(Threads.daemons("ibid-log"), 1, IDLE_MS);
+    private final ThreadPool mainThreadWriter = ThreadPool.urgent(Threads.daemons("ibid-log-of-main"), 1, IDLE_MS);
     private final Semaphore mainThreadLines = new Semaphore(LOG_CALLBACK_QUEUE_LINES.intValue());
     private final List<BiConsumer<Level, String>> watchers = new CopyOnWriteArrayList<>();
     private volatile @Nullable LogFiles current;
@@ -75,13 +75,6 @@ public final class LogRouter implements Logs.Sink {
     public Runnable watch(BiConsumer<Level, String> watcher) {
         watchers.add(watcher);
         return () -> watchers.remove(watcher);
-    }
-
-    private static ThreadPoolExecutor newSerialExecutor(String name) {
-        ThreadPoolExecutor executor =
-                new ThreadPoolExecutor(1, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), Threads.daemons(name));
-        executor.allowCoreThreadTimeOut(true);
-        return executor;
     }
 
     /** Receives the lines that reach the minimum level, in order, on a separate thread. */
@@ -141,8 +134,7 @@ public final class LogRouter implements Logs.Sink {
 
     private void passToCallback(LogLine line) {
         Callback receiver = callback;
-        if (receiver != null
-                && !LOG_CALLBACK_QUEUE_LINES.isReachedBy(callbacks.getQueue().size())) {
+        if (receiver != null && !LOG_CALLBACK_QUEUE_LINES.isReachedBy(callbacks.backlog())) {
             callbacks.execute(() -> call(receiver, line));
         }
         Path text = textFile;
@@ -239,7 +231,7 @@ public final class LogRouter implements Logs.Sink {
     }
 
     private void awaitMainThreadLines() {
-        if (mainThreadWriter.getPoolSize() > 0) {
+        if (!mainThreadWriter.isEmpty()) {
             CompletableFuture.runAsync(() -> {}, mainThreadWriter).join();
         }
     }

@@ -30,7 +30,7 @@ public final class Cleanup extends PhantomReference<Object> {
         Cleanup cleanup = new Cleanup(owner, action);
         PENDING.add(cleanup);
         if (!hasThread) {
-            Threads.daemon("Cleaner-of-ibid", Cleanup::cleanUnreachable).start();
+            Threads.start("Cleaner-of-ibid", () -> FullHeap.outlast(Cleanup::cleanUnreachable));
             hasThread = true;
         }
         return cleanup;

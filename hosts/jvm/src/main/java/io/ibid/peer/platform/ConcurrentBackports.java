@@ -5,21 +5,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Newer methods of threads, executors and futures. See {@link io.ibid.core.platform}. */
 public final class ConcurrentBackports {
     private static final @Nullable OptionalMethod SPIN_WAIT = OptionalMethod.find("java.lang.Thread", "onSpinWait");
-    private static final ScheduledThreadPoolExecutor TIMER =
-            new ScheduledThreadPoolExecutor(1, Threads.daemons("timeouts-of-ibid"));
-
-    static {
-        TIMER.setRemoveOnCancelPolicy(true);
-        TIMER.setKeepAliveTime(1, TimeUnit.MINUTES);
-        TIMER.allowCoreThreadTimeOut(true);
-    }
 
     private ConcurrentBackports() {}
 
@@ -40,14 +31,14 @@ public final class ConcurrentBackports {
     @StaticOf(CompletableFuture.class)
     public static Executor delayedExecutor(long delay, TimeUnit unit, Executor executor) {
         return task -> {
-            var unused = TIMER.schedule(() -> executor.execute(task), delay, unit);
+            var unused = SharedTimer.schedule(delay, unit, () -> executor.execute(task));
         };
     }
 
     public static <T> CompletableFuture<T> completeOnTimeout(
             CompletableFuture<T> future, T value, long timeout, TimeUnit unit) {
         if (!future.isDone()) {
-            Future<?> timer = TIMER.schedule(() -> future.complete(value), timeout, unit);
+            Future<?> timer = SharedTimer.schedule(timeout, unit, () -> future.complete(value));
             var unused = future.whenComplete((result, failure) -> timer.cancel(false));
         }
         return future;

@@ -115,10 +115,19 @@ public class Host {
     public void chooseNetwork(Socket socket, InetAddress destination) {}
 
     /**
-     * Called for each dial, commit and large frame, after which sync has work to do for some seconds. A host whose
-     * processor sleeps stays awake for it. This must be cheap.
+     * Called for each commit and large frame, after which sync has work to do for a moment. A host whose processor
+     * sleeps stays awake for it. This must be cheap.
      */
     public void onSyncWork() {}
+
+    /**
+     * As {@link #onSyncWork}, for work that waits: a dial, a login, or a message that has no response yet.
+     *
+     * @return ends the work; idempotent, and any thread may run it
+     */
+    public Runnable beginSyncWork() {
+        return () -> {};
+    }
 
     /** Called when a database has opened. Like the other events, this must not block. */
     public void onOpened(HostedDatabase database) {}

@@ -1,7 +1,10 @@
 package io.ibid.peer.platform;
 
+import static io.ibid.runtime.threshold.SdkThreshold.IDLE_THREAD_MS;
+
 import java.util.Objects;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.FutureTask;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -11,6 +14,9 @@ import org.jspecify.annotations.Nullable;
  * use of a socket. The main thread still waits for the result. Every other thread does the work itself.
  */
 public final class MainThread {
+    private static final Executor THREADS =
+            ThreadPool.urgent(Threads.daemons("ibid-for-main"), Integer.MAX_VALUE, IDLE_THREAD_MS.value());
+
     private MainThread() {}
 
     /**
@@ -21,7 +27,7 @@ public final class MainThread {
             return work.get();
         }
         FutureTask<T> task = new FutureTask<>(work::get);
-        Platform.current().startIo("ibid-for-main", task);
+        THREADS.execute(task);
         try {
             return Uninterruptibly.get(task::get);
         } catch (ExecutionException e) {

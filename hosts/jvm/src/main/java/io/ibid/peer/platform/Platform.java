@@ -6,8 +6,9 @@ import java.util.concurrent.Executor;
  * The services of the runtime that the SDK cannot call directly, because JDK 17 or Android's API 26 lacks them.
  * Thread-safe.
  *
- * <p>An I/O thread mostly waits, for a socket or for the application. It is virtual from JDK 21 on, because a server
- * has thousands of links. Elsewhere it is a daemon thread of the system, so every caller bounds how many it starts.
+ * <p>An I/O thread mostly waits, for a socket or for the application. From JDK 21 on, all but the first 32 are
+ * virtual, because a server has thousands of links. Elsewhere each is a daemon thread of the system, so every caller
+ * bounds how many it starts. During a shortage of threads a task waits.
  */
 public interface Platform {
     static Platform current() {
@@ -21,8 +22,8 @@ public interface Platform {
     /** Returns the number of links at which a database accepts no further ones. */
     int linksMax();
 
-    /** Returns an unstarted I/O thread, for a task that is joined or interrupted. */
-    Thread newIoThread(String name, Runnable task);
+    /** Runs a task that lasts as long as a link, on an I/O thread of its own. */
+    void startReader(String name, Runnable task);
 
     /**
      * Runs the task on an I/O thread, which may be reused afterwards. Without virtual threads it waits while 1,024

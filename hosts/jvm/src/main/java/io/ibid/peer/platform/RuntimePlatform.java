@@ -1,20 +1,18 @@
 package io.ibid.peer.platform;
 
 import static io.ibid.runtime.threshold.SdkThreshold.IDLE_THREAD_MS;
-import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /** Detects the runtime's features by reflection, so that one jar serves all runtimes. */
 final class RuntimePlatform implements Platform {
     static final Platform INSTANCE = new RuntimePlatform(!"false".equals(System.getProperty("ibid.virtualThreads")));
 
-    private static final String IDLE_NAME = "ibid-io";
+    private static final String IDLE_NAME = "io-of-ibid";
 
     /** Longer than the interval of pings, so that an idle link creates no threads. */
     private static final long REUSE_MS = 90_000;
@@ -27,15 +25,19 @@ final class RuntimePlatform implements Platform {
      */
     private static final int IO_TASKS_MAX = 4 * LINKS_MAX;
 
+    /**
+     * This many tasks run on threads of the system even where virtual ones exist, which suffices for a device. The
+     * JDK's scheduler ends its idle threads, and can lose virtual threads when the system refuses it new ones.
+     */
+    static final int SYSTEM_TASKS_MAX = 32;
+
     private final @Nullable ThreadFactory virtualThreads;
+    private final Semaphore systemTasks = new Semaphore(SYSTEM_TASKS_MAX);
 
     /**
      * A link restarts its writer for every burst of frames, which is too often to create a platform thread each time.
      */
-    private final Executor reusedThreads = new BoundedExecutor(
-            new ThreadPoolExecutor(
-                    0, Integer.MAX_VALUE, REUSE_MS, MILLISECONDS, new SynchronousQueue<>(), Threads.daemons(IDLE_NAME)),
-            IO_TASKS_MAX);
+    private final Executor reusedThreads = ThreadPool.waiting(Threads.daemons(IDLE_NAME), IO_TASKS_MAX, REUSE_MS);
 
     RuntimePlatform(boolean wantsVirtualThreads) {
         virtualThreads = wantsVirtualThreads && !isAndroid() ? findVirtualThreads() : null;
@@ -76,26 +78,56 @@ final class RuntimePlatform implements Platform {
     }
 
     @Override
-    public Thread newIoThread(String name, Runnable task) {
-        if (virtualThreads == null) {
-            return Threads.daemon(name, task);
-        }
-        Thread thread = virtualThreads.newThread(task);
-        thread.setName(name);
-        return thread;
+    public void startReader(String name, Runnable task) {
+        start(name, task, reader -> Threads.start(name, reader));
     }
 
     @Override
     public void startIo(String name, Runnable task) {
-        if (hasVirtualThreads()) {
-            newIoThread(name, task).start();
-            return;
+        start(
+                name,
+                task,
+                io -> reusedThreads.execute(() -> {
+                    Thread.currentThread().setName(name);
+                    try {
+                        io.run();
+                    } finally {
+                        Thread.currentThread().setName(IDLE_NAME);
+                    }
+                }));
+    }
+
+    private void start(String name, Runnable task, Executor systemThreads) {
+        if (virtualThreads == null) {
+            systemThreads.execute(task);
+        } else if (systemTasks.tryAcquire()) {
+            systemThreads.execute(() -> {
+                try {
+                    task.run();
+                } finally {
+                    systemTasks.release();
+                }
+            });
+        } else {
+            // A virtual thread whose start has thrown may run all the same.
+            Runnable once = once(task);
+            try {
+                Thread thread = virtualThreads.newThread(once);
+                thread.setName(name);
+                thread.start();
+            } catch (OutOfMemoryError noCarrier) {
+                systemThreads.execute(once);
+            }
         }
-        reusedThreads.execute(() -> {
-            Thread.currentThread().setName(name);
-            task.run();
-            Thread.currentThread().setName(IDLE_NAME);
-        });
+    }
+
+    private static Runnable once(Runnable task) {
+        AtomicBoolean hasBegun = new AtomicBoolean();
+        return () -> {
+            if (hasBegun.compareAndSet(false, true)) {
+                task.run();
+            }
+        };
     }
 
     @Override
@@ -103,14 +135,6 @@ final class RuntimePlatform implements Platform {
         if (hasVirtualThreads()) {
             return task -> startIo(name, task);
         }
-        ThreadPoolExecutor pool = new ThreadPoolExecutor(
-                threadsMax,
-                threadsMax,
-                IDLE_THREAD_MS.value(),
-                MILLISECONDS,
-                new LinkedBlockingQueue<>(),
-                Threads.daemons(name));
-        pool.allowCoreThreadTimeOut(true);
-        return pool;
+        return ThreadPool.waiting(Threads.daemons(name), threadsMax, IDLE_THREAD_MS.value());
     }
 }

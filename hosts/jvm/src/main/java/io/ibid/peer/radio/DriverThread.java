@@ -2,6 +2,7 @@ package io.ibid.peer.radio;
 
 import io.ibid.core.env.Backoff;
 import io.ibid.core.env.Logs;
+import io.ibid.peer.platform.DaemonThread;
 import io.ibid.peer.platform.Threads;
 import io.ibid.peer.platform.Watchdog;
 import io.ibid.peer.threshold.RadioThreshold;
@@ -66,7 +67,7 @@ final class DriverThread {
 
     /** @param adapterFreed the {@link #ended} latch of the radio that has used the adapter before */
     void start(CountDownLatch adapterFreed) {
-        Threads.daemon("ibid-" + kind.transport(), () -> run(adapterFreed)).start();
+        Threads.start("ibid-" + kind.transport(), () -> run(adapterFreed));
     }
 
     void advertise() {
@@ -260,7 +261,7 @@ final class DriverThread {
             dial.outcome().completeExceptionally(new IOException("the driver has not returned from an earlier dial"));
             return false;
         }
-        Thread dialling = Threads.daemon("ibid-dial-" + kind.transport(), () -> connect(radio, dial));
+        DaemonThread dialling = new DaemonThread("ibid-dial-" + kind.transport(), () -> connect(radio, dial));
         dialling.start();
         var unused = dial.outcome().whenComplete((stream, failure) -> {
             if (failure instanceof TimeoutException) {

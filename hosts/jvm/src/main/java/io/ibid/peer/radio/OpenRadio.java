@@ -195,11 +195,15 @@ final class OpenRadio {
 
         @Override
         public void dial(String address, String handle, Links.Dialler dialler) {
-            Host.current().onSyncWork();
+            Runnable endWork = Host.current().beginSyncWork();
             var unused = driver.dial(handle).whenComplete((stream, failed) -> {
                 if (failed == null) {
-                    Platform.current().startIo("ibid-dial-" + address, () -> secure(address, stream, dialler));
+                    Platform.current().startIo("ibid-dial-" + address, () -> {
+                        secure(address, stream, dialler);
+                        endWork.run();
+                    });
                 } else {
+                    endWork.run();
                     long retryAfterMs = failed instanceof SilentDeviceException ? SilentDeviceException.BACKOFF_MS : 0;
                     onDialFailed(address, unreachable(failed), retryAfterMs, dialler);
                 }

@@ -3,6 +3,7 @@ package io.ibid.peer.radio;
 import io.ibid.core.env.ConnectionFailure;
 import io.ibid.core.env.LinkProfile;
 import io.ibid.core.env.Logs;
+import io.ibid.peer.platform.ThreadPool;
 import io.ibid.peer.platform.Threads;
 import io.ibid.peer.transport.stream.MessagePipe;
 import io.ibid.peer.transport.stream.NetworkErrors;
@@ -19,8 +20,6 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -40,8 +39,8 @@ final class RadioPipe implements MessagePipe {
     private final String address;
     private final ByteStream stream;
     private final byte[] buffer = new byte[READ_BYTES];
-    private final ExecutorService reader = Executors.newSingleThreadExecutor(Threads.daemons("ibid-radio-read"));
-    private final ExecutorService writer = Executors.newSingleThreadExecutor(Threads.daemons("ibid-radio-write"));
+    private final ThreadPool reader = ThreadPool.waiting(Threads.daemons("ibid-radio-read"), 1, Long.MAX_VALUE);
+    private final ThreadPool writer = ThreadPool.waiting(Threads.daemons("ibid-radio-write"), 1, Long.MAX_VALUE);
     private final Set<FutureTask<?>> calls = ConcurrentHashMap.newKeySet();
     private final AtomicLong sentBytes = new AtomicLong();
     private final AtomicBoolean isClosed = new AtomicBoolean();
@@ -118,11 +117,10 @@ final class RadioPipe implements MessagePipe {
 
     /** Closes a stream without waiting for its driver. */
     static void discard(ByteStream stream) {
-        Threads.daemon("ibid-radio-close", () -> {
-                    NetworkErrors.closeOrWarn(stream.input());
-                    NetworkErrors.closeOrWarn(stream.output());
-                })
-                .start();
+        Threads.start("ibid-radio-close", () -> {
+            NetworkErrors.closeOrWarn(stream.input());
+            NetworkErrors.closeOrWarn(stream.output());
+        });
     }
 
     @Override

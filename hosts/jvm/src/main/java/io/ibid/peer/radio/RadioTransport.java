@@ -113,7 +113,7 @@ public final class RadioTransport {
     /** Schedules {@link #reconcile}. It takes no lock, so any thread may call it. */
     public void wakeUp() {
         if (driver != null && isWakingUp.compareAndSet(false, true)) {
-            Threads.daemon("ibid-radio-reconcile", this::reconcile).start();
+            Threads.start("ibid-radio-reconcile", this::reconcile);
         }
     }
 

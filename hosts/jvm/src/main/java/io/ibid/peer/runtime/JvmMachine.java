@@ -67,7 +67,7 @@ public record JvmMachine(Path directory, boolean isInMemory) implements Machine 
                 }
             }
             return name.isEmpty() ? operatingSystem() : name;
-        } catch (IOException notUnix) {
+        } catch (IOException | OutOfMemoryError notUnixOrNoThread) {
             return operatingSystem();
         }
     }

@@ -137,12 +137,17 @@ public final class OpenDatabase implements AutoCloseable {
         this.directory = directory;
         this.threads = DatabaseThreads.of("ibid-" + options.databaseId(), options.workers(), this::onTaskFailed);
         this.loop = threads.loop();
-        this.transport = new Transport(
-                loop,
-                loop::runSoonWhileOpen,
-                directory.deviceKey().pair(),
-                directory.deviceKey().peerKey(),
-                options.sharedKey());
+        try {
+            this.transport = new Transport(
+                    loop,
+                    loop::runSoonWhileOpen,
+                    directory.deviceKey().pair(),
+                    directory.deviceKey().peerKey(),
+                    options.sharedKey());
+        } catch (Throwable e) {
+            threads.close();
+            throw e;
+        }
         try {
             this.engine = new Engine(new JvmHost(options, directory, threads, transport, this));
         } catch (Throwable e) {

@@ -1,8 +1,10 @@
 package io.ibid.peer.runtime;
 
 import io.ibid.core.env.Logs;
+import io.ibid.core.error.IbidException;
 import io.ibid.core.store.change.Apply;
 import io.ibid.core.sync.session.Session;
+import io.ibid.peer.platform.Descriptors;
 import io.ibid.peer.platform.Threads;
 import io.ibid.runtime.Engine;
 import java.lang.reflect.Field;
@@ -10,6 +12,8 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.security.KeyFactory;
 import java.security.NoSuchAlgorithmException;
+import java.time.ZoneId;
+import java.time.zone.ZoneRules;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -18,6 +22,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import javax.crypto.Cipher;
 import org.slf4j.Logger;
 
 /**
@@ -53,7 +58,16 @@ public final class Preloading {
 
     private static void startOnce(AtomicBoolean hasStarted, Runnable loading) {
         if (hasStarted.compareAndSet(false, true)) {
-            Threads.daemon("ibid-preload", loading).start();
+            Threads.tryStart(Threads.daemons("ibid-preload"), () -> loadIfSafe(loading));
+        }
+    }
+
+    private static void loadIfSafe(Runnable loading) {
+        try {
+            Descriptors.requireSpare("preload classes");
+            loading.run();
+        } catch (IbidException shortage) { // the opening or the start of sync reports this
+            LOG.debug("{}", shortage.getMessage());
         }
     }
 
@@ -63,10 +77,18 @@ public final class Preloading {
         } catch (NoSuchAlgorithmException e) { // the opening reports this
             LOG.debug("Preloading the security providers failed: {}", e.toString());
         }
-        return load(List.of(Engine.class, OpenDatabase.class), List.of("io.ibid."), Preloading::parts);
+        Set<Class<?>> loaded = load(List.of(Engine.class, OpenDatabase.class), List.of("io.ibid."), Preloading::parts);
+        // The first line of the log needs the file of time zones, and may report that no descriptor is left.
+        ZoneRules unused = ZoneId.systemDefault().getRules();
+        return loaded;
     }
 
     static Set<Class<?>> loadForSync() {
+        try {
+            Cipher.getMaxAllowedKeyLength("AES"); // reads files, for which a later handshake may have no descriptor
+        } catch (NoSuchAlgorithmException e) { // the handshake reports this
+            LOG.debug("Preloading the policy for ciphers failed: {}", e.toString());
+        }
         return load(List.of(Session.class, Apply.class), SYNC_PACKAGES, Preloading::mentioned);
     }
 

@@ -1,7 +1,8 @@
 package io.ibid.peer.transport;
 
 import io.ibid.core.env.Logs;
-import io.ibid.peer.platform.Platform;
+import io.ibid.peer.platform.DaemonThread;
+import io.ibid.peer.platform.FullHeap;
 import io.ibid.peer.transport.stream.PeerAddress;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -23,7 +24,10 @@ final class TcpListener implements Transport.Listener {
     private final BiConsumer<PeerAddress, Socket> onAccepted;
     private final Consumer<TcpListener> onClosed;
     private final PeerAddress address;
-    private final Thread thread;
+    private final DaemonThread thread;
+
+    /** Whether the last accept has failed, which is logged once. Accepting thread only. */
+    private boolean isFailing;
 
     /**
      * Binds the port.
@@ -41,7 +45,7 @@ final class TcpListener implements Transport.Listener {
         this.onAccepted = onAccepted;
         this.onClosed = onClosed;
         this.address = PeerAddress.of((InetSocketAddress) server.getLocalSocketAddress());
-        this.thread = Platform.current().newIoThread("ibid-listen-" + address, this::accept);
+        this.thread = new DaemonThread("ibid-listen-" + address, () -> FullHeap.outlast(this::accept));
     }
 
     void start() {
@@ -57,6 +61,7 @@ final class TcpListener implements Transport.Listener {
         while (!server.isClosed()) {
             try {
                 onAccepted.accept(address, server.accept());
+                isFailing = false;
             } catch (IOException failed) {
                 if (!server.isClosed() && !pause(failed)) {
                     return;
@@ -70,7 +75,10 @@ final class TcpListener implements Transport.Listener {
      * may pass, so the port stays open.
      */
     private boolean pause(IOException failed) {
-        log.warn("{}: cannot accept a connection: {}", address, failed.getMessage());
+        if (!isFailing) {
+            isFailing = true;
+            log.warn("{}: cannot accept a connection, and keeps trying: {}", address, failed.getMessage());
+        }
         try {
             Thread.sleep(ACCEPT_AGAIN_MS);
             return true;
@@ -88,11 +96,7 @@ final class TcpListener implements Transport.Listener {
         } catch (IOException failed) {
             log.warn("{}: cannot close the listening socket: {}", address, failed.getMessage());
         }
-        try {
-            // The system frees the port only once the accepting thread has returned from its call.
-            thread.join(CLOSE_MS_MAX);
-        } catch (InterruptedException stopped) {
-            Thread.currentThread().interrupt();
-        }
+        // The system frees the port only once the accepting thread has returned from its call.
+        thread.join(CLOSE_MS_MAX);
     }
 }

@@ -10,6 +10,7 @@ import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.route.TunnelSecurity;
 import io.ibid.core.value.Value;
+import io.ibid.peer.platform.Host;
 import io.ibid.peer.platform.Platform;
 import io.ibid.peer.transport.http.WebClient;
 import io.ibid.peer.transport.link.OpenLinks;
@@ -371,6 +372,7 @@ public final class Transport implements Links, AutoCloseable {
                 return;
             }
         }
+        Runnable endWork = Host.current().beginSyncWork();
         Platform.current().startIo("ibid-dial-" + address, () -> {
             try {
                 if (custom.has(address)) {
@@ -380,10 +382,13 @@ public final class Transport implements Links, AutoCloseable {
                 } else {
                     dialTcp(address, dialler);
                 }
-            } catch (IOException | RuntimeException failed) { // the dialer retries only after a reported failure
+            } catch (IOException | RuntimeException | OutOfMemoryError failed) {
+                // The dialer retries only after a reported failure.
                 CONNECT_TIMEOUT_MS.observe(failed instanceof SocketTimeoutException);
                 ConnectionFailure failure = NetworkErrors.classify(failed);
                 links.onLoop(() -> dialler.failed(failure));
+            } finally {
+                endWork.run();
             }
         });
     }

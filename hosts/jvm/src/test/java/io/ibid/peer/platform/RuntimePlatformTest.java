@@ -2,6 +2,7 @@ package io.ibid.peer.platform;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.testkit.Wait;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -13,13 +14,22 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class RuntimePlatformTest {
     @Test
-    void threads_are_virtual_from_jdk_21_on() {
+    void from_jdk_21_on_threads_are_virtual_once_many_tasks_run() {
         Platform platform = new RuntimePlatform(true);
         boolean isJdk21 = Runtime.version().feature() >= 21;
 
         assertThat(platform.hasVirtualThreads()).isEqualTo(isJdk21);
-        assertThat(platform.newIoThread("reader", () -> {}).toString().startsWith("VirtualThread"))
-                .isEqualTo(isJdk21);
+        Semaphore mayEnd = new Semaphore(0);
+        for (int running = 0; running <= RuntimePlatform.SYSTEM_TASKS_MAX; running++) {
+            CompletableFuture<String> thread = new CompletableFuture<>();
+            platform.startReader("reader", () -> {
+                thread.complete(Thread.currentThread().toString());
+                mayEnd.acquireUninterruptibly();
+            });
+            assertThat(thread.join().startsWith("VirtualThread"))
+                    .isEqualTo(isJdk21 && running == RuntimePlatform.SYSTEM_TASKS_MAX);
+        }
+        mayEnd.release(RuntimePlatform.SYSTEM_TASKS_MAX + 1);
     }
 
     @ParameterizedTest
@@ -49,6 +59,7 @@ class RuntimePlatformTest {
             });
         }
 
+        Wait.until(() -> threads.size() == 3);
         mayEnd.release(50);
         ended.acquire(50);
 

@@ -183,8 +183,7 @@ public final class CallHost implements CallLoop {
      */
     public void close(Runnable done) {
         if (isClosing.compareAndSet(false, true)) {
-            Threads.daemon("ibid-" + database.databaseId() + "-close", this::drainAndClose)
-                    .start();
+            Threads.startUrgent("ibid-" + database.databaseId() + "-close", this::drainAndClose);
         }
         CompletableFuture<Void> unused = closed.thenRun(done).exceptionally(failure -> {
             LOG.error("The callback for the closing of the database {} has failed", database.databaseId(), failure);

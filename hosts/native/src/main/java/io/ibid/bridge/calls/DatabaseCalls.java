@@ -2,14 +2,11 @@ package io.ibid.bridge.calls;
 
 import io.ibid.core.env.Env;
 import io.ibid.core.env.Offload;
-import io.ibid.runtime.calls.OpenOptions;
-import io.ibid.runtime.tabs.LastLogout;
-import io.ibid.runtime.tabs.TabAddresses;
-import io.ibid.runtime.tabs.TabSync;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.peer.app.SettingWarnings;
 import io.ibid.peer.app.Transports;
+import io.ibid.peer.platform.ThreadPool;
 import io.ibid.peer.platform.Threads;
 import io.ibid.peer.runtime.HttpListener;
 import io.ibid.peer.runtime.OpenDatabase;
@@ -17,22 +14,22 @@ import io.ibid.runtime.calls.Calls;
 import io.ibid.runtime.calls.EngineCalls;
 import io.ibid.runtime.calls.Failover;
 import io.ibid.runtime.calls.Offloaded;
+import io.ibid.runtime.calls.OpenOptions;
 import io.ibid.runtime.link.ServerAddress;
 import io.ibid.runtime.sync.SetterOrder;
 import io.ibid.runtime.sync.SyncLifecycle;
+import io.ibid.runtime.tabs.LastLogout;
+import io.ibid.runtime.tabs.TabAddresses;
+import io.ibid.runtime.tabs.TabSync;
 import io.ibid.runtime.threshold.SdkThreshold;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 
 /** The calls of one open database that only the native library has. */
 final class DatabaseCalls {
     private static final int FILE_THREADS = 4;
 
     private final OpenDatabase database;
-    private final ExecutorService settingThread;
-    private final ExecutorService fileThreads;
+    private final ThreadPool settingThread;
+    private final ThreadPool fileThreads;
     private final SyncLifecycle sync;
     private final boolean hasTabs;
 
@@ -50,16 +47,8 @@ final class DatabaseCalls {
     }
 
     /** The threads start on demand, and end when idle. */
-    private static ExecutorService newPool(String name, int threads) {
-        ThreadPoolExecutor pool = new ThreadPoolExecutor(
-                threads,
-                threads,
-                SdkThreshold.IDLE_THREAD_MS.value(),
-                TimeUnit.MILLISECONDS,
-                new LinkedBlockingQueue<>(),
-                Threads.daemons(name));
-        pool.allowCoreThreadTimeOut(true);
-        return pool;
+    private static ThreadPool newPool(String name, int threads) {
+        return ThreadPool.urgent(Threads.daemons(name), threads, SdkThreshold.IDLE_THREAD_MS.value());
     }
 
     private static HttpListener rejectHttp() {

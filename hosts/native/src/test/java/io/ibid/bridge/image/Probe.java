@@ -186,6 +186,9 @@ final class Probe {
         intrinsics.setAccessible(true);
         print("intrinsics " + intrinsics.get(null).getClass().getSimpleName());
         CompletableFuture<Boolean> isVirtual = new CompletableFuture<>();
+        for (int i = 0; i < 32; i++) {
+            Platform.current().startIo("one of the first", isVirtual::join);
+        }
         Platform.current()
                 .startIo(
                         "probe", () -> isVirtual.complete(Thread.currentThread().isVirtual()));

@@ -5,7 +5,7 @@ import android.os.HandlerThread
 import android.os.Message
 import android.os.SystemClock
 import io.ibid.android.log
-import io.ibid.peer.platform.Platform
+import io.ibid.peer.platform.Threads
 
 /**
  * The thread that owns a driver's state. Each reconciliation schedules the timers that it needs again, so an idle
@@ -57,4 +57,4 @@ internal fun release(resource: () -> Unit) {
     }
 }
 
-internal fun startThread(name: String, task: Runnable) = Platform.current().newIoThread(name, task).start()
+internal fun startThread(name: String, task: Runnable) = Threads.start(name, task)

@@ -5,6 +5,7 @@ import io.ibid.core.store.record.Keys;
 import io.ibid.core.threshold.DiskThreshold;
 import io.ibid.peer.disk.DurableDirectory;
 import io.ibid.peer.disk.FreeSpace;
+import io.ibid.peer.platform.ThreadPool;
 import io.ibid.peer.platform.Threads;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,8 +15,6 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
@@ -48,8 +47,7 @@ final class Eraser implements AutoCloseable {
     private final Path directory;
     private final RocksDB database;
     private final Runnable checkpoint;
-    private final ScheduledThreadPoolExecutor thread =
-            new ScheduledThreadPoolExecutor(1, Threads.daemons("ibid-erase"), new ThreadPoolExecutor.DiscardPolicy());
+    private final ThreadPool thread = ThreadPool.urgent(Threads.daemons("ibid-erase"), 1, 60_000);
     private final CompactRangeOptions compaction = new CompactRangeOptions()
             .setExclusiveManualCompaction(false)
             .setBottommostLevelCompaction(BottommostLevelCompaction.kForce);
@@ -74,9 +72,6 @@ final class Eraser implements AutoCloseable {
         this.directory = directory;
         this.database = database;
         this.checkpoint = checkpoint;
-        thread.setKeepAliveTime(1, TimeUnit.MINUTES);
-        thread.allowCoreThreadTimeOut(true);
-        thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     }
 
     /** Resumes the erasure of an earlier process. The marker does not record the keys, so all tables are compacted. */
@@ -92,7 +87,7 @@ final class Eraser implements AutoCloseable {
 
     synchronized void erase(List<byte[]> keyPrefixes) {
         long request = record();
-        thread.execute(() -> {
+        thread.tryExecute(() -> {
             lastRequest = request;
             prefixes.addAll(keyPrefixes);
             removedUpToSequence = database.getLatestSequenceNumber();
@@ -126,15 +121,14 @@ final class Eraser implements AutoCloseable {
 
     void snapshotClosed() {
         if (pinningSnapshot != NO_SNAPSHOT) {
-            thread.execute(this::schedule);
+            thread.tryExecute(this::schedule);
         }
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // the task logs its own failures
     private void schedule() {
         if (!isScheduled) {
             isScheduled = true;
-            thread.schedule(this::run, delayMs, TimeUnit.MILLISECONDS);
+            thread.schedule(delayMs, this::run);
         }
     }
 
@@ -198,7 +192,7 @@ final class Eraser implements AutoCloseable {
     /** Continues a pending erasure for a bounded time before the store is closed. */
     void finish() {
         if (isPending) {
-            CompletableFuture.runAsync(this::run, thread)
+            CompletableFuture.runAsync(this::run, thread::tryExecute)
                     .thenApply(done -> true)
                     .completeOnTimeout(false, DiskThreshold.RECLAIM_AT_CLOSE_MS.value(), TimeUnit.MILLISECONDS)
                     .join();
@@ -210,7 +204,7 @@ final class Eraser implements AutoCloseable {
     public void close() {
         try (compaction) {
             compaction.setCanceled(true);
-            thread.close();
+            thread.shutdownAndWait();
         }
     }
 }

@@ -4,12 +4,11 @@ import io.ibid.core.env.Logs;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.threshold.DiskThreshold;
 import io.ibid.peer.disk.FreeSpace;
+import io.ibid.peer.platform.ThreadPool;
 import io.ibid.peer.platform.Threads;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -42,8 +41,7 @@ final class Reclaimer implements AutoCloseable {
     private final BooleanSupplier isInPlace;
     private final Runnable checkpoint;
     private final Runnable afterDelay;
-    private final ScheduledThreadPoolExecutor thread =
-            new ScheduledThreadPoolExecutor(1, Threads.daemons("ibid-reclaim"), new ThreadPoolExecutor.DiscardPolicy());
+    private final ThreadPool thread = ThreadPool.urgent(Threads.daemons("ibid-reclaim"), 1, 60_000);
     private final FlushOptions inBackground =
             new FlushOptions().setWaitForFlush(false).setAllowWriteStall(true);
     private final CompactRangeOptions compaction = new CompactRangeOptions()
@@ -81,9 +79,6 @@ final class Reclaimer implements AutoCloseable {
         this.isInPlace = isInPlace;
         this.checkpoint = checkpoint;
         this.afterDelay = afterDelay;
-        thread.setKeepAliveTime(1, TimeUnit.MINUTES);
-        thread.allowCoreThreadTimeOut(true);
-        thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     }
 
     /** Sets the timer at opening, because an earlier process may have ended before it reclaimed its dead data. */
@@ -120,7 +115,7 @@ final class Reclaimer implements AutoCloseable {
 
     /** Runs a task on the reclaimer's thread, which ends before RocksDB is closed. A later task is dropped. */
     void execute(Runnable task) {
-        thread.execute(task);
+        thread.tryExecute(task);
     }
 
     void snapshotClosed() {
@@ -137,14 +132,10 @@ final class Reclaimer implements AutoCloseable {
         }
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // the task logs its own failures
     private void setTimer() {
         if (!isTimerSet.get() && isTimerSet.compareAndSet(false, true)) {
             long writtenBefore = writtenBytes.get();
-            thread.schedule(
-                    () -> timerExpired(writtenBefore),
-                    DiskThreshold.RECLAIM_DELAY_MS.startTimer(),
-                    TimeUnit.MILLISECONDS);
+            thread.schedule(DiskThreshold.RECLAIM_DELAY_MS.startTimer(), () -> timerExpired(writtenBefore));
         }
     }
 
@@ -257,7 +248,7 @@ final class Reclaimer implements AutoCloseable {
      */
     void finish() {
         if (writtenBytes.get() > 0 && isWorthReclaiming(storeBytes())) {
-            boolean isDone = CompletableFuture.runAsync(this::reclaim, thread)
+            boolean isDone = CompletableFuture.runAsync(this::reclaim, thread::tryExecute)
                     .thenApply(done -> true)
                     .completeOnTimeout(false, DiskThreshold.RECLAIM_AT_CLOSE_MS.value(), TimeUnit.MILLISECONDS)
                     .join();
@@ -271,7 +262,7 @@ final class Reclaimer implements AutoCloseable {
         try (inBackground;
                 compaction) {
             compaction.setCanceled(true);
-            thread.close();
+            thread.shutdownAndWait();
         }
     }
 }

@@ -28,7 +28,7 @@ final class StageThreads implements Executor {
     private boolean isWatched;
     private boolean hasMoved;
 
-    /** @param threads starts every task immediately */
+    /** @param threads queues no task while the system grants threads */
     StageThreads(Executor threads) {
         this(threads, CompletableFuture.delayedExecutor(STALL_MS, TimeUnit.MILLISECONDS, threads));
     }

@@ -2,14 +2,12 @@ package io.ibid.peer.sdk;
 
 import static io.ibid.runtime.threshold.SdkThreshold.IDLE_THREAD_MS;
 
-import io.ibid.peer.platform.Threads;
+import io.ibid.peer.platform.ThreadPool;
 import io.ibid.peer.platform.Uninterruptibly;
 import io.ibid.peer.runtime.thread.StatementThread;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.SynchronousQueue;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
@@ -22,7 +20,7 @@ public final class Stages implements AutoCloseable {
 
     private final Supplier<? extends Exception> closedError;
     private final StatementQueue statements;
-    private final ThreadPoolExecutor pool;
+    private final ThreadPool pool;
     private final StageThreads callbacks;
     private final Completions completions;
     private int pending;
@@ -35,15 +33,7 @@ public final class Stages implements AutoCloseable {
     public Stages(String name, Supplier<? extends Exception> closedError) {
         this.closedError = closedError;
         statements = new StatementQueue(name);
-        pool = new ThreadPoolExecutor(
-                0,
-                Integer.MAX_VALUE,
-                IDLE_THREAD_MS.value(),
-                TimeUnit.MILLISECONDS,
-                new SynchronousQueue<>(),
-                StatementThread.factory(name + "-stage-"),
-                // The pool rejects tasks after close, but pending stages must still complete.
-                (task, closed) -> Threads.daemon(name + "-stage-late", task).start());
+        pool = ThreadPool.urgent(StatementThread.factory(name + "-stage-"), Integer.MAX_VALUE, IDLE_THREAD_MS.value());
         callbacks = new StageThreads(pool);
         completions = new Completions(callbacks);
     }
@@ -134,6 +124,6 @@ public final class Stages implements AutoCloseable {
     public void close() {
         refuseNew();
         statements.close();
-        pool.shutdown();
+        pool.retire(); // pending stages must still complete
     }
 }

@@ -3,16 +3,13 @@ package io.ibid.peer.sdk;
 import static io.ibid.runtime.threshold.SdkThreshold.IDLE_THREAD_MS;
 import static io.ibid.runtime.threshold.SdkThreshold.PIPELINED_WRITES;
 
-import io.ibid.peer.platform.Threads;
+import io.ibid.peer.platform.ThreadPool;
 import io.ibid.peer.platform.Uninterruptibly;
 import io.ibid.peer.runtime.thread.StatementThread;
 import io.ibid.runtime.statement.StatementOrder;
 import io.ibid.runtime.statement.StatementOrder.Access;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 
@@ -24,22 +21,13 @@ public final class StatementQueue {
     /** Guarded by this. */
     private final StatementOrder order = new StatementOrder(Runnable::run, idle -> {});
 
-    private final ThreadPoolExecutor thread;
+    private final ThreadPool thread;
 
     /** Has a permit for each further statement that may start while earlier writes are becoming durable. */
     private final Semaphore pipeline = new Semaphore(PIPELINED_WRITES.intValue());
 
     StatementQueue(String name) {
-        thread = new ThreadPoolExecutor(
-                1,
-                1,
-                IDLE_THREAD_MS.value(),
-                TimeUnit.MILLISECONDS,
-                new LinkedBlockingQueue<>(),
-                StatementThread.factory(name + "-statements-"),
-                // A statement that was submitted while the database closed must still fail its stage.
-                (task, closed) -> Threads.daemon(name + "-statement-late", task).start());
-        thread.allowCoreThreadTimeOut(true);
+        thread = ThreadPool.urgent(StatementThread.factory(name + "-statements-"), 1, IDLE_THREAD_MS.value());
     }
 
     /** Returns work that starts the given one in its turn. The turn lasts until that work ends. */
@@ -84,7 +72,7 @@ public final class StatementQueue {
     }
 
     void close() {
-        afterEarlier(thread::shutdown);
+        afterEarlier(thread::retire); // a statement that was submitted meanwhile must still fail its stage
     }
 
     private void afterEarlier(Runnable action) {

@@ -16,10 +16,17 @@ final class Job {
         this.task = task;
     }
 
-    /** Does nothing if the task is already waiting. */
+    /**
+     * Does nothing if the task is already waiting. A full heap does not fail the caller, whose write may be in the
+     * journal already. The next write schedules the task instead.
+     */
     void schedule(long delayMs) {
         if (task != null && !isScheduled.get() && isScheduled.compareAndSet(false, true)) {
-            background.schedule(delayMs, this::run);
+            try {
+                background.schedule(delayMs, this::run);
+            } catch (OutOfMemoryError fullHeap) {
+                isScheduled.set(false);
+            }
         }
     }
 

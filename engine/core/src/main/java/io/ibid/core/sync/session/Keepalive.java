@@ -92,6 +92,9 @@ final class Keepalive {
     /** Notes a message other than PING. If the link {@linkplain #isIdle was idle}, {@link #wake} must follow. */
     void onTraffic(boolean isSent) {
         traffic = isSent ? Traffic.UNANSWERED : Traffic.ANSWERED;
+        if (isSent) {
+            link.onResponseExpected();
+        }
     }
 
     boolean isIdle() {

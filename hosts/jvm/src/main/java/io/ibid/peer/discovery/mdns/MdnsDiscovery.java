@@ -5,7 +5,8 @@ import static io.ibid.peer.threshold.DiscoveryThreshold.SLEEP_GAP_MS;
 import io.ibid.core.env.Logs;
 import io.ibid.peer.discovery.Discovery;
 import io.ibid.peer.discovery.InterfaceFilter;
-import io.ibid.peer.platform.Threads;
+import io.ibid.peer.platform.DaemonThread;
+import io.ibid.peer.platform.FullHeap;
 import io.ibid.runtime.sync.LanStatus;
 import java.io.Closeable;
 import java.io.IOException;
@@ -36,7 +37,7 @@ public final class MdnsDiscovery implements Discovery {
     private final Client client;
     private final Selector selector;
     private final AtomicBoolean isRestartDue = new AtomicBoolean();
-    private final Thread thread = Threads.daemon("ibid-mdns", this::run);
+    private final DaemonThread thread = new DaemonThread("ibid-mdns", this::run);
     /** By the name of the interface. Discovery thread only. */
     private Map<String, MdnsEndpoint> endpoints = Map.of();
     /** Wall time, because the monotonic clock of some systems stands still during sleep. Discovery thread only. */
@@ -66,7 +67,7 @@ public final class MdnsDiscovery implements Discovery {
         initializeSlf4jQuietly();
         try (Closeable closing = this::closeSelector) {
             try {
-                serve();
+                FullHeap.outlast(this::serve);
             } finally {
                 endpoints.values().forEach(endpoint -> endpoint.close(endpoint));
             }
@@ -180,10 +181,6 @@ public final class MdnsDiscovery implements Discovery {
     public void close() {
         closed = true;
         wakeUp();
-        try {
-            thread.join(CLOSE_TIMEOUT.toMillis());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        thread.join(CLOSE_TIMEOUT.toMillis());
     }
 }

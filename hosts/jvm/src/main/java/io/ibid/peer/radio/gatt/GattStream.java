@@ -1,7 +1,7 @@
 package io.ibid.peer.radio.gatt;
 
 import io.ibid.core.env.Logs;
-import io.ibid.peer.platform.Platform;
+import io.ibid.peer.platform.Threads;
 import io.ibid.peer.radio.gatt.Piece.Kind;
 import java.io.IOException;
 import java.io.InputStream;
@@ -178,9 +178,7 @@ public final class GattStream {
                 phase = last;
                 log.debug("A GATT stream has ended: {}", last);
                 changed.signalAll();
-                Platform.current()
-                        .newIoThread("ibid-gatt-close", this::disconnect)
-                        .start();
+                Threads.start("ibid-gatt-close", this::disconnect);
             }
         } finally {
             lock.unlock();

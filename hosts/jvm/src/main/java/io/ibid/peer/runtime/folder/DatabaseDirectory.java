@@ -15,6 +15,7 @@ import io.ibid.peer.encryption.JcaProvider;
 import io.ibid.peer.engine.ProcessMemory;
 import io.ibid.peer.engine.Profile;
 import io.ibid.peer.engine.StoreEngine;
+import io.ibid.peer.platform.Threads;
 import io.ibid.runtime.encryption.DataCipher;
 import io.ibid.runtime.encryption.EncryptionKey;
 import java.nio.file.Files;
@@ -68,6 +69,7 @@ public final class DatabaseDirectory implements AutoCloseable {
     }
 
     public DatabaseDirectory(DatabaseOptions options, OnDamage onDamage) {
+        Threads.reserve();
         boolean inMemory = options.directory() == null;
         this.path = options.directory() == null
                 ? FileTree.temporary()

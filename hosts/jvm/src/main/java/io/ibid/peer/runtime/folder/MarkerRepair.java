@@ -86,7 +86,9 @@ final class MarkerRepair {
         File file = directory.toFile();
         String[] names = file.list();
         if (names == null && file.isDirectory()) {
-            throw new IbidException(ErrorCode.STORE_BACKEND, "Cannot list the directory " + directory);
+            throw new IbidException(
+                    ErrorCode.STORE_BACKEND,
+                    "Cannot list the directory " + directory + ": it is unreadable, or there are too many open files");
         }
         return names == null ? List.of() : List.of(names);
     }

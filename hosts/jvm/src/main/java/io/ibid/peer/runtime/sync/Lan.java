@@ -14,7 +14,8 @@ import io.ibid.peer.discovery.Membership;
 import io.ibid.peer.discovery.Neighbour;
 import io.ibid.peer.discovery.NeighbourFile;
 import io.ibid.peer.discovery.NeighbourTable;
-import io.ibid.peer.platform.Threads;
+import io.ibid.peer.platform.DaemonThread;
+import io.ibid.peer.platform.FullHeap;
 import io.ibid.peer.runtime.thread.Loop;
 import io.ibid.peer.transport.Transport;
 import io.ibid.peer.transport.stream.PeerAddress;
@@ -93,7 +94,7 @@ final class Lan {
     /** Null while sync is stopped. Read once at each start. */
     private @Nullable InterfaceFilter interfaces;
     /** The thread that reconciles; it runs while mDNS or a port is requested. */
-    private @Nullable Thread reconciler;
+    private @Nullable DaemonThread reconciler;
 
     private Consumer<State> stateListener = state -> {};
     private State reportedState = State.STOPPED;
@@ -225,7 +226,7 @@ final class Lan {
     private void startReconciler() {
         if (reconciler == null) {
             // A virtual thread would wake a timer thread and two carriers for each round.
-            reconciler = Threads.daemon("ibid-lan", this::reconcileRepeatedly);
+            reconciler = new DaemonThread("ibid-lan", () -> FullHeap.outlast(this::reconcileRepeatedly));
             reconciler.start();
         }
     }
@@ -241,7 +242,7 @@ final class Lan {
     }
 
     private synchronized boolean reconcileUnlessReplaced() {
-        if (!Thread.currentThread().equals(reconciler)) {
+        if (reconciler == null || !reconciler.isCurrent()) {
             return false;
         }
         reconcile();

@@ -23,13 +23,15 @@ public record DatabaseThreads(
     private static final Duration TRANSFER_QUEUE_TIMEOUT = Duration.ofMinutes(1);
 
     /**
-     * Creates the executors. Each thread starts when it first has work.
+     * Creates the executors. Each thread but the loop's starts when it first has work.
      *
      * @param name the prefix of the threads' names
      * @param failed receives the exception of a task of the loop
+     * @throws io.ibid.core.error.IbidException {@code store/backend} if the system refuses the loop's thread
      */
     public static DatabaseThreads of(String name, int workers, Consumer<Throwable> failed) {
         Loop loop = new Loop(name + "-loop", failed);
+        loop.start();
         FsyncExecutor syncs = new FsyncExecutor(name + "-sync", loop);
         return new DatabaseThreads(
                 loop,

@@ -4,6 +4,7 @@ import io.ibid.core.env.Offload;
 import io.ibid.peer.platform.Host;
 import io.ibid.peer.platform.Threads;
 import io.ibid.peer.platform.Uninterruptibly;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -18,24 +19,25 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Every other fsync runs on the executor's thread, which starts with the first of them. No writer takes such a job,
  * because the thread goes from one fsync to the next without sleeping, while a writer would have to wake it again. The
- * core asks for an fsync only after the previous one has finished, so there is at most one job.
+ * core asks for an fsync only after the previous one has finished, so there is at most one job. While the system
+ * refuses the thread, the loop runs the fsyncs itself.
  */
 public final class FsyncExecutor implements Offload, AutoCloseable {
     private final Loop loop;
     private final AtomicReference<@Nullable Job> job = new AtomicReference<>();
-    private final Thread thread;
-    /** Loop only. */
-    private boolean started;
+    private final ThreadFactory factory;
+    /** Null until the thread has started. Loop only. */
+    private @Nullable Thread thread;
 
     private volatile @Nullable Thread helper;
     private volatile boolean closed;
 
-    /** An fsync, and the thread that is to run it. */
-    private record Job(Runnable work, Thread runner) {}
+    /** An fsync, and the writer that is to run it, if any. */
+    private record Job(Runnable work, @Nullable Thread runner) {}
 
     public FsyncExecutor(String name, Loop loop) {
         this.loop = loop;
-        this.thread = Threads.daemon(name, this::serve);
+        this.factory = Threads.daemons(name);
     }
 
     @Override
@@ -56,21 +58,23 @@ public final class FsyncExecutor implements Offload, AutoCloseable {
             }
         };
         Thread current = Thread.currentThread();
-        Thread runner = helper == current ? current : thread;
+        Thread runner = helper == current ? current : null;
         if (!job.compareAndSet(null, new Job(next, runner))) {
             throw new AssertionError("an fsync was asked for while another one waits");
         }
-        if (runner != current) {
+        if (runner == null) {
             wake();
         }
     }
 
     private void wake() {
-        if (started) {
+        if (thread != null) {
             LockSupport.unpark(thread);
-        } else {
-            started = true;
-            thread.start();
+            return;
+        }
+        thread = Threads.tryStart(factory, this::serve);
+        if (thread == null) {
+            runWaiting();
         }
     }
 
@@ -117,11 +121,12 @@ public final class FsyncExecutor implements Offload, AutoCloseable {
     @Override
     public void close() {
         closed = true;
-        if (!started) {
+        Thread started = thread;
+        if (started == null) {
             runWaiting();
             return;
         }
-        LockSupport.unpark(thread);
-        Uninterruptibly.await(thread::join);
+        LockSupport.unpark(started);
+        Uninterruptibly.await(started::join);
     }
 }

@@ -2,8 +2,8 @@ package io.ibid.peer.runtime.thread;
 
 import static io.ibid.runtime.threshold.SdkThreshold.BORROWED_LOOP_TASKS;
 
+import io.ibid.peer.platform.DaemonThread;
 import io.ibid.peer.platform.Host;
-import io.ibid.peer.platform.Threads;
 import io.ibid.peer.platform.Uninterruptibly;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * The serial executor that confines the state of one database. Its tasks run one after another, and see each other's
  * writes.
  *
- * <p>The loop has a thread of its own, which starts with its first task, so opening a database waits for no thread. But
+ * <p>The loop has a thread of its own, which starts with {@link #start} or with its first task. But
  * a caller may also borrow an idle loop. {@link #execute} always queues for the thread, while {@link #runSoon} runs the
  * task on the caller if nothing is queued or running. For a lone writer this saves every thread switch between the
  * statement and the disk, which would cost as much as the fsync of a fast disk.
@@ -44,7 +44,7 @@ public final class Loop implements Executor, AutoCloseable {
     /** The tasks that were counted, but that the queue had no memory for. */
     private final AtomicInteger missing = new AtomicInteger();
 
-    private final Thread thread;
+    private final DaemonThread thread;
     private final Consumer<Throwable> failed;
     private final CountDownLatch ended = new CountDownLatch(1);
     /** Whether the thread has started. Only the owner of the loop uses this field. */
@@ -61,7 +61,17 @@ public final class Loop implements Executor, AutoCloseable {
     /** @param failed receives the exception of a task, which means that an invariant is broken */
     public Loop(String name, Consumer<Throwable> failed) {
         this.failed = failed;
-        this.thread = Threads.daemon(name, this::drainForEver);
+        this.thread = new DaemonThread(name, this::drainForEver);
+    }
+
+    /**
+     * Starts the thread before the first task, so that no later task waits for the system to grant it.
+     *
+     * @throws io.ibid.core.error.IbidException {@code store/backend} if the system refuses it
+     */
+    void start() {
+        thread.startOrThrow();
+        started = true;
     }
 
     /** Queues the task for the loop's thread. Tasks that arrive after {@link #close} has finished are dropped. */
@@ -133,7 +143,7 @@ public final class Loop implements Executor, AutoCloseable {
     private void handOver() {
         granted = true;
         if (started) {
-            LockSupport.unpark(thread);
+            thread.unpark();
         } else {
             started = true;
             thread.start();
@@ -205,9 +215,9 @@ public final class Loop implements Executor, AutoCloseable {
     public void close() {
         execute(() -> {
             closed = true;
-            LockSupport.unpark(thread);
+            thread.unpark();
         });
-        if (Thread.currentThread() != thread) {
+        if (!thread.isCurrent()) {
             Uninterruptibly.await(ended::await);
         }
     }

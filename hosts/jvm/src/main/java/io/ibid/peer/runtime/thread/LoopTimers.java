@@ -1,11 +1,10 @@
 package io.ibid.peer.runtime.thread;
 
 import io.ibid.core.env.Timers;
-import io.ibid.peer.platform.Threads;
+import io.ibid.peer.platform.SharedTimer;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +14,6 @@ import org.jspecify.annotations.Nullable;
  * posts tasks or runs short ones. Any thread.
  */
 public final class LoopTimers implements Timers, AutoCloseable {
-    private static final ScheduledThreadPoolExecutor WAITING = waiting();
 
     /** In the background, a timer of at least this length ends on a multiple of {@link #SLOT_MS}. */
     private static final long LONG_TIMER_MS = 60_000;
@@ -30,12 +28,6 @@ public final class LoopTimers implements Timers, AutoCloseable {
 
     public LoopTimers(Loop loop) {
         this.loop = loop;
-    }
-
-    private static ScheduledThreadPoolExecutor waiting() {
-        ScheduledThreadPoolExecutor executor = new ScheduledThreadPoolExecutor(1, Threads.daemons("ibid-timers"));
-        executor.setRemoveOnCancelPolicy(true);
-        return executor;
     }
 
     /**
@@ -70,7 +62,7 @@ public final class LoopTimers implements Timers, AutoCloseable {
     }
 
     private void schedule(Pending pending, long delayMs) {
-        pending.scheduled = WAITING.schedule(() -> onDue(pending, delayMs), delayMs, TimeUnit.MILLISECONDS);
+        pending.scheduled = SharedTimer.schedule(delayMs, TimeUnit.MILLISECONDS, () -> onDue(pending, delayMs));
         if (closed) { // a concurrent close may have missed this timer
             pending.unschedule();
         }
@@ -99,7 +91,7 @@ public final class LoopTimers implements Timers, AutoCloseable {
     private final class Pending implements Timer, Runnable {
         private final Runnable task;
         private boolean cancelled;
-        private volatile @Nullable ScheduledFuture<?> scheduled;
+        private volatile @Nullable Future<?> scheduled;
 
         Pending(Runnable task) {
             this.task = task;
@@ -120,7 +112,7 @@ public final class LoopTimers implements Timers, AutoCloseable {
 
         private void unschedule() {
             open.remove(this);
-            ScheduledFuture<?> future = scheduled;
+            Future<?> future = scheduled;
             if (future != null) {
                 future.cancel(false);
             }

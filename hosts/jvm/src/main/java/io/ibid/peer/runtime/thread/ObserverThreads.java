@@ -4,6 +4,8 @@ import static io.ibid.runtime.threshold.SdkThreshold.IDLE_THREAD_MS;
 import static io.ibid.runtime.threshold.SdkThreshold.LISTENER_WATCHDOG_IDLE_CHECKS;
 import static io.ibid.runtime.threshold.SdkThreshold.SLOW_LISTENER_NS;
 
+import io.ibid.peer.platform.DaemonThread;
+import io.ibid.peer.platform.Threads;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -39,7 +41,8 @@ public final class ObserverThreads implements Executor, AutoCloseable {
     private final AtomicBoolean watching = new AtomicBoolean();
     private final ThreadFactory factory;
     private final int sharingMax;
-    private volatile @Nullable Thread watch;
+    private final DaemonThread watch;
+    private volatile boolean hasWatchStarted;
     private volatile boolean closed;
     private volatile int threadsMax = Integer.MAX_VALUE;
 
@@ -50,6 +53,7 @@ public final class ObserverThreads implements Executor, AutoCloseable {
     /** @param sharingMax the number of threads that share the deliveries, without those that a listener blocks */
     ObserverThreads(String name, int sharingMax) {
         this.factory = StatementThread.factory(name);
+        this.watch = new DaemonThread(name + "watchdog", this::watch);
         this.sharingMax = sharingMax;
     }
 
@@ -86,17 +90,15 @@ public final class ObserverThreads implements Executor, AutoCloseable {
     private void start() {
         Worker worker = new Worker();
         workers.add(worker);
-        factory.newThread(worker).start();
+        Threads.start(factory, worker);
     }
 
     private void wakeWatch() {
-        Thread known = watch;
-        if (known == null) {
-            known = factory.newThread(this::watch);
-            watch = known;
-            known.start();
+        if (hasWatchStarted) {
+            watch.unpark();
         } else {
-            LockSupport.unpark(known);
+            hasWatchStarted = true;
+            watch.start();
         }
     }
 
@@ -133,7 +135,7 @@ public final class ObserverThreads implements Executor, AutoCloseable {
         closed = true;
         deliveries.clear();
         workers.forEach(worker -> deliveries.put(ObserverThreads::end));
-        LockSupport.unpark(watch);
+        watch.unpark();
     }
 
     /** Does nothing. It wakes an idle thread, which then sees that the executor is closed. */

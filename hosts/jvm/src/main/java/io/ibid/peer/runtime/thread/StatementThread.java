@@ -1,6 +1,7 @@
 package io.ibid.peer.runtime.thread;
 
 import io.ibid.core.query.syntax.Parser;
+import io.ibid.peer.platform.Threads;
 import io.ibid.peer.platform.Uninterruptibly;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -35,7 +36,7 @@ public final class StatementThread extends Thread {
             return preparation.get();
         }
         FutureTask<T> task = new FutureTask<>(preparation::get);
-        new StatementThread(task, "ibid-prepare").start();
+        Threads.startOrThrow(new StatementThread(task, "ibid-prepare"));
         try {
             return Uninterruptibly.get(task::get);
         } catch (ExecutionException e) {

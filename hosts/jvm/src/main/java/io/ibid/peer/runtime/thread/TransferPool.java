@@ -3,12 +3,9 @@ package io.ibid.peer.runtime.thread;
 import io.ibid.core.env.Offload;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.peer.platform.ThreadPool;
 import io.ibid.peer.platform.Threads;
 import java.time.Duration;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -23,14 +20,12 @@ public final class TransferPool implements Offload, AutoCloseable {
 
     private final Loop loop;
     private final Duration queueTimeout;
-    private final ThreadPoolExecutor threads;
+    private final ThreadPool threads;
 
     TransferPool(String name, int size, Duration queueTimeout, Loop loop) {
         this.loop = loop;
         this.queueTimeout = queueTimeout;
-        this.threads = new ThreadPoolExecutor(
-                size, size, IDLE.toMillis(), TimeUnit.MILLISECONDS, new LinkedBlockingQueue<>(), Threads.daemons(name));
-        threads.allowCoreThreadTimeOut(true);
+        this.threads = ThreadPool.waiting(Threads.daemons(name), size, IDLE.toMillis());
     }
 
     @Override
@@ -40,9 +35,7 @@ public final class TransferPool implements Offload, AutoCloseable {
             Throwable failure = attempt(work, queuedAtNs);
             loop.execute(() -> done.accept(failure));
         };
-        try {
-            threads.execute(task);
-        } catch (RejectedExecutionException closing) {
+        if (!threads.tryExecute(task)) {
             task.run(); // only reports that the pool is closed
         }
     }
@@ -70,7 +63,7 @@ public final class TransferPool implements Offload, AutoCloseable {
     public void close() {
         threads.shutdownNow().forEach(Runnable::run);
         try {
-            boolean unused = threads.awaitTermination(CLOSE_WAIT.toMillis(), TimeUnit.MILLISECONDS);
+            boolean unused = threads.awaitTermination(CLOSE_WAIT.toMillis());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -6,10 +6,8 @@ import static io.ibid.runtime.threshold.SdkThreshold.IDLE_THREAD_MS;
 import io.ibid.core.env.Offload;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
-import java.util.concurrent.LinkedBlockingQueue;
+import io.ibid.peer.platform.ThreadPool;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -26,19 +24,12 @@ public final class WorkerPool implements Offload, AutoCloseable {
 
     private final Loop loop;
     private final FsyncExecutor syncs;
-    private final ThreadPoolExecutor threads;
+    private final ThreadPool threads;
 
     public WorkerPool(String name, int size, Loop loop, FsyncExecutor syncs) {
         this.loop = loop;
         this.syncs = syncs;
-        this.threads = new ThreadPoolExecutor(
-                size,
-                size,
-                IDLE_THREAD_MS.value(),
-                TimeUnit.MILLISECONDS,
-                new LinkedBlockingQueue<>(),
-                StatementThread.factory(name));
-        threads.allowCoreThreadTimeOut(true);
+        this.threads = ThreadPool.urgent(StatementThread.factory(name), size, IDLE_THREAD_MS.value());
     }
 
     /**
@@ -103,7 +94,7 @@ public final class WorkerPool implements Offload, AutoCloseable {
     public void close() {
         threads.shutdown();
         try {
-            if (CLOSE_WORKERS_MS.observe(!threads.awaitTermination(CLOSE_WORKERS_MS.value(), TimeUnit.MILLISECONDS))) {
+            if (CLOSE_WORKERS_MS.observe(!threads.awaitTermination(CLOSE_WORKERS_MS.value()))) {
                 threads.shutdownNow();
             }
         } catch (InterruptedException e) {

@@ -80,6 +80,9 @@ final class WireLink implements Link {
 
     private volatile @Nullable Handler handler;
     private boolean closing;
+    /** Ends the sync work of waiting for the next frame; null unless one is expected. Loop only. */
+    private @Nullable Runnable endOfWait;
+
     private volatile @Nullable String reason;
     private volatile @Nullable Remote remote;
     /** Blocks the reader while reading is paused. */
@@ -109,9 +112,25 @@ final class WireLink implements Link {
     void start(Handler receiver) {
         handler = receiver;
         String name = "ibid-read-" + remoteAddress;
-        Thread reader =
-                dialler ? Threads.daemon(name, this::read) : Platform.current().newIoThread(name, this::read);
-        reader.start();
+        if (dialler) {
+            Threads.start(name, this::read);
+        } else {
+            Platform.current().startReader(name, this::read);
+        }
+    }
+
+    @Override
+    public void onResponseExpected() {
+        if (endOfWait == null && !closing) {
+            endOfWait = Host.current().beginSyncWork();
+        }
+    }
+
+    private void endWait() {
+        if (endOfWait != null) {
+            endOfWait.run();
+            endOfWait = null;
+        }
     }
 
     @Override
@@ -280,7 +299,7 @@ final class WireLink implements Link {
                 }
                 writing.set(false);
             } while (!queue.isEmpty() && writing.compareAndSet(false, true));
-        } catch (IOException failed) {
+        } catch (IOException | OutOfMemoryError failed) {
             cut(NetworkErrors.describe(failed));
             written.countDown();
         }
@@ -349,7 +368,7 @@ final class WireLink implements Link {
                     handler.failing(garbage.failure());
                 }
             });
-        } catch (IOException failed) {
+        } catch (IOException | OutOfMemoryError failed) {
             end = NetworkErrors.describe(failed);
         } catch (InterruptedException stopped) {
             end = "the reading thread was interrupted";
@@ -373,6 +392,7 @@ final class WireLink implements Link {
         undelivered.acquire(permits);
         run(dialler ? soon : loop, () -> {
             undelivered.release(permits);
+            endWait();
             if (handler != null && !closing) {
                 handler.received(frame);
             }
@@ -408,6 +428,7 @@ final class WireLink implements Link {
         String cause = reason == null ? "closed" : reason;
         onLoop(() -> {
             closing = true;
+            endWait();
             if (handler != null) {
                 handler.closed(cause);
                 handler = null;

@@ -1,7 +1,8 @@
 package io.ibid.peer.transport.login;
 
 import io.ibid.core.env.Logs;
-import io.ibid.peer.platform.Platform;
+import io.ibid.peer.platform.DaemonThread;
+import io.ibid.peer.platform.Host;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -14,14 +15,15 @@ import org.slf4j.Logger;
 public final class ExpirationThread {
     private static final Logger log = Logs.of(ExpirationThread.class);
 
-    private final Thread thread;
+    private final DaemonThread thread;
     private final Runnable done;
+    private final Runnable endWork = Host.current().beginSyncWork();
     private volatile boolean isAbandoned;
 
     /** @param done runs on any thread, once the handler has thrown or its stage has completed */
     public ExpirationThread(Callable<CompletionStage<Void>> handler, Runnable done) {
         this.done = done;
-        this.thread = Platform.current().newIoThread("ibid-expiration-handler", () -> call(handler));
+        this.thread = new DaemonThread("ibid-expiration-handler", () -> call(handler));
     }
 
     /** Starts the call, and returns an action that abandons it. */
@@ -46,6 +48,7 @@ public final class ExpirationThread {
         if (failure != null && !isAbandoned) {
             log.error("The expiration handler failed", failure);
         }
+        endWork.run();
         done.run();
     }
 }

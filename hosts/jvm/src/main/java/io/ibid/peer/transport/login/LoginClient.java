@@ -2,6 +2,7 @@ package io.ibid.peer.transport.login;
 
 import io.ibid.core.env.ConnectionFailure.Kind;
 import io.ibid.core.error.IbidException;
+import io.ibid.peer.platform.Host;
 import io.ibid.peer.platform.Platform;
 import io.ibid.peer.transport.http.HttpConnection;
 import io.ibid.peer.transport.http.Response;
@@ -47,6 +48,7 @@ public final class LoginClient implements LoginHttp {
 
         @Override
         public void send(URI uri, @Nullable String json, Listener listener) {
+            Runnable endWork = Host.current().beginSyncWork();
             Platform.current().startIo("ibid-login-" + server, () -> {
                 try {
                     Loopback.requireUnlessSecure(server);
@@ -58,8 +60,10 @@ public final class LoginClient implements LoginHttp {
                     listener.onComplete(response.status());
                 } catch (IbidException forbidden) {
                     listener.onForbidden(forbidden);
-                } catch (IOException | RuntimeException failed) {
+                } catch (IOException | RuntimeException | OutOfMemoryError failed) {
                     listener.onFailure(NetworkErrors.classify(failed));
+                } finally {
+                    endWork.run();
                 }
             });
         }

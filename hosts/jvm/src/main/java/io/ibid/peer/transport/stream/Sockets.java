@@ -14,7 +14,7 @@ public final class Sockets {
     /** Resolves the address if that is still to do, and connects. Blocks. */
     public static void connect(Socket socket, InetSocketAddress address) throws IOException {
         Host host = Host.current();
-        host.onSyncWork();
+
         InetSocketAddress remote = address.isUnresolved()
                 ? new InetSocketAddress(host.resolve(address.getHostString()), address.getPort())
                 : address;

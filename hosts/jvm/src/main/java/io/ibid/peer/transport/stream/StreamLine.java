@@ -6,7 +6,7 @@ import static io.ibid.core.threshold.TransportThreshold.STREAM_QUEUE_PACKETS;
 
 import io.ibid.core.env.ConnectionFailure;
 import io.ibid.core.env.LinkProfile;
-import io.ibid.peer.platform.Threads;
+import io.ibid.peer.platform.DaemonThread;
 import io.ibid.runtime.link.ConnectionException;
 import io.ibid.runtime.radio.ByteStream;
 import java.io.IOException;
@@ -59,7 +59,7 @@ public final class StreamLine {
     private record Ended(String cause) implements Phase {}
 
     private final CustomTransport transport;
-    private final Thread reader;
+    private final DaemonThread reader;
     private final CountDownLatch written = new CountDownLatch(1);
     /** Set while the streams are open. */
     private final AtomicReference<@Nullable ByteStream> streams = new AtomicReference<>();
@@ -83,8 +83,8 @@ public final class StreamLine {
         return line;
     }
 
-    private Thread thread(String job, Runnable task) {
-        return Threads.daemon("ibid-" + job + "-" + transport.address(), task);
+    private DaemonThread thread(String job, Runnable task) {
+        return new DaemonThread("ibid-" + job + "-" + transport.address(), task);
     }
 
     /** Ends the present connection, if any, and waits until the other end wants a new one too. */
