@@ -71,6 +71,8 @@ internal class AndroidHost private constructor(private val application: Applicat
 
     override fun onSyncWork() = supervisor.wakefulness.onWork()
 
+    override fun beginSyncWork() = supervisor.wakefulness.beginWork()
+
     override fun onOpened(database: HostedDatabase) = supervisor.add(database)
 
     override fun onSyncChanged(database: HostedDatabase) = supervisor.reconcileSoon()

@@ -8,13 +8,15 @@ import android.content.Context
 import android.content.Intent
 import android.content.IntentFilter
 import android.os.Build
+import android.os.Handler
+import android.os.Looper
 import android.os.PowerManager
 import android.os.SystemClock
 import io.ibid.kotlin.transports.DittoSyncPermissions
 
 /**
  * Keeps the processor awake for sync while the foreground service runs. That service alone lets the processor sleep, and Ibid's timers
- * count only the time awake. So each piece of work holds a wake lock for some seconds, and an alarm starts what a timer would have
+ * count only the time awake. So a short wake lock is renewed for as long as there is work, and an alarm starts what a timer would have
  * started: redials, renewals, and the probes of silent links. Thread-safe.
  */
 internal class Wakefulness(private val context: Context, private val onAlarm: () -> Unit) : BroadcastReceiver() {
@@ -25,6 +27,11 @@ internal class Wakefulness(private val context: Context, private val onAlarm: ()
 
     @Volatile
     private var extensionDueMs = 0L
+
+    /** When each piece of unfinished work stops counting. Guarded by this, like the next field. */
+    private val deadlinesMs = mutableMapOf<Any, Long>()
+    private var isRenewing = false
+    private val handler by lazy { Handler(Looper.getMainLooper()) }
 
     private val alarms by lazy { context.getSystemService(AlarmManager::class.java) }
     private val alarm by lazy {
@@ -58,7 +65,7 @@ internal class Wakefulness(private val context: Context, private val onAlarm: ()
                 val flags = if (Build.VERSION.SDK_INT >= EXPORT_FLAG_API) RECEIVER_NOT_EXPORTED else 0
                 context.registerReceiver(this, IntentFilter(ACTION), flags)
                 setAlarm()
-                lock?.acquire(HOLD_MS)
+                lock?.acquire(LINGER_MS)
             }
         }
         mode = next
@@ -69,10 +76,34 @@ internal class Wakefulness(private val context: Context, private val onAlarm: ()
         if (mode == Mode.FOR_WORK && SystemClock.elapsedRealtime() >= extensionDueMs) extend()
     }
 
+    /** Keeps the processor awake until the returned action runs, but for at most [HOLD_MS]. */
+    fun beginWork(): Runnable {
+        if (mode != Mode.FOR_WORK) return Runnable {}
+        val work = Any()
+        synchronized(this) {
+            deadlinesMs[work] = SystemClock.elapsedRealtime() + HOLD_MS
+            if (!isRenewing) renew()
+        }
+        return Runnable {
+            synchronized(this) { deadlinesMs.remove(work) }
+        }
+    }
+
+    @Synchronized
+    private fun renew() {
+        val nowMs = SystemClock.elapsedRealtime()
+        deadlinesMs.values.removeAll { it <= nowMs }
+        isRenewing = mode == Mode.FOR_WORK && deadlinesMs.isNotEmpty()
+        if (isRenewing) {
+            extend()
+            handler.postDelayed(::renew, EXTENSION_INTERVAL_MS)
+        }
+    }
+
     @Synchronized
     private fun extend() {
         extensionDueMs = SystemClock.elapsedRealtime() + EXTENSION_INTERVAL_MS
-        if (mode == Mode.FOR_WORK) lock?.acquire(HOLD_MS)
+        if (mode == Mode.FOR_WORK) lock?.acquire(LINGER_MS)
     }
 
     /** Android keeps the processor awake only until this returns. */
@@ -88,8 +119,11 @@ internal class Wakefulness(private val context: Context, private val onAlarm: ()
         alarms.setAndAllowWhileIdle(AlarmManager.ELAPSED_REALTIME_WAKEUP, SystemClock.elapsedRealtime() + ALARM_INTERVAL_MS, alarm)
 
     companion object {
-        /** Outlasts a connection's timeout, a probe and the first backoffs. The longest backoffs exceed it, so an outage allows sleep. */
+        /** The longest hold for one piece of work. It outlasts the timeouts of a connection and of a probe. */
         const val HOLD_MS = 20_000L
+
+        /** Bridges the gaps between the steps of sync, and the first backoff. Later backoffs exceed it, so an outage allows sleep. */
+        const val LINGER_MS = 3_000L
         const val ALARM_INTERVAL_MS = 5 * 60_000L
 
         private const val EXTENSION_INTERVAL_MS = 1_000L

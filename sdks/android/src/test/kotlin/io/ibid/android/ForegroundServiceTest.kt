@@ -16,6 +16,7 @@ import org.robolectric.android.controller.ServiceController
 import org.robolectric.annotation.Config
 import org.robolectric.shadow.api.Shadow
 import org.robolectric.shadows.ShadowAlarmManager
+import org.robolectric.shadows.ShadowLooper
 import org.robolectric.shadows.ShadowPackageManager
 import org.robolectric.shadows.ShadowPowerManager
 import org.robolectric.shadows.ShadowService
@@ -27,6 +28,8 @@ class ForegroundServiceTest : AndroidFixture() {
     private val alarmManager: ShadowAlarmManager = Shadow.extract(app.getSystemService(AlarmManager::class.java))
     private val alarms get() = alarmManager.scheduledAlarms
     private val isAwake get() = ShadowPowerManager.getLatestWakeLock()?.isHeld == true
+
+    private fun pass(ms: Long) = ShadowLooper.shadowMainLooper().idleFor(Duration.ofMillis(ms))
 
     private fun awaitSleep() = waitUntil {
         ShadowSystemClock.advanceBy(Duration.ofMillis(Wakefulness.HOLD_MS + 1))
@@ -96,6 +99,32 @@ class ForegroundServiceTest : AndroidFixture() {
         settle()
         assertThat(isAwake).isFalse()
         assertThat(alarms).isEmpty()
+    }
+
+    @Test
+    fun the_wake_lock_ends_with_the_work() {
+        shadowApp.grantPermissions("android.permission.WAKE_LOCK")
+        val wakefulness = Wakefulness(app) {}
+        wakefulness.setMode(Wakefulness.Mode.FOR_WORK)
+        awaitSleep()
+
+        wakefulness.onWork()
+        assertThat(isAwake).isTrue()
+        pass(Wakefulness.LINGER_MS + 1)
+        assertThat(isAwake).isFalse()
+
+        val endWork = wakefulness.beginWork()
+        pass(Wakefulness.HOLD_MS / 2)
+        assertThat(isAwake).isTrue()
+        endWork.run()
+        pass(Wakefulness.LINGER_MS + 1)
+        assertThat(isAwake).isFalse()
+
+        wakefulness.beginWork()
+        pass(Wakefulness.HOLD_MS - 1)
+        assertThat(isAwake).isTrue()
+        pass(Wakefulness.LINGER_MS + 1)
+        assertThat(isAwake).isFalse()
     }
 
     @Test
