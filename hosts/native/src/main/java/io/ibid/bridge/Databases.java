@@ -13,16 +13,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** The databases that have not finished closing. Thread-safe. */
 final class Databases {
     /** The number of lock stripes that serialize the openings of a folder. Two folders seldom share a lock. */
     private static final int OPENING_LOCKS = 64;
 
+    private record Opened(SharedDatabase database, OpenOptions options) {}
+
     private final LongSupplier handles;
     private final Calls.Outbox outbox;
     private final Collection<CallQueue> queues;
-    private final Map<Long, SharedDatabase> byHandle = new ConcurrentHashMap<>();
+    private final Map<Long, Opened> byHandle = new ConcurrentHashMap<>();
     private final Map<Integer, Object> openingLocks = new ConcurrentHashMap<>();
 
     Databases(LongSupplier handles, Calls.Outbox outbox, Collection<CallQueue> queues) {
@@ -31,32 +34,52 @@ final class Databases {
         this.outbox = outbox;
     }
 
-    /** Opens a database for a queue. It first waits for an earlier use of the folder whose client has left. */
+    /**
+     * Opens a database for a queue, or attaches the queue to the open one if the options allow that. It first waits for
+     * an earlier use of the folder whose client has left.
+     */
     SharedDatabase open(OpenOptions options, CallQueue queue) {
         Descriptors.requireSpare("open the database " + options.databaseId());
         Path folder = Folders.of(options);
         synchronized (
                 openingLocks.computeIfAbsent(Math.floorMod(folder.hashCode(), OPENING_LOCKS), key -> new Object())) {
+            SharedDatabase joined = options.isShared() ? join(folder, options, queue) : null;
+            if (joined != null) {
+                return joined;
+            }
             awaitClosed(folder);
             long handle = handles.getAsLong();
             SharedDatabase database = new SharedDatabase(
                     handle, CallHost.open(options, outbox), queue, queues, () -> byHandle.remove(handle));
-            byHandle.put(handle, database);
+            byHandle.put(handle, new Opened(database, options));
             return database;
         }
     }
 
+    /** Returns null if the folder has no database that stays open. */
+    private @Nullable SharedDatabase join(Path folder, OpenOptions options, CallQueue queue) {
+        for (Opened opened : byHandle.values()) {
+            SharedDatabase database = opened.database();
+            if (!database.isLeaving() && isSame(database.directory(), folder)) {
+                SharedOptions.requireSame(opened.options(), options);
+                return database.attach(queue) ? database : null;
+            }
+        }
+        return null;
+    }
+
     SharedDatabase attach(long handle, CallQueue queue) {
-        SharedDatabase database = byHandle.get(handle);
-        if (database == null || !database.attach(queue)) {
+        Opened opened = byHandle.get(handle);
+        if (opened == null || !opened.database().attach(queue)) {
             throw Errors.closed("The database " + handle + " is not open");
         }
-        return database;
+        return opened.database();
     }
 
     /** Blocks while a database in this folder is closing, or is about to. */
     void awaitClosed(Path folder) {
-        for (SharedDatabase database : List.copyOf(byHandle.values())) {
+        for (Opened opened : List.copyOf(byHandle.values())) {
+            SharedDatabase database = opened.database();
             if (database.isLeaving() && isSame(database.directory(), folder)) {
                 database.awaitClosed();
             }

@@ -43,6 +43,7 @@ class LibraryTest {
     private static final String INSERT = "INSERT INTO cars DOCUMENTS ({`_id`: 1})";
     private static final String READ_BY_ID = "SELECT _id FROM cars WHERE _id = 1";
     private static final String COUNT = "SELECT COUNT(*) AS n FROM cars";
+    private static final String ONE_COUNTED = "{'rows':[{'n':1}]}";
     private static final String ONE_CAR = "{'rows':[{'_id':1}]}";
 
     private final Library library = new Library(new Limits(4 << 20, QUEUE_BYTES, 2 * QUEUE_BYTES, QUEUES));
@@ -274,6 +275,51 @@ class LibraryTest {
 
         till.call("database.open", options(folder)).reply();
         assertThat(till.execute(COUNT)).isEqualTo("{'rows':[{'n':11}]}");
+    }
+
+    private static String shared(Path folder, String moreOptions) {
+        return options(folder).replace("}", ", 'isShared': true" + moreOptions + "}");
+    }
+
+    @Test
+    void aSharedOpeningAttachesOnlyWithTheSameConfiguration() {
+        till.execute(INSERT);
+        try (JsonClient other = new JsonClient(library)) {
+            Map.of(
+                            ", 'connect': {'mode': 'server', 'url': 'http://127.0.0.1:1'}", "`connect`",
+                            ", 'connect': {'privateKey': 'other'}", "`privateKey`",
+                            ", 'connect': {'serverCaFile': 'ca.pem'}", "`serverCaFile`",
+                            ", 'systemParameters': {'transaction_idle_timeout_seconds': 7}", "`systemParameters`",
+                            ", 'hasTabs': true", "`hasTabs`")
+                    .forEach((option, name) -> assertThat(other.call("database.open", shared(folder, option))
+                                    .error())
+                            .contains("validation/invalid", name));
+            assertThat(other.call("database.open", shared(folder, "").replace("'shop'", "'bar'"))
+                            .error())
+                    .contains("`databaseID`");
+            other.call("database.open", shared(folder, ", 'connect': {'mode': 'smallPeersOnly', 'privateKey': null}"))
+                    .reply();
+            till.leave();
+            assertThat(other.execute(COUNT)).isEqualTo(ONE_COUNTED);
+        }
+    }
+
+    @Test
+    void aSharedOpeningNeedsTheEncryptionKey(@TempDir Path secret) {
+        String key = ", 'encryptionKey': {'$binary': '" + "A".repeat(43) + "='}";
+        try (JsonClient first = new JsonClient(library);
+                JsonClient other = new JsonClient(library)) {
+            first.call("database.open", shared(secret, key)).reply();
+            first.execute(INSERT);
+            assertThat(other.call("database.open", shared(folder, key)).error()).contains("key-unexpected");
+            assertThat(other.call("database.open", shared(secret, "")).error()).contains("key-required");
+            assertThat(other.call("database.open", shared(secret, key.replace("'AA", "'BB")))
+                            .error())
+                    .contains("key-invalid");
+            other.call("database.open", shared(secret, key)).reply();
+            assertThat(other.execute(COUNT)).isEqualTo(ONE_COUNTED);
+        }
+        library.databases().awaitClosed(secret);
     }
 
     @Test

@@ -90,6 +90,11 @@ public record OpenOptions(Value.Struct fields) {
         return options().flag("hasTabs");
     }
 
+    /** Returns whether the client attaches to the database if this process has it open already. */
+    public boolean isShared() {
+        return options().flag("isShared");
+    }
+
     /** Returns the description of the machine, for a host that cannot find it out. */
     public Value.Struct machine() {
         return options().struct("machine");
