@@ -7,6 +7,7 @@ library;
 import 'dart:async';
 import 'dart:collection' show MapView;
 import 'dart:convert';
+import 'dart:io' show Platform;
 import 'dart:isolate';
 import 'dart:math';
 import 'dart:typed_data';

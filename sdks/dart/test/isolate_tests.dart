@@ -22,6 +22,24 @@ Future<void> openAndStayBusy((String, SendPort) order) async {
   });
 }
 
+/// Inserts a car as a background task does, and reports why a plain opening has failed, or else null.
+Future<void> workInBackground(String folder, SendPort port) async {
+  final config = DittoConfig(databaseID: 'shop', persistenceDirectory: folder);
+  final refusal = await Ditto.open(config).then<String?>((ditto) => ditto.close().then((_) => null), onError: _textOf);
+  final ditto = await Ditto.openShared(config);
+  await ditto.insert((await ditto.ids()).length);
+  await ditto.close();
+  port.send(refusal);
+}
+
+String _textOf(Object error) => '$error';
+
+Future<Object?> _runBackgroundTask() async {
+  final port = ReceivePort();
+  await Isolate.spawnUri(Platform.script, [pathOf('till'), 'background'], port.sendPort);
+  return port.first;
+}
+
 /// Kills an isolate that has the database open, again and again, as a hot restart does.
 Future<void> _restart(int times, Future<Isolate> Function(String folder, SendPort port) spawn) async {
   for (var round = 0; round < times; round++) {
@@ -60,6 +78,21 @@ final Tests isolateTests = {
       _restart(10, (folder, port) => Isolate.spawn(openAndStayBusy, (folder, port))),
   'an isolate group that ends leaves its database free': () =>
       _restart(3, (folder, port) => Isolate.spawnUri(Platform.script, [folder], port)),
+  'another isolate group opens the database, or attaches by its configuration': () async {
+    expect(await _runBackgroundTask(), null);
+    final ditto = await open();
+    final seen = ditto.store.registerObserver(allCars).changes.map(idsOf).firstWhere((ids) => ids.length == 2);
+    expect('${await _runBackgroundTask()}'.contains('Ditto.openShared'), true);
+    expect(await seen, [0, 1]);
+    await expectFailure('validation/invalid', () => Ditto.openShared(configOf().copyWith(databaseID: 'other')));
+  },
+  'a shared database stays open until its last user leaves': () async {
+    final [first, second] = await [Ditto.openShared(configOf()), Ditto.openShared(configOf())].wait;
+    await first.close();
+    await second.insert('a');
+    await second.close();
+    expect(await (await open()).ids(), ['a']);
+  },
   'many isolates write to one database, and its observer sees them': () async {
     final ditto = await open();
     final observer = ditto.store.registerObserver(allCars);

@@ -8,11 +8,12 @@ import 'harness.dart';
 import 'isolate_tests.dart';
 import 'platform_tests.dart';
 import 'store_tests.dart';
+import 'value_tests.dart';
 
 /// A test starts this program again as another isolate group, and gives it a port.
 Future<void> main(List<String> arguments, Object? port) => port is SendPort
-    ? openAndStayBusy((arguments.single, port))
+    ? (arguments.length == 1 ? openAndStayBusy((arguments.single, port)) : workInBackground(arguments.first, port))
     : runTests(
-        {...storeTests, ...deviceTests, ...isolateTests, ...platformTests}
+        {...storeTests, ...valueTests, ...deviceTests, ...isolateTests, ...platformTests}
           ..removeWhere((name, _) => !name.contains(arguments.firstOrNull ?? '')),
       );

@@ -9,6 +9,7 @@ import 'harness.dart';
 
 /// The tests in which an app supplies all that a phone's host would.
 final Tests platformTests = {
+  'the platform is Linux': () async => expect(Ditto.currentPlatform, SupportedPlatform.linux),
   'the platform chooses the folder, and reports power and memory pressure': () async {
     await expectFailure('validation/invalid', () => DittoPlatform.setRootDirectory('relative'));
     final former = Ditto.defaultRootDirectory;

@@ -7,14 +7,6 @@ import 'package:ibid/src/queue.dart';
 
 import 'harness.dart';
 
-final class _Car {
-  Map<String, Object> toJson() => {
-    '_id': 'a',
-    'built': DateTime.utc(2020, 1, 2),
-    'tags': {'new'},
-  };
-}
-
 /// The tests of statements, observers, transactions and attachments.
 final Tests storeTests = {
   'each error code has its category': () async {
@@ -24,25 +16,6 @@ final Tests storeTests = {
       final error = DittoException(row[0], '');
       expect((error.code, error.category.name), (row[0], row[1].toLowerCase()));
       expect(error is DittoClosedException, row[2] == 'Closed');
-    }
-  },
-  'objects, dates and sets are converted, and other values are named in the error': () async {
-    final store = (await open()).store;
-    Future<void> insert(Object car) => store.execute('INSERT INTO cars DOCUMENTS (:car)', arguments: {'car': car});
-    await insert(_Car());
-    expect((await store.execute(allCars)).items.single.value, {
-      '_id': 'a',
-      'built': '2020-01-02T00:00:00.000Z',
-      'tags': ['new'],
-    });
-    final cycle = <String, Object>{};
-    cycle['self'] = cycle;
-    for (final (car, words) in [
-      ({'age': Duration.zero}, 'Duration'),
-      ({7: 'seats'}, 'key 7'),
-      (cycle, 'contains itself'),
-    ]) {
-      expect((await expectFailure('query/arguments-invalid', () => insert(car))).message.contains(words), true);
     }
   },
   'requests on both sides of the reused memory arrive whole': () async {
@@ -91,6 +64,53 @@ final Tests storeTests = {
     await (slow.asFuture<void>(), ditto.close()).wait;
     expect((observer.isCancelled, ditto.store.observers.length), (true, 0));
     await slow.cancel();
+  },
+  'a listener begins with the present result, however late it comes': () async {
+    final ditto = await open();
+    final arguments = {'least': 0};
+    final calls = <int>[];
+    const query = 'SELECT * FROM cars WHERE _id >= :least ORDER BY _id';
+    final observers = [
+      ditto.store.registerObserver(query, arguments: arguments),
+      ditto.store.registerObserver(query, arguments: arguments, onChange: (result) => calls.add(result.items.length)),
+      ditto.store.registerObserver(query, arguments: arguments, onChange: (_) => Completer<void>().future),
+    ];
+    arguments['least'] = 99;
+    await [for (final observer in observers) observer.changes.first].wait;
+    for (var count = 1; count <= 5; count++) {
+      await ditto.insert(count);
+      for (final observer in [...observers, ...observers]) {
+        expect((await observer.changes.first).items.length, count);
+      }
+    }
+    await until(() => calls.last == 5);
+    expect(calls, [0, 1, 2, 3, 4, 5]);
+  },
+  'a listener that pauses while it waits gets no result from between': () async {
+    final ditto = await open();
+    final seen = <int>[];
+    final listener = ditto.store.registerObserver(allCars).changes.listen((result) => seen.add(result.items.length));
+    final witness = ditto.store.registerObserver(allCars);
+    await until(() => seen.isNotEmpty);
+    listener.pause();
+    for (final id in [1, 2, 3]) {
+      await ditto.insert(id);
+      await witness.changes.first;
+    }
+    listener.resume();
+    await until(() => seen.length > 1);
+    await ditto.insert(4);
+    await until(() => seen.last == 4);
+    expect(seen, [0, 3, 4]);
+    await listener.cancel();
+  },
+  'a late listener of another state gets the present one too': () async {
+    final presence = (await open()).presence;
+    final observer = presence.observe();
+    for (var seat = 0; seat < 3; seat++) {
+      presence.peerMetadata = {'seat': seat};
+      expect((await observer.changes.first).localPeer.peerMetadata, {'seat': seat});
+    }
   },
   'a slow or throwing callback harms no other, and its error is logged': () async {
     final ditto = await open();

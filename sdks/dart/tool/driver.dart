@@ -13,6 +13,9 @@ typedef _Command = Map<String, Object?>;
 /// What each command has created, by its id.
 final Map<Object?, Object> _created = {};
 
+/// A store whose [Ditto] the driver does not keep. It can still close that while the SDK keeps it.
+typedef _KeptStore = ({Store store, WeakReference<Ditto> ditto});
+
 /// The failure with which a scenario ends a transaction.
 final class _AppFailure implements Exception {}
 
@@ -20,8 +23,14 @@ Future<void> main() async {
   await for (final line in stdin.transform(utf8.decoder).transform(const LineSplitter())) {
     unawaited(_answer(jsonDecode(line) as _Command));
   }
-  await _created.values.whereType<Ditto>().map((ditto) => ditto.close()).wait;
+  await _created.values.map(_dittoIn).nonNulls.map((ditto) => ditto.close()).wait;
 }
+
+Ditto? _dittoIn(Object? created) => switch (created) {
+  Ditto() => created,
+  _KeptStore() => created.ditto.target,
+  _ => null,
+};
 
 extension on _Command {
   T get<T>(String name) => this[name] as T;
@@ -31,7 +40,14 @@ extension on _Command {
     _ => null,
   };
 
-  Ditto get ditto => _created[this['db']]! as Ditto;
+  Ditto get ditto => _dittoIn(_created[this['db']])!;
+
+  Store get store => switch (_created[this['db']]) {
+    _KeptStore(:final store) => store,
+    _ => ditto.store,
+  };
+
+  Object get target => _created[this['target']]!;
 
   String get query => get('query');
 
@@ -63,11 +79,20 @@ Future<Object?> _run(_Command command, Transaction? transaction) async {
     case 'execute':
       return _describe(await _execute(command, transaction));
     case 'resave':
-      final store = command.ditto.store;
+      final store = command.store;
       final document = (await store.execute(command.query)).items.first.value;
       return _describe(await store.execute(command.get('statement'), arguments: {'doc': document}));
     case 'transaction':
       await _transact(command);
+    case 'executeLate':
+      return _describe(await (command.target as Transaction).execute(command.query));
+    case 'keepOnlyStore':
+      _created[command['db']] = (store: command.store, ditto: WeakReference(command.ditto));
+      _collectGarbage();
+    case 'stream':
+      command.keep(command.store.registerObserver(command.query).changes);
+    case 'listen':
+      _listen(command);
     case 'wait':
       final signal = Completer<void>();
       command
@@ -79,10 +104,17 @@ Future<Object?> _run(_Command command, Transaction? transaction) async {
     case 'observeOnce':
       return _rowsOf(await _observeOnce(command));
     case 'signal':
-      final target = _created[command['target']];
-      target is StoreObserver ? target.signalNext() : (target! as Completer<void>).complete();
+      switch (command.target) {
+        case final StoreObserver observer:
+          observer.signalNext();
+        case final StreamSubscription<QueryResult> listener:
+          listener.resume();
+        case final signal:
+          (signal as Completer<void>).complete();
+      }
     case 'cancel':
-      (_created[command['target']]! as DittoObserver).cancel();
+      final target = command.target;
+      target is StreamSubscription<QueryResult> ? await target.cancel() : (target as DittoObserver).cancel();
     case 'subscribe':
       command.keep(
         command.ditto.sync.registerSubscription(
@@ -110,7 +142,7 @@ Future<Object?> _run(_Command command, Transaction? transaction) async {
       return {'userID': hasServer ? ditto.auth.status.userID : null, 'isSyncActive': ditto.sync.isActive};
     case 'attach':
       final metadata = AttachmentMetadata(command.get<_Command>('metadata').cast());
-      final attachment = await command.ditto.store.newAttachment(command.get<String>('path'), metadata);
+      final attachment = await command.store.newAttachment(command.get<String>('path'), metadata);
       command.keep(attachment);
       return {'id': attachment.id, 'len': attachment.len};
     case 'fetch':
@@ -151,21 +183,35 @@ Future<void> _open(_Command command) async {
 
 Future<QueryResult> _execute(_Command command, Transaction? transaction) => command['inTransaction'] == true
     ? transaction!.execute(command.query, arguments: command.arguments)
-    : command.ditto.store.execute(command.query, arguments: command.arguments);
+    : command.store.execute(command.query, arguments: command.arguments);
 
-Future<void> _transact(_Command command) => command.ditto.store.transaction<TransactionCompletionAction>(
-  isReadOnly: command.get('readOnly'),
-  (transaction) async {
-    for (final step in command.get<List<Object?>>('steps').cast<_Command>()) {
-      await _answer(step, transaction);
-    }
-    final end = command.get<String>('end');
-    return end == 'throw' ? throw _AppFailure() : TransactionCompletionAction.values.byName(end);
-  },
-);
+Future<void> _transact(_Command command) =>
+    command.store.transaction<TransactionCompletionAction>(isReadOnly: command.get('readOnly'), (transaction) async {
+      command.keep(transaction);
+      for (final step in command.get<List<Object?>>('steps').cast<_Command>()) {
+        await _answer(step, transaction);
+      }
+      final end = command.get<String>('end');
+      return end == 'throw' ? throw _AppFailure() : TransactionCompletionAction.values.byName(end);
+    });
+
+/// Dart has no call for this, so it allocates until an unreachable object has gone.
+void _collectGarbage() {
+  final canary = WeakReference(Object());
+  for (var garbage = <Object>[]; canary.target != null; garbage = [garbage.length, List.filled(1 << 10, null)]) {}
+}
+
+void _listen(_Command command) {
+  final listener = (command.target as Stream<QueryResult>).listen(null);
+  command.keep(listener);
+  listener.onData((result) {
+    listener.pause();
+    command.emit(_rowsOf(result));
+  });
+}
 
 void _observe(_Command command) {
-  final store = command.ditto.store;
+  final store = command.store;
   void report(QueryResult result, [void Function()? _]) => command.emit(_rowsOf(result));
   command.keep(
     command.get<bool>('manual')
@@ -175,7 +221,7 @@ void _observe(_Command command) {
 }
 
 Future<QueryResult> _observeOnce(_Command command) {
-  final observer = command.ditto.store.registerObserver(command.query, arguments: command.arguments);
+  final observer = command.store.registerObserver(command.query, arguments: command.arguments);
   return observer.changes.first.whenComplete(observer.cancel);
 }
 
@@ -199,7 +245,7 @@ Future<void> _handleExpiration(_Command command) {
 }
 
 Future<void> _fetch(_Command command) async {
-  final store = command.ditto.store;
+  final store = command.store;
   final token = (await store.execute(command.query)).items.first.value[command['field']] as Map<String, dynamic>;
   void fail(DittoException error) => command.emit({'type': 'failed', 'code': error.code});
   final fetcher = store.fetchAttachment(token, (event) async {

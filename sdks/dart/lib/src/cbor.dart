@@ -25,9 +25,29 @@ const _wideArgument = 24;
 /// Stops the recursion on a cyclic value. The library has a lower limit, and a better message for it.
 const _depthMax = 512;
 
-/// Encodes one value. Throws a [FormatException] if a part of it has no encoding.
+/// Bounds the text of a path, which a cycle makes very long.
+const _pathStepsMax = 16;
+
+/// The failure of a part of a value that has no encoding.
+final class UnencodableValue implements Exception {
+  UnencodableValue._(this._cause);
+
+  final String _cause;
+
+  /// The way to the part. The innermost step comes first.
+  final List<String> _steps = [];
+
+  /// Returns the path and the cause. The path leaves out the outermost field if that has the name [root].
+  String describe({String? root}) {
+    final steps = _steps.reversed.skip(_steps.lastOrNull == '.$root' ? 1 : 0);
+    final path = steps.take(_pathStepsMax).join().replaceFirst(RegExp(r'^\.'), '');
+    return path.isEmpty ? _cause : '$path${steps.length > _pathStepsMax ? '...' : ''}: $_cause';
+  }
+}
+
+/// Encodes one value as [jsonEncode] would, and also bytes, times, big integers and any [Iterable].
 final class CborWriter {
-  /// Encodes the value at once.
+  /// Encodes the value at once. Throws an [UnencodableValue] if a part of it has no encoding.
   CborWriter(Object? value) {
     _write(value, 0);
   }
@@ -49,7 +69,7 @@ final class CborWriter {
 
   void _write(Object? value, int depth) {
     if (depth > _depthMax) {
-      throw const FormatException('a value contains itself, or is nested too deeply');
+      throw UnencodableValue._('a value contains itself, or is nested too deeply');
     }
     switch (value) {
       case String():
@@ -66,55 +86,93 @@ final class CborWriter {
       case Uint8List():
         _writeHead(_bytes, value.length);
         _append(value);
-      case Map<Object?, Object?>():
-        _writeHead(_map, value.length);
-        final outer = _field;
-        value.forEach((key, item) {
-          _field = key is String ? key : throw FormatException('the key $key of a map is not a string');
-          _writeText(_field);
-          _write(item, depth + 1);
-        });
-        _field = outer;
-      case Iterable<Object?>():
-        final items = value is List<Object?> ? value : value.toList();
-        _writeHead(_array, items.length);
-        for (final item in items) {
-          _write(item, depth + 1);
-        }
-      case DateTime():
+      case Map<Object?, Object?>() when value is Map<String, Object?> || value.keys.every((key) => key is String):
+        _writeMap(value, depth);
+      case List<Object?>():
+        _writeList(value, depth);
+      case DateTime() when value.runtimeType == DateTime:
         _writeTime(value.toUtc());
       case BigInt() when value.isValidInt:
         _write(value.toInt(), depth);
       case BigInt():
-        throw FormatException('$value in the field $_field does not fit into a signed integer of 64 bits');
+        throw UnencodableValue._('$value does not fit into a signed integer of 64 bits');
       default:
+        _writeObject(value, depth);
+    }
+  }
+
+  void _writeMap(Map<Object?, Object?> map, int depth) {
+    _writeHead(_map, map.length);
+    final outer = _field;
+    map.forEach((key, item) {
+      try {
+        _writeText(_field = key! as String);
+        _write(item, depth + 1);
+      } on UnencodableValue catch (error) {
+        error._steps.add('.$key');
+        rethrow;
+      }
+    });
+    _field = outer;
+  }
+
+  void _writeList(List<Object?> items, int depth) {
+    _writeHead(_array, items.length);
+    for (var i = 0; i < items.length; i++) {
+      try {
+        _write(items[i], depth + 1);
+      } on UnencodableValue catch (error) {
+        error._steps.add('[$i]');
+        rethrow;
+      }
+    }
+  }
+
+  /// The app's `toJson` comes before Ibid's own encodings, as [jsonEncode] would call it.
+  void _writeObject(Object value, int depth) {
+    switch ((value, _toJsonOf(value))) {
+      case (_, final Object? Function() toJson):
         converted.add(value);
-        _write(_toJson(value), depth + 1);
+        _write(_convert(value, toJson), depth + 1);
+      case (final Iterable<Object?> items, _):
+        _writeList(items.toList(), depth);
+      case (final DateTime time, _):
+        _writeTime(time.toUtc());
+      case (final Map<Object?, Object?> map, _):
+        throw UnencodableValue._('the key ${map.keys.firstWhere((key) => key is! String)} of a map is not a string');
+      case (Enum(), _):
+        throw UnencodableValue._('the enum value $value has no method toJson; pass its name');
+      default:
+        throw UnencodableValue._('the type ${value.runtimeType} has no method toJson without arguments');
+    }
+  }
+
+  static Object? _toJsonOf(Object value) {
+    try {
+      // ignore: avoid_dynamic_calls, since the convention of dart:convert has no interface
+      return (value as dynamic).toJson;
+    } on NoSuchMethodError {
+      return null;
+    }
+  }
+
+  static Object? _convert(Object value, Object? Function() toJson) {
+    try {
+      return toJson();
+    } on Object catch (error, trace) {
+      Error.throwWithStackTrace(UnencodableValue._('the toJson of ${value.runtimeType} has failed: $error'), trace);
     }
   }
 
   /// Writes the text of JavaScript's Date. Its fixed width makes the order of the texts that of the times.
   void _writeTime(DateTime utc) {
     if (utc.year < 0 || utc.year > 9999) {
-      throw FormatException('the time in the field $_field is not in the years 0 to 9999');
+      throw UnencodableValue._('the time is not in the years 0 to 9999');
     }
     if (utc.microsecond != 0) {
       truncatedFields.add(_field);
     }
     _writeText(utc.copyWith(microsecond: 0).toIso8601String());
-  }
-
-  static Object? _toJson(Object value) {
-    final Object? method;
-    try {
-      // ignore: avoid_dynamic_calls, since the convention of dart:convert has no interface
-      method = (value as dynamic).toJson;
-    } on NoSuchMethodError {
-      throw FormatException('a value has the type ${value.runtimeType}, which has no method toJson');
-    }
-    return method is Object? Function()
-        ? method()
-        : throw FormatException('the toJson of the type ${value.runtimeType} is not a method without arguments');
   }
 
   void _writeText(String text) {
@@ -125,13 +183,24 @@ final class CborWriter {
       final unit = text.codeUnitAt(i);
       if (unit >= 0x80) {
         _length = start;
-        final encoded = utf8.encode(text);
+        final encoded = _utf8Of(text);
         _writeHead(_text, encoded.length);
         _append(encoded);
         return;
       }
       _buffer[_length++] = unit;
     }
+  }
+
+  /// Dart's encoder would replace half of a surrogate pair in silence.
+  static Uint8List _utf8Of(String text) {
+    for (var i = 0; i < text.length; i++) {
+      final unit = text.codeUnitAt(i);
+      if (unit & 0xf800 == 0xd800 && (unit >= 0xdc00 || ++i == text.length || text.codeUnitAt(i) & 0xfc00 != 0xdc00)) {
+        throw UnencodableValue._('the string has half of a surrogate pair, as after a cut through an emoji');
+      }
+    }
+    return utf8.encode(text);
   }
 
   void _writeHead(int major, int argument) {

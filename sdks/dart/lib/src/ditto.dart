@@ -67,24 +67,34 @@ final class Ditto {
     library.closeQueue(library.openQueue());
   });
 
-  /// Opens a database, and creates it if its folder is new.
+  /// Opens a database, and creates it if its folder is new. It fails if the folder is open already.
   static Future<Ditto> open([DittoConfig config = const DittoConfig()]) =>
       _connect('database.open', config._options, config, isAttached: false);
+
+  /// Attaches to the database if any isolate of this process has it open, and otherwise opens it.
+  ///
+  /// This serves background work in another isolate group, to which no [handle] can be sent. The configuration and its
+  /// key must equal those of the open database. [close] only leaves the database, which closes with its last user.
+  static Future<Ditto> openShared([DittoConfig config = const DittoConfig()]) =>
+      _join('database.open', {...config._options, 'isShared': true}, config);
 
   /// Opens a database as [open] does, but blocks the isolate meanwhile.
   static Ditto openSync([DittoConfig config = const DittoConfig()]) {
     final queue = Queue.forDatabase();
     try {
       return Ditto._(queue, config, queue.call('database.open', config._options)! as Fields, isAttached: false);
-    } on Object {
+    } on Object catch (error, trace) {
       unawaited(queue.close());
-      rethrow;
+      Error.throwWithStackTrace(_withRemedy(error), trace);
     }
   }
 
   /// Uses a database that another isolate has opened. Both share its documents, its sync and its user.
-  static Future<Ditto> attach(DittoHandle handle) async {
-    final ditto = await _connect('database.attach', {'database': handle._database}, handle._config, isAttached: true);
+  static Future<Ditto> attach(DittoHandle handle) =>
+      _join('database.attach', {'database': handle._database}, handle._config);
+
+  static Future<Ditto> _join(String method, Fields arguments, DittoConfig config) async {
+    final ditto = await _connect(method, arguments, config, isAttached: true);
     // Any watch ends when the opener closes the database, and this isolate must then be free to end too.
     final Watcher closer = (
       onEvent: (_) {},
@@ -104,11 +114,17 @@ final class Ditto {
     final queue = Queue.forDatabase();
     try {
       return Ditto._(queue, config, (await queue.send(method, arguments))! as Fields, isAttached: isAttached);
-    } on Object {
+    } on Object catch (error, trace) {
       await queue.close();
-      rethrow;
+      Error.throwWithStackTrace(_withRemedy(error), trace);
     }
   }
+
+  static Object _withRemedy(Object error) => switch (error) {
+    DittoException(code: 'store/persistence-directory-locked', :final message) when message.contains('this process') =>
+      DittoException(error.code, '$message. Another isolate attaches by its configuration, with Ditto.openShared'),
+    _ => error,
+  };
 
   /// Deletes a closed database, if there is one. It needs no key.
   static Future<void> deleteStore(DittoConfig config) => _sendToProcess('database.delete', config._location);
@@ -118,6 +134,11 @@ final class Ditto {
     'database.changeKey',
     {...config._location, 'encryptionKey': config.encryptionKey, 'newKey': newKey},
   );
+
+  /// The operating system on which the app runs.
+  static SupportedPlatform get currentPlatform =>
+      _named(SupportedPlatform.values, Platform.operatingSystem) ??
+      (throw DittoException('sdk/unsupported', 'Ibid does not know the system ${Platform.operatingSystem}'));
 
   /// The version of Ibid.
   static String get version => _processInfo['version'] as String;
@@ -172,8 +193,8 @@ final class Ditto {
 
   /// Ends the observers, rolls back open transactions, and waits for the writes in flight. Idempotent.
   ///
-  /// The object that has opened the database closes it for all isolates, and unlocks the folder before it completes.
-  /// An object from [attach] only leaves the database.
+  /// The object from [open] closes the database for all isolates, and unlocks the folder before it completes.
+  /// An object from [attach] or [openShared] only leaves the database.
   Future<void> close() {
     if (_isAttached) {
       store._rollBackAll();
@@ -184,7 +205,7 @@ final class Ditto {
   }
 }
 
-/// Names an open database of this process, for [Ditto.attach] in another isolate.
+/// Names an open database of this process, for [Ditto.attach] in another isolate of the same group.
 final class DittoHandle {
   const DittoHandle._(this._database, this._config);
 
@@ -212,7 +233,7 @@ Fields _parseJson(Object? json) =>
 /// Throws an exception with [errorCode] if the metadata has no JSON.
 String _metadataJson(Map<String, dynamic> metadata, String errorCode) {
   try {
-    return jsonEncode(metadata);
+    return jsonEncode(decodeCbor(encodeValue(metadata, errorCode).bytes));
   } on JsonUnsupportedObjectError catch (error) {
     throw DittoException(errorCode, 'The metadata cannot be converted to JSON: $error');
   }

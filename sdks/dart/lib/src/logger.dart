@@ -67,5 +67,5 @@ abstract final class DittoLogger {
 
   /// Writes a line of the app's own.
   static void log(LogLevel level, String message) =>
-      Queue.process.post('log.write', {'level': _nameOf(level), 'message': message});
+      Queue.process.post('log.write', {'level': _nameOf(level), 'message': wellFormed(message)});
 }

@@ -3,16 +3,13 @@ part of '../ibid.dart';
 /// Something that goes on until it is cancelled or its database closes.
 abstract base class DittoObserver {
   DittoObserver._(this._queue, this._method, Fields arguments) {
-    final zone = Zone.current;
-    _id = _queue.watch(_method, arguments, (
-      onEvent: zone.bindUnaryCallbackGuarded(_onEvent),
-      onEnd: zone.bindUnaryCallbackGuarded(_end),
-    ));
+    _id = _queue.watch(_method, arguments, _watcher);
   }
 
   final Queue _queue;
   final String _method;
-  late final int _id;
+  final Zone _zone = Zone.current;
+  late int _id;
   bool _isCancelled = false;
 
   /// Whether this has ended.
@@ -28,6 +25,19 @@ abstract base class DittoObserver {
 
   /// The same as [cancel].
   void stop() => cancel();
+
+  Watcher get _watcher =>
+      (onEvent: _zone.bindUnaryCallbackGuarded(_onEvent), onEnd: _zone.bindUnaryCallbackGuarded(_end));
+
+  /// Replaces the watch by a new one, which begins with the present state.
+  void _restart(Fields arguments) {
+    _queue.cancel(_id);
+    try {
+      _id = _queue.watch(_method, arguments, _watcher);
+    } on DittoException catch (error) {
+      _end(error is DittoClosedException ? null : error);
+    }
+  }
 
   void _onEvent(Object? event);
 
@@ -64,53 +74,84 @@ final class _EventObserver extends DittoObserver {
   void _onEvent(Object? event) => unawaited(_callApp(() => _callback(event! as Fields)));
 }
 
+/// A listener of [StateObserver.changes].
+final class _Listener<T> {
+  _Listener(this.controller);
+
+  final MultiStreamController<T> controller;
+
+  /// The last value that it has received.
+  T? last;
+
+  /// The number of its starts and resumptions that still wait for the present value.
+  int waits = 0;
+
+  bool get isReady => waits == 0 && !controller.isPaused;
+}
+
 /// An observer of a state, such as the result of a query, in which each value replaces the one before.
 abstract base class StateObserver<T extends Object> extends DittoObserver {
   StateObserver._(super.queue, super.method, super.arguments) : super._();
 
-  /// Each listener of [changes], with the last value that it has received.
-  final Map<MultiStreamController<T>, T?> _listeners = {};
+  final Set<_Listener<T>> _listeners = {};
   T? _latest;
 
-  /// The latest value, and then each new one. The stream ends when the observer does.
+  /// The present value, and then each new one. The stream ends when the observer does.
   ///
-  /// It may have several listeners. One that pauses, as `await for` does, skips to the latest value when it resumes.
-  late final Stream<T> changes = Stream.multi((listener) {
+  /// It may have several listeners. One that pauses, as `await for` does, skips to the present value when it resumes.
+  late final Stream<T> changes = Stream.multi((controller) {
     if (isCancelled) {
-      listener.closeSync();
+      controller.closeSync();
       return;
     }
-    _listeners[listener] = null;
-    listener
-      ..onResume = (() => _serve(listener))
+    final listener = _Listener(controller);
+    _listeners.add(listener);
+    controller
+      ..onResume = (() => unawaited(_admit(listener)))
       ..onCancel = () => _listeners.remove(listener);
-    _serve(listener);
+    unawaited(_admit(listener));
   });
+
+  Future<void> _admit(_Listener<T> listener) async {
+    if (isCancelled) {
+      return;
+    }
+    final isNew = listener.last == null;
+    listener.waits++;
+    await (isNew || !identical(listener.last, _latest) ? _catchUp(isNew: isNew) : null);
+    listener.waits--;
+    _serve(listener);
+  }
+
+  /// Completes when [_latest] is the present value, for a listener that is new or has missed a value.
+  Future<void> _catchUp({required bool isNew});
 
   void _publish(T value) {
     _latest = value;
-    _listeners.keys.toList().forEach(_serve);
+    _listeners.toList().forEach(_serve);
   }
 
-  void _serve(MultiStreamController<T> listener) {
+  void _serve(_Listener<T> listener) {
     final latest = _latest;
-    if (latest == null || listener.isPaused) {
+    if (latest == null || !listener.isReady || !_listeners.contains(listener)) {
       return;
     }
-    if (!identical(_listeners[listener], latest)) {
-      _listeners[listener] = latest;
-      listener.add(latest);
+    if (!identical(listener.last, latest)) {
+      listener.last = latest;
+      listener.controller.addSync(latest); // so that a listener which pauses for this value has paused afterwards
     }
-    _onServed();
+    if (listener.isReady && _listeners.contains(listener)) {
+      _onDemand();
+    }
   }
 
-  /// Runs when a listener has the latest value.
-  void _onServed() {}
+  /// Runs when a listener has the latest value, and waits for another.
+  void _onDemand() {}
 
   void _report(DittoException error) {
     logError('The watch $_method has failed: $error');
-    for (final listener in _listeners.keys) {
-      listener.addError(error);
+    for (final listener in _listeners) {
+      listener.controller.addError(error);
     }
   }
 
@@ -119,8 +160,8 @@ abstract base class StateObserver<T extends Object> extends DittoObserver {
     if (error != null) {
       _report(error);
     }
-    for (final listener in _listeners.keys.toList()) {
-      unawaited(listener.close());
+    for (final listener in _listeners.toList()) {
+      unawaited(listener.controller.close());
     }
     _listeners.clear();
     _latest = null;
@@ -134,10 +175,18 @@ final class _ValueObserver<E extends Object, T extends Object> extends StateObse
   final T Function(E event) _decode;
   final void Function(T value)? _onChange;
 
+  /// The library sends each change unasked. The answer to any request follows the events that are on their way.
+  @override
+  Future<void> _catchUp({required bool isNew}) {
+    final answered = _queue.send('sync.isActive');
+    logFailure('Catching up with $_method', answered);
+    return answered.then((_) {}, onError: (_) {});
+  }
+
   @override
   void _onEvent(Object? event) {
     final value = _decode(event! as E);
-    _publish(value);
     unawaited(_callApp(() => _onChange?.call(value)));
+    _publish(value);
   }
 }

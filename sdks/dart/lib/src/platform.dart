@@ -1,5 +1,26 @@
 part of '../ibid.dart';
 
+/// The platforms of Ditto's API, for [Ditto.currentPlatform]. Ibid has a library for [linux] only.
+enum SupportedPlatform {
+  /// A browser.
+  web,
+
+  /// Android.
+  android,
+
+  /// iOS.
+  ios,
+
+  /// macOS.
+  macos,
+
+  /// Linux.
+  linux,
+
+  /// Windows.
+  windows,
+}
+
 /// How much the system lets the app run.
 enum DittoPowerState {
   /// The user sees the app.

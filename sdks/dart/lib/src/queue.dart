@@ -1,4 +1,5 @@
 import 'dart:async';
+import 'dart:convert';
 import 'dart:ffi';
 import 'dart:isolate';
 
@@ -23,6 +24,19 @@ void _warnOfTruncatedTime(String field) {
     Queue.process.post('log.write', {'level': 'Warning', 'message': message});
   }
 }
+
+/// Encodes a value of the app, or throws an exception with [errorCode] that names the part without an encoding.
+CborWriter encodeValue(Object? value, String errorCode) {
+  try {
+    return CborWriter(value)..truncatedFields.forEach(_warnOfTruncatedTime);
+  } on UnencodableValue catch (error, trace) {
+    final message = 'A value cannot be stored: ${error.describe(root: 'args')}';
+    Error.throwWithStackTrace(DittoException(errorCode, message), trace);
+  }
+}
+
+/// Replaces each half of a surrogate pair, for text that is only shown.
+String wellFormed(String text) => utf8.decode(utf8.encode(text));
 
 /// A queue of the library, which passes each message to its request or watch on the isolate's event loop.
 ///
@@ -67,12 +81,12 @@ final class Queue implements Finalizable {
 
   /// Makes a request, and blocks until its answer.
   Object? call(String method, [Fields arguments = const {}]) =>
-      _unlessFailed(_library.call(_handle, method, _encode(method, arguments).bytes)).value;
+      _unlessFailed(_library.call(_handle, method, _encode(arguments).bytes)).value;
 
   /// Makes a request without blocking. [onEncoded] receives the objects among the arguments that have a `toJson`.
   Future<Object?> send(String method, [Fields arguments = const {}, void Function(List<Object>)? onEncoded]) {
     try {
-      final request = _encode(method, arguments);
+      final request = _encode(arguments);
       onEncoded?.call(request.converted);
       return _outcomeOf(_library.send(_handle, newId(), method, request.bytes));
     } on Object catch (error, trace) {
@@ -82,7 +96,7 @@ final class Queue implements Finalizable {
 
   /// Makes a request, and blocks only until its arguments are checked. Throws at once if they are invalid.
   Future<Object?> sendChecked(String method, Fields arguments) {
-    final request = _encode(method, arguments);
+    final request = _encode(arguments);
     return _outcomeOf(_library.watch(_handle, newId(), method, request.bytes));
   }
 
@@ -91,14 +105,14 @@ final class Queue implements Finalizable {
     if (isClosed) {
       return;
     }
-    final answer = _library.send(_handle, newId(), method, _encode(method, arguments).bytes);
+    final answer = _library.send(_handle, newId(), method, _encode(arguments).bytes);
     // A full queue still accepts a blocking call. A lost signal or rollback would stall an observer or all writes.
     logFailure(method, answer.status == Status.error ? Future.sync(() => call(method, arguments)) : _outcomeOf(answer));
   }
 
   /// Starts a watch, and returns its id. Throws if its arguments are invalid.
   int watch(String method, Fields arguments, Watcher watcher) {
-    final request = _encode(method, arguments);
+    final request = _encode(arguments);
     final id = _unlessFailed(_library.watch(_handle, newId(), method, request.bytes)).id;
     _watchers[id] = watcher;
     return id;
@@ -126,16 +140,12 @@ final class Queue implements Finalizable {
     return closing.future;
   }
 
-  CborWriter _encode(String method, Fields arguments) {
+  CborWriter _encode(Fields arguments) {
     if (isClosed) {
       throw const DittoClosedException();
     }
-    try {
-      return CborWriter(arguments)..truncatedFields.forEach(_warnOfTruncatedTime);
-    } on FormatException catch (error) {
-      final code = arguments.containsKey('query') ? 'query/arguments-invalid' : 'validation/invalid';
-      throw DittoException(code, 'The arguments of $method are invalid: ${error.message}');
-    }
+    final code = arguments.containsKey('query') ? 'query/arguments-invalid' : 'validation/invalid';
+    return encodeValue(arguments, code);
   }
 
   static Message _unlessFailed(Message message) =>
@@ -206,7 +216,7 @@ final class Queue implements Finalizable {
 
 /// Writes an error to the log, or to the console if the log cannot take it.
 void logError(String message) {
-  final written = Queue.process.send('log.write', {'level': 'Error', 'message': message});
+  final written = Queue.process.send('log.write', {'level': 'Error', 'message': wellFormed(message)});
   unawaited(written.then((_) {}, onError: (Object _) => Zone.current.print(message)));
 }
 

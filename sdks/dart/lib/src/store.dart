@@ -2,8 +2,8 @@ part of '../ibid.dart';
 
 /// The documents and attachments on this device.
 ///
-/// An argument may be null, a [bool], an [int], a [double], a [String], a [Uint8List], an [Iterable], a [Map] with
-/// string keys, or an object with a method `toJson`. A [DateTime] becomes ISO 8601 text in UTC, with milliseconds.
+/// An argument is stored as [jsonEncode] would write it, with its `toJson`. It may also be a [Uint8List], a [BigInt],
+/// any [Iterable], or a [DateTime], which becomes ISO 8601 text in UTC, with milliseconds.
 final class Store {
   Store._(this._queue);
 

@@ -13,13 +13,27 @@ final class StoreObserver extends StateObserver<QueryResult> {
     required this._isManual,
   }) : queryArguments = Map.unmodifiable(arguments ?? const {}),
        super._(_store._queue, 'store.observe', _store._statement(queryString, arguments)) {
+    _arguments = copyOf(arguments) as Fields?;
     _store._observers.add(this);
+    if (_onChange case final onChange? when !_isManual) {
+      // The callback is a listener that pauses while it runs. A failure of the query is in the log.
+      // ignore: cancel_subscriptions, since the stream ends with this observer
+      final calls = changes.listen(null, onError: (_) {});
+      calls.onData((result) => calls.pause(_callApp(() => onChange(result, signalNext))));
+    }
   }
 
   final Store _store;
   final FutureOr<void> Function(QueryResult result, void Function() signalNext)? _onChange;
   final bool _isManual;
+
+  /// The arguments as they were at the registration, for a restart.
+  late final Fields? _arguments;
+
   List<Uint8List> _rows = const [];
+
+  /// Completes with the first event of the present watch.
+  Completer<void> _firstEvent = Completer();
 
   /// Whether the library holds back the next result until [signalNext] is called.
   bool _awaitsSignal = false;
@@ -38,20 +52,56 @@ final class StoreObserver extends StateObserver<QueryResult> {
     }
   }
 
+  /// A result may be old while the library holds back the next one, and the library does not report that nothing has
+  /// changed. So this asks by a new watch, whose first result also follows the writes that the app has made.
+  @override
+  Future<void> _catchUp({required bool isNew}) async {
+    if (_isManual) {
+      return;
+    }
+    if (_firstEvent.isCompleted && (isNew || _awaitsSignal)) {
+      _firstEvent = Completer();
+      _awaitsSignal = false;
+      _restart(_store._statement(queryString, _arguments));
+    }
+    await _firstEvent.future;
+  }
+
   @override
   void _onEvent(Object? event) {
+    final isFirst = !_firstEvent.isCompleted;
+    if (isFirst) {
+      _firstEvent.complete();
+    }
     final patch = event! as Fields;
     if (patch['error'] case final Object error) {
+      _latest = null;
       _report(exceptionOf(error));
       return;
     }
     _apply(patch);
     _awaitsSignal = true;
-    final result = QueryResult._(_rows, null, _Commit(null));
-    _publish(result);
-    if (_onChange case final onChange?) {
-      unawaited(_callApp(() => onChange(result, signalNext)).then((_) => _isManual ? null : signalNext()));
+    // A restart must not repeat a result for the listeners that have it.
+    final latest = _latest;
+    final result = isFirst && latest != null && _haveSameBytes(latest._rows, _rows)
+        ? latest
+        : QueryResult._(_rows, null, _Commit(null));
+    if (_onChange case final onChange? when _isManual) {
+      unawaited(_callApp(() => onChange(result, signalNext)));
     }
+    _publish(result);
+  }
+
+  static bool _haveSameBytes(List<Uint8List> rows, List<Uint8List> others) {
+    bool isSame(Uint8List row, Uint8List other) {
+      var length = 0;
+      while (length < row.length && length < other.length && row[length] == other[length]) {
+        length++;
+      }
+      return length == row.length && length == other.length;
+    }
+
+    return rows.length == others.length && rows.indexed.every((row) => isSame(row.$2, others[row.$1]));
   }
 
   /// Each new row is copied, so that a row which stays does not hold the memory of its whole patch.
@@ -62,8 +112,8 @@ final class StoreObserver extends StateObserver<QueryResult> {
   }
 
   @override
-  void _onServed() {
-    if (_onChange == null && !_isManual) {
+  void _onDemand() {
+    if (!_isManual) {
       signalNext();
     }
   }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ibid.Ditto;
 import io.ibid.DittoConfig;
 import io.ibid.DittoFactory;
+import io.ibid.peer.runtime.folder.FileTree;
 import io.ibid.scenarios.GuidePage;
 import io.ibid.scenarios.NotesServer;
 import io.ibid.testkit.Checkout;
@@ -32,6 +33,7 @@ final class DartPackageTest {
     private static final Path EXAMPLE = Checkout.ROOT.resolve("examples/dart");
 
     private static final String SNIPPETS_HEAD = """
+            import 'dart:io';
             import 'dart:isolate';
 
             import 'package:ibid/ibid.dart';
@@ -97,7 +99,7 @@ final class DartPackageTest {
                 app.resolve("main.dart"), server.withPort(GUIDE.blocks("dart").getFirst()));
         shell(GUIDE.installation(app) + GUIDE.script("dist/")).output();
         Path shipped = Files.move(app.resolve("dist"), folder.resolve("shipped"));
-        Files.move(app, folder.resolve("gone"));
+        FileTree.delete(app);
         Function<String, Command> notes =
                 user -> Command.of(shipped.resolve("notes"), user).in(folder).withoutVariables();
         server.assertSync(List.of(notes.apply("ann"), notes.apply("bob")));
