@@ -2,11 +2,11 @@ module tasks
 
 go 1.24
 
-require ibid v0.0.0
+require example.com/ibid v0.0.0
 
 require (
 	github.com/fxamacker/cbor/v2 v2.10.0 // indirect
 	github.com/x448/float16 v0.8.4 // indirect
 )
 
-replace ibid => ./ibid-go
+replace example.com/ibid => ./ibid-go

@@ -16,7 +16,7 @@ import (
 	"sync"
 	"time"
 
-	"ibid/ditto"
+	"example.com/ibid/ditto"
 )
 
 const help = "add TEXT · done N · undo N · remove N · list · quit"

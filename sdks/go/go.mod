@@ -1,4 +1,4 @@
-module ibid
+module example.com/ibid
 
 go 1.24
 

@@ -7,12 +7,9 @@ module=$IBID_WORK/ibid-go
 mkdir -p "$module/ditto" "$module/internal/native"
 cp go.mod go.sum README.md "$IBID_NATIVE/LICENSE" "$module"
 cp -R "$IBID_NATIVE/licenses" "$module"
-for source in ditto/*.go internal/native/*.go; do
-  if [[ $source != *_test.go || $source == ditto/example_test.go ]]; then
-    cp "$source" "$module/$source"
-  fi
-done
-# Both files lie in the folder of a package, because "go mod vendor" copies no other.
-cp "$IBID_NATIVE/include/ibid.h" "$IBID_NATIVE/lib/libibid.so" "$module/internal/native"
+# The library lies in the folder of the package, because "go mod vendor" copies no other.
+cp ditto/*.go "$IBID_NATIVE/lib/libibid.so" "$module/ditto"
+# Scripts for 0.4.0 copy it from here.
+ln -s ../../ditto/libibid.so "$module/internal/native"
 chmod -R u+w "$module"
 tar -czf "$IBID_OUT/ibid-go-$IBID_VERSION-$IBID_PLATFORM.tar.gz" -C "$IBID_WORK" ibid-go

@@ -8,8 +8,6 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
-
-	"ibid/internal/native"
 )
 
 // fields are the arguments of a call. The library treats nil as absent.
@@ -17,12 +15,12 @@ type fields = map[string]any
 
 // A receiver gets the messages of one call. It must not block.
 type receiver interface {
-	receive(native.Message)
+	receive(nativeMessage)
 }
 
 // A client is a queue of the library, and the goroutine that passes its messages to their receivers.
 type client struct {
-	queue   native.Queue
+	queue   queue
 	lastID  atomic.Uint64
 	stopped chan struct{}
 
@@ -30,49 +28,44 @@ type client struct {
 	receivers map[uint64]receiver // nil once the queue has closed
 }
 
-func openQueue() (native.Queue, error) {
-	queue, message := native.Open()
-	return queue, startError(message)
-}
-
 // startError returns the error of a function that may run before the runtime, and so reports in JSON.
-func startError(message native.Message) error {
-	if message.Status != native.Error {
+func startError(message nativeMessage) error {
+	if message.status != statusError {
 		return nil
 	}
 	var failure DittoError
-	if err := json.Unmarshal(message.Body, &failure); err != nil {
-		return newError(ErrInternal, "The library has failed to start, and reports %q", message.Body)
+	if err := json.Unmarshal(message.body, &failure); err != nil {
+		return newError(ErrInternal, "The library has failed to start, and reports %q", message.body)
 	}
 	return &failure
 }
 
 func newClient() (*client, error) {
-	queue, err := openQueue()
+	q, err := openQueue()
 	if err != nil {
 		return nil, err
 	}
-	c := &client{queue: queue, stopped: make(chan struct{}), receivers: map[uint64]receiver{}}
+	c := &client{queue: q, stopped: make(chan struct{}), receivers: map[uint64]receiver{}}
 	go c.dispatch()
 	return c, nil
 }
 
 // close ends all calls, and waits until their receivers know.
 func (c *client) close() {
-	c.queue.Close()
+	c.queue.close()
 	<-c.stopped
 }
 
 func (c *client) dispatch() {
 	defer close(c.stopped)
 	for {
-		id, message := c.queue.Next()
-		if message.Status == native.Closed {
+		id, message := c.queue.next()
+		if message.status == statusClosed {
 			break
 		}
 		c.mu.Lock()
 		target := c.receivers[id]
-		if message.Status != native.Event {
+		if message.status != statusEvent {
 			delete(c.receivers, id)
 		}
 		c.mu.Unlock()
@@ -85,7 +78,7 @@ func (c *client) dispatch() {
 	c.receivers = nil
 	c.mu.Unlock()
 	for _, target := range unanswered {
-		target.receive(native.Message{Status: native.Closed})
+		target.receive(nativeMessage{status: statusClosed})
 	}
 }
 
@@ -127,10 +120,10 @@ func active[T receiver](c *client) []T {
 }
 
 // An answer is the receiver of a request.
-type answer chan native.Message
+type answer chan nativeMessage
 
-func (a answer) receive(message native.Message) {
-	if message.Status != native.Event {
+func (a answer) receive(message nativeMessage) {
+	if message.status != statusEvent {
 		a <- message
 	}
 }
@@ -144,7 +137,7 @@ func (c *client) send(ctx context.Context, method string, request []byte) ([]byt
 	if err := c.register(id, later); err != nil {
 		return nil, err
 	}
-	if message := c.queue.Send(id, method, request); message.Status != native.Pending {
+	if message := c.queue.send(id, method, request); message.status != statusPending {
 		c.unregister(id)
 		return bodyOf(message)
 	}
@@ -155,7 +148,7 @@ func (c *client) send(ctx context.Context, method string, request []byte) ([]byt
 		if !c.unregister(id) {
 			return bodyOf(<-later)
 		}
-		c.queue.Cancel(id)
+		c.queue.cancel(id)
 		return nil, ctx.Err()
 	}
 }
@@ -167,7 +160,7 @@ func (c *client) request(ctx context.Context, method string, arguments any) ([]b
 		return nil, err
 	}
 	if ctx.Done() == nil {
-		if message, ok := c.queue.TryCall(method, request); ok {
+		if message, ok := c.queue.tryCall(method, request); ok {
 			return bodyOf(message)
 		}
 	}
@@ -208,14 +201,14 @@ func encodeRequest(method string, arguments any) ([]byte, error) {
 }
 
 // bodyOf returns the body of a reply, or else the error that the message stands for.
-func bodyOf(message native.Message) ([]byte, error) {
-	switch message.Status {
-	case native.Reply:
-		return message.Body, nil
-	case native.Closed:
+func bodyOf(message nativeMessage) ([]byte, error) {
+	switch message.status {
+	case statusReply:
+		return message.body, nil
+	case statusClosed:
 		return nil, errClosed()
 	}
-	failure, err := decode[DittoError](message.Body)
+	failure, err := decode[DittoError](message.body)
 	if err != nil {
 		return nil, err
 	}

@@ -44,6 +44,7 @@ func OpenContext(ctx context.Context, config *DittoConfig) (*Ditto, error) {
 		c.close()
 		return nil, err
 	}
+	logIfUnshipped()
 	d := &Ditto{client: c, identity: opened, store: &Store{client: c}, presence: &Presence{client: c}}
 	if config.hasServer() {
 		d.auth = &Authenticator{ditto: d}

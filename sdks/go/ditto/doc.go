@@ -5,12 +5,17 @@
 //
 // # Values
 //
-// Arguments may be maps, slices, structs and the values within them. They are read as encoding/json reads them: by the
-// tags json or cbor with omitempty, omitzero and "-", and through json.Marshaler and encoding.TextMarshaler. Unlike in
-// JSON, a []byte stays bytes, and an integer stays distinct from a float. A time.Time becomes ISO 8601 text in UTC,
-// with milliseconds.
+// An argument is stored as encoding/json would write it: by the tag json with all its options, and through
+// json.Marshaler and encoding.TextMarshaler. Unlike in JSON, bytes stay bytes, and an integer stays distinct from a
+// float. A time.Time becomes ISO 8601 text in UTC, with milliseconds. A value that would change in any other way fails
+// with [ErrQueryArgumentsInvalid] and its path. The tag cbor and cbor.Marshaler take precedence over those of JSON.
 //
 // A decoded value is nil, a bool, an int64, a float64, a string, a []byte, a []any or a map[string]any.
+//
+// # The library
+//
+// The package needs cgo, and loads libibid.so at its first use. It looks beside the executable, then in the folder of
+// its own sources unless it was built with -trimpath, and then asks the system's loader.
 //
 // # Errors
 //

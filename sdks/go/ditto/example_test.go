@@ -1,4 +1,4 @@
-package ditto_test
+package ditto
 
 import (
 	"context"
@@ -7,17 +7,15 @@ import (
 	"log"
 	"os"
 	"time"
-
-	"ibid/ditto"
 )
 
 // openExample opens a database in a temporary folder.
-func openExample() (db *ditto.Ditto, remove func()) {
+func openExample() (db *Ditto, remove func()) {
 	folder, err := os.MkdirTemp("", "example")
 	if err != nil {
 		log.Fatal(err)
 	}
-	db, err = ditto.Open(ditto.DefaultDittoConfig().WithDatabaseID("shop").WithPersistenceDirectory(folder))
+	db, err = Open(DefaultDittoConfig().WithDatabaseID("shop").WithPersistenceDirectory(folder))
 	if err != nil {
 		log.Fatal(err)
 	}
@@ -36,15 +34,15 @@ func Example() {
 		ID    string `json:"_id"`
 		Doors int    `json:"doors"`
 	}
-	_, err := db.Store().Execute("INSERT INTO cars DOCUMENTS (:car)", ditto.QueryArguments{"car": Car{"a", 4}})
+	_, err := db.Store().Execute("INSERT INTO cars DOCUMENTS (:car)", QueryArguments{"car": Car{"a", 4}})
 	if err != nil {
 		log.Fatal(err)
 	}
-	result, err := db.Store().Execute("SELECT * FROM cars WHERE doors > :n", ditto.QueryArguments{"n": 2})
+	result, err := db.Store().Execute("SELECT * FROM cars WHERE doors > :n", QueryArguments{"n": 2})
 	if err != nil {
 		log.Fatal(err)
 	}
-	fmt.Println(ditto.UnmarshalItems[Car](result))
+	fmt.Println(UnmarshalItems[Car](result))
 	// Output: [{a 4}] <nil>
 }
 
@@ -73,7 +71,7 @@ func ExampleTransactionWithResult() {
 	db, remove := openExample()
 	defer remove()
 
-	count, err := ditto.TransactionWithResult(db.Store(), nil, func(tx *ditto.Transaction) (int, error) {
+	count, err := TransactionWithResult(db.Store(), nil, func(tx *Transaction) (int, error) {
 		if _, err := tx.Execute("INSERT INTO cars DOCUMENTS ({'doors': 2}), ({'doors': 4})"); err != nil {
 			return 0, err
 		}
@@ -92,23 +90,23 @@ func ExampleDittoError() {
 	defer remove()
 
 	_, err := db.Store().Execute("SELEKT")
-	var failure *ditto.DittoError
+	var failure *DittoError
 	if errors.As(err, &failure) {
-		fmt.Println(failure.Code, errors.Is(err, ditto.ErrQueryInvalid))
+		fmt.Println(failure.Code, errors.Is(err, ErrQueryInvalid))
 	}
 	// Output: query/invalid true
 }
 
 func ExampleAuthenticator_SetExpirationHandler() {
-	server := &ditto.DittoConfigConnectServer{URL: "http://127.0.0.1:8080"}
-	db, err := ditto.Open(ditto.DefaultDittoConfig().WithDatabaseID("shop").WithConnect(server))
+	server := &DittoConfigConnectServer{URL: "http://127.0.0.1:8080"}
+	db, err := Open(DefaultDittoConfig().WithDatabaseID("shop").WithConnect(server))
 	if err != nil {
 		log.Fatal(err)
 	}
 	defer db.Close()
 
-	err = db.Auth().SetExpirationHandler(func(db *ditto.Ditto, _ time.Duration) {
-		if _, err := db.Auth().Login("open-sesame", ditto.DevelopmentAuthenticationProvider()); err != nil {
+	err = db.Auth().SetExpirationHandler(func(db *Ditto, _ time.Duration) {
+		if _, err := db.Auth().Login("open-sesame", DevelopmentAuthenticationProvider()); err != nil {
 			log.Print(err)
 		}
 	})

@@ -1,8 +1,10 @@
 package ditto
 
 import (
+	"context"
 	"fmt"
 	"log"
+	"log/slog"
 	"runtime/debug"
 	"slices"
 	"strings"
@@ -91,22 +93,46 @@ func SetEmojiLogLevelHeadingsEnabled(enabled bool) {
 	}
 }
 
-// logClient is the queue of the callback, which belongs to no database.
-var logClient atomic.Pointer[client]
+// The queues of the callback and of the slog.Logger belong to no database.
+var callbackClient, slogClient atomic.Pointer[client]
 
 // SetCustomLogCallback passes the lines of all databases to a callback, one at a time. A callback that is more than
 // 1,024 lines behind misses some. Nil removes the callback, and ends its goroutines.
 func SetCustomLogCallback(callback func(level LogLevel, message string)) {
-	var next *client
-	if callback != nil {
-		var err error
-		if next, err = observeLog(callback); err != nil {
-			log.Printf("ibid: setting the log callback has failed: %v", err)
+	if err := replaceLogObserver(&callbackClient, callback); err != nil {
+		log.Printf("ibid: setting the log callback has failed: %v", err)
+	}
+}
+
+// slogLevels has the level of slog for each [LogLevel].
+var slogLevels = []slog.Level{slog.LevelError, slog.LevelWarn, slog.LevelInfo, slog.LevelDebug, slog.LevelDebug - 4}
+
+// SetLogger sends the lines that reach [MinimumLogLevel] to a logger in place of stderr, as [SetCustomLogCallback] would
+// pass them. Verbose is 4 below slog.LevelDebug. Nil returns to stderr.
+func SetLogger(logger *slog.Logger) error {
+	var forward func(LogLevel, string)
+	if logger != nil {
+		forward = func(level LogLevel, message string) {
+			logger.Log(context.Background(), slogLevels[level-LogLevelError], message)
 		}
 	}
-	if former := logClient.Swap(next); former != nil {
+	if err := replaceLogObserver(&slogClient, forward); err != nil {
+		return err
+	}
+	return doInProcess("log.set", fields{"toStderr": logger == nil})
+}
+
+func replaceLogObserver(current *atomic.Pointer[client], callback func(LogLevel, string)) (err error) {
+	var next *client
+	if callback != nil {
+		if next, err = observeLog(callback); err != nil {
+			return err
+		}
+	}
+	if former := current.Swap(next); former != nil {
 		former.close()
 	}
+	return nil
 }
 
 func observeLog(callback func(LogLevel, string)) (*client, error) {

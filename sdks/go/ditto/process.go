@@ -2,23 +2,41 @@ package ditto
 
 import (
 	"sync"
-
-	"ibid/internal/native"
+	"sync/atomic"
 )
 
-// processQueue serves the calls that need no database. They block, so it needs no goroutine.
-var processQueue = sync.OnceValues(openQueue)
+var (
+	processOpening sync.Mutex
+	processHandle  atomic.Uint64 // 0 until the queue is open
+)
+
+// processQueue serves the calls that need no database. They block, so it needs no goroutine. A failure to open it may
+// pass, so the next call tries again.
+func processQueue() (queue, error) {
+	if processHandle.Load() == 0 {
+		processOpening.Lock()
+		defer processOpening.Unlock()
+		if processHandle.Load() == 0 {
+			q, err := openQueue()
+			if err != nil {
+				return 0, err
+			}
+			processHandle.Store(uint64(q))
+		}
+	}
+	return queue(processHandle.Load()), nil
+}
 
 func callProcess[T any](method string, arguments any) (reply T, err error) {
 	request, err := encodeRequest(method, arguments)
 	if err != nil {
 		return reply, err
 	}
-	queue, err := processQueue()
+	q, err := processQueue()
 	if err != nil {
 		return reply, err
 	}
-	body, err := bodyOf(queue.Call(method, request))
+	body, err := bodyOf(q.call(method, request))
 	if err != nil {
 		return reply, err
 	}
@@ -33,7 +51,15 @@ func doInProcess(method string, arguments any) error {
 // SetHeapLimit limits the heap of the library, which all databases of the process share and which is separate from
 // Go's. The default is the variable IBID_HEAP_MB, or 512 MiB. It fails once any other function has started the library.
 func SetHeapLimit(bytes uint64) error {
-	return startError(native.SetHeapLimit(bytes))
+	if err := loadLibrary(); err != nil {
+		return err
+	}
+	return startError(library.setHeapLimit(bytes))
+}
+
+// TrimMemory empties the caches of all databases, and returns the library's unused memory to the system.
+func TrimMemory() error {
+	return doInProcess("process.trimMemory", nil)
 }
 
 type processInfo struct {

@@ -110,9 +110,10 @@ func (i *QueryResultItem) Value() Document {
 	return i.value
 }
 
-// UnmarshalTo decodes the row into the value that target points to, by the tags that encoding/json uses.
+// UnmarshalTo decodes the row into the value that target points to, as json.Unmarshal does. A whole float fits into an
+// integer, and no number into a time.Time.
 func (i *QueryResultItem) UnmarshalTo(target any) error {
-	if err := decoder.Unmarshal(i.row, target); err != nil {
+	if err := decodeValue(i.row, target); err != nil {
 		return newError(ErrValidationTypeMismatch, "A row does not fit into %T: %v", target, err)
 	}
 	return nil

@@ -1,58 +1,53 @@
 package ditto
 
 import (
-	"sync"
+	"bytes"
+	"encoding/json"
+	"errors"
+	"reflect"
 	"time"
 )
 
 // timeLayout is the text of JavaScript's Date. Its fixed width makes the order of the texts that of the times.
 const timeLayout = "2006-01-02T15:04:05.000Z"
 
-// maxWarnedFields bounds warnedFields, which starts anew when it is full.
-const maxWarnedFields = 256
-
-var (
-	warnedMutex  sync.Mutex
-	warnedFields = map[string]bool{}
-)
-
-// rewriteTimes replaces each tagged time by its text. The encoder has no option for a layout.
-func rewriteTimes(data []byte) ([]byte, error) {
-	var value any
-	if err := decoder.Unmarshal(data, &value); err != nil {
-		return nil, err
+func (e *valueEncoder) time(instant time.Time) error {
+	instant = instant.UTC()
+	switch {
+	case instant.IsZero():
+		return e.null()
+	case instant.Year() < 0 || instant.Year() > 9999:
+		return errors.New("the time is not in the years 0 to 9999")
+	case instant.Nanosecond()%int(time.Millisecond) != 0:
+		e.warnOnce("The time in the field %s is stored without its fraction of a millisecond")
 	}
-	return encoder.Marshal(withTimesAsText(value, ""))
+	return e.text(instant.Format(timeLayout))
 }
 
-func withTimesAsText(value any, field string) any {
-	switch value := value.(type) {
-	case time.Time:
-		if value.Nanosecond()%int(time.Millisecond) != 0 && isFirstWarning(field) {
-			LogWarningF("The time in the field %s is stored without its fraction of a millisecond", field)
-		}
-		return value.UTC().Format(timeLayout)
-	case []any:
-		for i, element := range value {
-			value[i] = withTimesAsText(element, field)
-		}
-	case Document:
-		for name, child := range value {
-			value[name] = withTimesAsText(child, name)
-		}
+// embeddedTimeOf returns the index of an embedded time.Time, if the struct's MarshalJSON is that of the time.
+// Reflection cannot tell a promoted method from the app's own, so this tries it on a time that any other layout changes.
+func embeddedTimeOf(t reflect.Type) (index []int) {
+	field, ok := t.FieldByName("Time")
+	if !ok || !field.Anonymous || withoutPointer(field.Type) != reflect.TypeFor[time.Time]() {
+		return nil
 	}
-	return value
+	sample, instant := reflect.New(t), time.Date(2001, 2, 3, 4, 5, 6, 123456789, time.FixedZone("", 60))
+	target, ok := fieldToSet(sample, field.Index)
+	if !ok {
+		return nil
+	} else if target.Kind() == reflect.Pointer {
+		target.Set(reflect.ValueOf(&instant))
+	} else {
+		target.Set(reflect.ValueOf(instant))
+	}
+	defer func() { _ = recover() }() // a method that needs the other fields is the app's own
+	if text, err := sample.Interface().(json.Marshaler).MarshalJSON(); err == nil && isJSONOf(instant, text) {
+		return field.Index
+	}
+	return nil
 }
 
-func isFirstWarning(field string) bool {
-	warnedMutex.Lock()
-	defer warnedMutex.Unlock()
-	if warnedFields[field] {
-		return false
-	}
-	if len(warnedFields) == maxWarnedFields {
-		clear(warnedFields)
-	}
-	warnedFields[field] = true
-	return true
+func isJSONOf(instant time.Time, text []byte) bool {
+	own, err := instant.MarshalJSON()
+	return err == nil && bytes.Equal(own, text)
 }

@@ -6,8 +6,6 @@ import (
 	"runtime"
 	"strconv"
 	"sync/atomic"
-
-	"ibid/internal/native"
 )
 
 // A TransactionCompletionAction is the way in which a transaction ends.
@@ -44,6 +42,8 @@ type Transaction struct {
 	token   int64
 	options TransactionOptions
 	commit  atomic.Pointer[uint64]
+	// isOver is set once the function has returned. The context may end later, and then says nothing of the outcome.
+	isOver atomic.Bool
 }
 
 // Transaction runs fn in a transaction, and returns how that has ended. An error or a panic of fn rolls it back.
@@ -150,10 +150,11 @@ func (s *Store) run(t *Transaction, fn TransactionFunc) (TransactionCompletionAc
 	if !t.options.IsReadOnly {
 		runtime.LockOSThread()
 		defer runtime.UnlockOSThread()
-		thread := native.Thread()
+		thread := library.thread()
 		s.writer.Store(&thread)
 		defer s.writer.CompareAndSwap(&thread, nil)
 	}
+	defer t.isOver.Store(true)
 	return fn(t)
 }
 
@@ -161,7 +162,7 @@ func (s *Store) run(t *Transaction, fn TransactionFunc) (TransactionCompletionAc
 // the thread was still locked when the caller ran on it.
 func (s *Store) isInTransaction() bool {
 	writer := s.writer.Load()
-	return writer != nil && *writer == native.Thread() && writer == s.writer.Load()
+	return writer != nil && *writer == library.thread() && writer == s.writer.Load()
 }
 
 func (t *Transaction) rollBack() {
@@ -182,6 +183,9 @@ func (t *Transaction) Execute(query string, args ...QueryArguments) (*QueryResul
 // become part of the transaction, so the function should return the error.
 func (t *Transaction) ExecuteContext(ctx context.Context, query string, args ...QueryArguments) (*QueryResult, error) {
 	defer runtime.KeepAlive(args) // an attachment among them must stay pinned
+	if t.isOver.Load() {
+		return nil, newError(ErrQueryExecution, "The transaction has ended; run its statements before its function returns")
+	}
 	request, err := newStatement(query, merge(args))
 	if err != nil {
 		return nil, err

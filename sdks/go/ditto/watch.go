@@ -5,8 +5,6 @@ import (
 	"iter"
 	"runtime/debug"
 	"sync/atomic"
-
-	"ibid/internal/native"
 )
 
 // The numbers of unread events that a watch keeps. A further event replaces the oldest.
@@ -37,7 +35,7 @@ func (w *watch) start(owner receiver, arguments any) error {
 		err = w.client.register(w.id, owner)
 	}
 	if err == nil {
-		if message := w.client.queue.Watch(w.id, w.method, request); message.Status != native.Pending {
+		if message := w.client.queue.watch(w.id, w.method, request); message.status != statusPending {
 			_, err = bodyOf(message)
 		}
 	}
@@ -47,15 +45,15 @@ func (w *watch) start(owner receiver, arguments any) error {
 	return err
 }
 
-func (w *watch) receive(message native.Message) {
-	if message.Status != native.Event {
+func (w *watch) receive(message nativeMessage) {
+	if message.status != statusEvent {
 		_, err := bodyOf(message)
 		w.end(err)
 		return
 	}
 	for {
 		select {
-		case w.unread <- message.Body:
+		case w.unread <- message.body:
 			return
 		default:
 		}
@@ -70,7 +68,7 @@ func (w *watch) receive(message native.Message) {
 func (w *watch) stop(cause error) {
 	w.end(cause)
 	if w.client.unregister(w.id) {
-		w.client.queue.Cancel(w.id)
+		w.client.queue.cancel(w.id)
 	}
 }
 

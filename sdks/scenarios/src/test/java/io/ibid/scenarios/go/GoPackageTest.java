@@ -1,11 +1,14 @@
 package io.ibid.scenarios.go;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
 import io.ibid.Ditto;
 import io.ibid.DittoConfig;
 import io.ibid.DittoFactory;
+import io.ibid.peer.runtime.folder.FileTree;
 import io.ibid.scenarios.GuidePage;
 import io.ibid.scenarios.NotesServer;
 import io.ibid.testkit.Checkout;
@@ -32,9 +35,18 @@ final class GoPackageTest {
     private static final String SNIPPETS_HEAD = """
             package main
 
-            import ("context"; "errors"; "log"; "time"; "ibid/ditto")
+            import ("context"; "errors"; "log"; "time"; "example.com/ibid/ditto")
 
             func currentToken() string { return "ann" }
+            """;
+
+    /** A program that needs the library, with a placeholder for the package that has the function Version. */
+    private static final String PRINT_VERSION = """
+            package main
+
+            import ("fmt"; sdk "%s")
+
+            func main() { fmt.Println("release", sdk.Version() != "") }
             """;
 
     @TempDir
@@ -53,10 +65,7 @@ final class GoPackageTest {
         Path library =
                 Files.createDirectories(folder.resolve("native/licenses")).getParent();
         Files.copy(Checkout.ROOT.resolve("LICENSE"), library.resolve("LICENSE"));
-        for (String part : List.of("include", "lib")) {
-            Files.createSymbolicLink(
-                    library.resolve(part), NativeLibrary.folder().resolve(part));
-        }
+        Files.createSymbolicLink(library.resolve("lib"), NativeLibrary.folder().resolve("lib"));
         app = Files.createDirectory(folder.resolve("app"));
         Command.of("bash", "package.sh")
                 .in(new GoSdk().sources())
@@ -96,13 +105,67 @@ final class GoPackageTest {
         Files.writeString(
                 app.resolve("main.go"), server.withPort(GUIDE.blocks("go").getFirst()));
         shell(GUIDE.installation(app) + "go mod vendor\n" + GUIDE.script("dist/"))
+                .with("GOFLAGS", "-buildvcs=false")
                 .output();
         Path shipped = Files.move(app.resolve("dist"), folder.resolve("shipped"));
-        Files.move(app, folder.resolve("gone"));
+        FileTree.delete(app);
 
+        assertThat(Files.readString(shipped.resolve("notes"), ISO_8859_1).contains(app.toString()))
+                .as("the binary has the path of its build")
+                .isFalse();
         server.assertSync(GUIDE.starts().stream()
                 .map(start -> Command.shell("exec " + start).in(shipped).withoutVariables())
                 .toList());
+
+        Files.delete(shipped.resolve("libibid.so"));
+        assertThat(Command.shell("./notes ann 2>&1")
+                        .in(shipped)
+                        .withoutVariables()
+                        .run()
+                        .output())
+                .contains("Copy libibid.so for linux/");
+    }
+
+    @Test
+    void a_program_for_the_former_path_builds_and_ships_as_before() throws Exception {
+        Files.writeString(app.resolve("main.go"), PRINT_VERSION.formatted("ibid/ditto"));
+        assertThat(shell("""
+                        tar -xzf ibid-go-*.tar.gz
+                        go mod init old && go mod edit -replace ibid=./ibid-go && go mod tidy
+                        go run .
+                        go build -o dist/old . && cp ibid-go/internal/native/libibid.so dist/
+                        rm -r ibid-go
+                        dist/old
+                        """).output()).containsSubsequence("release true", "release true");
+    }
+
+    /** A module from a proxy has only the files of the repository. */
+    @Test
+    void another_module_depends_on_the_module_without_its_library() throws Exception {
+        Files.writeString(app.resolve("main.go"), PRINT_VERSION.formatted("example.com/shop"));
+        Files.writeString(Files.createDirectory(app.resolve("shop")).resolve("shop.go"), """
+                package shop
+
+                import "example.com/ibid/ditto"
+
+                var Version = ditto.Version
+                """);
+        assertThat(shell("""
+                        tar -xzf ibid-go-*.tar.gz
+                        mkdir lib && mv ibid-go/ditto/libibid.so lib
+                        (cd shop && go mod init example.com/shop && go mod edit -require example.com/ibid@v0.0.0)
+                        go mod init app && go mod edit -replace example.com/shop=./shop -replace example.com/ibid=./ibid-go
+                        go mod tidy
+                        LD_LIBRARY_PATH=$PWD/lib go run .
+                        """).output()).contains("release true");
+
+        assertThat(shell("GOFLAGS= CGO_ENABLED=0 go build . 2>&1")
+                        .run()
+                        .output()
+                        .lines())
+                .hasSize(2)
+                .last(STRING)
+                .contains("Ibid_needs_cgo");
     }
 
     @Test

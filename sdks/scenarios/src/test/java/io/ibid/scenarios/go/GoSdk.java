@@ -34,21 +34,16 @@ public final class GoSdk extends Sdk {
 
     private DriverProgram buildDriver(Path folder, String raceOption) throws Exception {
         Path driver = folder.resolve("driver");
-        go("build", raceOption, "-o", driver, "./internal/driver").output();
+        go("build", raceOption, "-o", driver, "./driver").output();
         return new DriverProgram(List.of(driver.toString()), NativeLibrary.variables());
     }
 
-    /**
-     * Returns a command of the go tool in the SDK's folder. The compiler's own variables name the library, because Go's
-     * build cache would keep the paths that pkg-config has given for another one.
-     */
+    /** Returns a command of the go tool in the module of the tests, which imports the SDK as {@code ibid/ditto}. */
     Command go(Object... arguments) throws Exception {
         return Command.of(Programs.require("go"))
                 .arguments(arguments)
-                .in(sources())
+                .in(sources().resolve("tests"))
                 .with(BUILD)
-                .with(NativeLibrary.variables())
-                .with("CPATH", NativeLibrary.folder().resolve("include"))
-                .with("LIBRARY_PATH", NativeLibrary.folder().resolve("lib"));
+                .with(NativeLibrary.variables());
     }
 }

@@ -24,12 +24,12 @@ final class GoTest extends ScenarioSuite {
         Path gofmt = Path.of(go.go("env", "GOROOT").output().strip(), "bin/gofmt");
         Command format = Command.of(gofmt, "-s", "-d", "sdks/go", "examples/go", "dev/bench/native/reads/go");
         assertThat(format.in(Checkout.ROOT).output()).isEmpty();
-        go.go("vet", "./...").output();
+        go.go("vet", "./...", "ibid/ditto").output();
     }
 
     @Test
     void the_tests_and_the_examples_pass() throws Exception {
-        assertThat(ownTests().output()).contains("ok  \tibid/ditto");
+        assertThat(ownTests().output()).contains("ok  \tibid/ditto", "ok  \ttests");
     }
 
     @Test
@@ -40,18 +40,26 @@ final class GoTest extends ScenarioSuite {
                         .with("GOTOOLCHAIN", OLDEST_GO)
                         .without("GOROOT")
                         .output())
-                .contains("ok  \tibid/ditto");
+                .contains("ok  \tibid/ditto", "ok  \ttests");
+    }
+
+    @Test
+    @Tag("long")
+    void values_are_those_of_a_second_json_library() throws Exception {
+        assertThat(go.go("test", "-count=1", "-tags=long", "-v", "-run=Jsoniter", ".")
+                        .output())
+                .contains("--- PASS: TestValuesAreThoseOfJsoniter");
     }
 
     @Test
     @Tag("long")
     void the_sources_pass_staticcheck() throws Exception {
-        go.go("run", "-race=false", STATICCHECK, "-checks=all", "./...")
+        go.go("run", "-race=false", STATICCHECK, "-checks=all", "./...", "ibid/ditto")
                 .with("GOTOOLCHAIN", "auto")
                 .output();
     }
 
     private Command ownTests() throws Exception {
-        return go.go("test", "-count=1", "-vet=off", "./ditto");
+        return go.go("test", "-count=1", "-vet=off", ".", "ibid/ditto");
     }
 }

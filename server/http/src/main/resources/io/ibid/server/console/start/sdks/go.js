@@ -7,7 +7,7 @@ export const go = {
   needs: 'Go 1.24 or newer and a C compiler on Linux x64',
   install: (version) => `tar -xzf ~/ibid-release/ibid-go-${version}-linux-x64.tar.gz
 go mod init hello
-go mod edit -replace ibid=./ibid-go`,
+go mod edit -replace example.com/ibid=./ibid-go`,
   file: 'main.go',
   literal,
   program: ({ url, database, provider, needsToken }) => `package main
@@ -17,7 +17,7 @@ import (
 	"log"${needsToken ? '\n\t"os"' : ''}
 	"time"
 
-	"ibid/ditto"
+	"example.com/ibid/ditto"
 )
 
 func main() {

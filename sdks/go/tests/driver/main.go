@@ -2,6 +2,7 @@
 package main
 
 import (
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -25,6 +26,7 @@ type command struct {
 	Query, Statement, End           string
 	Args                            object
 	InTransaction, ReadOnly, Manual bool
+	Cancellable, BlocksUI           bool
 	Steps                           []command
 	Priority                        ditto.SyncSubscriptionPriority
 
@@ -46,8 +48,10 @@ type command struct {
 var (
 	// created has the object of each command, and signals the function that the operation signal calls for it.
 	created, signals sync.Map
-	output           sync.Mutex
-	errApp           = errors.New("the callback has failed")
+	// transactions has what the function of each transaction has received.
+	transactions sync.Map
+	output       sync.Mutex
+	errApp       = errors.New("the callback has failed")
 )
 
 func main() {
@@ -104,6 +108,8 @@ func codeOf(err error) any {
 		return nil
 	case errors.Is(err, errApp):
 		return "app"
+	case errors.Is(err, context.Canceled):
+		return "cancelled"
 	case errors.As(err, &failure):
 		return failure.Code
 	}

@@ -5,9 +5,11 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
+	"runtime"
 	"sync"
 	"sync/atomic"
 	"time"
+	"weak"
 
 	"ibid/ditto"
 )
@@ -28,6 +30,11 @@ func (c command) run(transaction *ditto.Transaction) (any, error) {
 	case "cancel":
 		lookUp[interface{ Cancel() }](&created, c.Target).Cancel()
 		return nil, nil
+	case "executeLate":
+		return describeResult(lookUp[*ditto.Transaction](&transactions, c.Target).Execute(c.Query))
+	case "listen":
+		c.listen(lookUp[stream](&created, c.Target))
+		return nil, nil
 	case "repeat":
 		for range c.Times {
 			if _, err := c.Command.run(transaction); err != nil {
@@ -35,6 +42,9 @@ func (c command) run(transaction *ditto.Transaction) (any, error) {
 			}
 		}
 		return nil, nil
+	}
+	if kept, ok := lookUp[any](&created, c.DB).(keptStore); ok {
+		return c.runOnStore(kept)
 	}
 	return c.runOn(lookUp[*ditto.Ditto](&created, c.DB), transaction)
 }
@@ -56,8 +66,13 @@ func (c command) runOn(db *ditto.Ditto, transaction *ditto.Transaction) (any, er
 		}
 		return describeResult(db.Store().Execute(c.Statement, object{"doc": result.Item(0).Value()}))
 	case "transaction":
-		_, err := db.Store().Transaction(&ditto.TransactionOptions{IsReadOnly: c.ReadOnly}, c.runSteps)
-		return nil, err
+		return nil, c.transact(db.Store())
+	case "keepOnlyStore":
+		created.Store(c.DB, keptStore{db.Store(), weak.Make(db)})
+		runtime.GC()
+		return nil, nil
+	case "stream":
+		return c.keep(stream{db.Store(), c.Query}, nil)
 	case "observe":
 		return c.keep(c.observe(db.Store(), args))
 	case "observeOnce":
@@ -139,7 +154,72 @@ func (c command) open() (*ditto.Ditto, error) {
 	return db, db.UpdateTransportConfig(func(config *ditto.TransportConfig) { config.SetAllPeerToPeerEnabled(false) })
 }
 
+// A keptStore does not keep its Ditto, but can close that while the SDK does.
+type keptStore struct {
+	*ditto.Store
+	db weak.Pointer[ditto.Ditto]
+}
+
+func (c command) runOnStore(store keptStore) (any, error) {
+	if c.Op == "execute" {
+		return describeResult(store.Execute(c.Query, fromNotation(c.Args).(object)))
+	}
+	if db := store.db.Value(); db != nil {
+		return nil, db.Close()
+	}
+	return nil, nil
+}
+
+type canceller context.CancelFunc
+
+func (cancel canceller) Cancel() { cancel() }
+
+// A stream is a call of Store.Observe that waits for the context of its listener.
+type stream struct {
+	store *ditto.Store
+	query string
+}
+
+func (c command) listen(results stream) {
+	ctx, cancel := context.WithCancel(context.Background())
+	resumed := make(chan struct{}, 1)
+	created.Store(c.ID, canceller(cancel))
+	signals.Store(c.ID, func() { resumed <- struct{}{} })
+	go func() {
+		for result, err := range results.store.Observe(ctx, results.query) {
+			if err != nil {
+				return
+			}
+			c.write("event", object{"rows": rowsOf(result)})
+			select {
+			case <-resumed:
+			case <-ctx.Done():
+			}
+		}
+	}()
+}
+
+func (c command) transact(store *ditto.Store) (err error) {
+	options := &ditto.TransactionOptions{IsReadOnly: c.ReadOnly}
+	if c.Cancellable {
+		ctx, cancel := context.WithCancel(context.Background())
+		defer cancel()
+		created.Store(c.ID, canceller(cancel))
+		c.write("event", nil)
+		_, err = store.TransactionContext(ctx, options, c.runSteps)
+		return err
+	}
+	if c.BlocksUI {
+		runtime.LockOSThread() // as Go's toolkits do with the thread of their user interface
+		defer runtime.UnlockOSThread()
+		c.write("event", nil)
+	}
+	_, err = store.Transaction(options, c.runSteps)
+	return err
+}
+
 func (c command) runSteps(transaction *ditto.Transaction) (ditto.TransactionCompletionAction, error) {
+	transactions.Store(c.ID, transaction)
 	for _, step := range c.Steps {
 		step.answer(transaction)
 	}

@@ -1,4 +1,4 @@
-package ditto_test
+package tests
 
 import (
 	"bytes"
@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"log/slog"
 	"net"
 	"os"
 	"path/filepath"
@@ -173,4 +174,29 @@ func TestTheLogReachesItsCallbackAndItsFiles(t *testing.T) {
 func TestTheHeapsLimitIsFixedOnceTheLibraryRuns(t *testing.T) {
 	wantEqual(t, strings.Count(ditto.Version(), "."), 2)
 	wantError(t, ditto.SetHeapLimit(77<<20), ditto.ErrValidationInvalid)
+}
+
+// A lineWriter passes on each write of a logger.
+type lineWriter chan string
+
+func (lines lineWriter) Write(line []byte) (int, error) {
+	lines <- string(line)
+	return len(line), nil
+}
+
+func TestTheLogReachesASlogLogger(t *testing.T) {
+	lines := make(lineWriter, 10_000)
+	check(ditto.SetLogger(slog.New(slog.NewTextHandler(lines, nil))))
+	defer func() { check(ditto.SetLogger(nil)) }()
+	ditto.LogWarning("a line for slog")
+	await(t, "the line arrives", func() bool {
+		line := receive(t, lines)
+		return strings.Contains(line, "level=WARN") && strings.Contains(line, "a line for slog")
+	})
+}
+
+func TestTrimmingTheMemoryKeepsTheDocuments(t *testing.T) {
+	store := openWithCar(t).Store()
+	check(ditto.TrimMemory())
+	wantCars(t, store, "a")
 }

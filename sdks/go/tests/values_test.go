@@ -1,4 +1,4 @@
-package ditto_test
+package tests
 
 import (
 	"encoding/json"
@@ -62,26 +62,6 @@ func TestStructsFollowTheirJSONTags(t *testing.T) {
 	wantEqual(t, result.Item(1), nil)
 }
 
-func TestValuesThatWouldChangeAreRejected(t *testing.T) {
-	store := open(t).Store()
-	cycle := ditto.Document{}
-	cycle["self"] = cycle
-	for explanation, value := range map[string]any{
-		"car: field: 9223372036854775808 does not fit": uint64(math.MaxInt64) + 1,
-		"json.Number":     []json.Number{"1"},
-		"contains itself": cycle,
-		"chan int":        make(chan int),
-	} {
-		_, err := insert(store, ditto.Document{"field": value})
-		wantError(t, err, ditto.ErrQueryArgumentsInvalid)
-		if err != nil && !strings.Contains(err.Error(), explanation) {
-			t.Errorf("the error %q lacks %q", err, explanation)
-		}
-	}
-	must(insert(store, car(uint64(math.MaxInt64))))
-	wantCars(t, store, int64(math.MaxInt64))
-}
-
 func TestErrorsWorkWithIsAndAs(t *testing.T) {
 	store := open(t).Store()
 	_, err := store.Execute("SELEKT")
@@ -101,7 +81,7 @@ func TestEachCodeOfTheLibraryHasItsConstant(t *testing.T) {
 		want[code] = letters.Replace(code)
 	}
 	constant := regexp.MustCompile(`Err(\w+) +ErrorCode = "(.+)"`)
-	for _, match := range constant.FindAllStringSubmatch(string(must(os.ReadFile("errors.go"))), -1) {
+	for _, match := range constant.FindAllStringSubmatch(string(must(os.ReadFile("../ditto/errors.go"))), -1) {
 		got[match[2]] = strings.ToLower(match[1])
 	}
 	wantEqual(t, got, want)

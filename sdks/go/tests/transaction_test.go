@@ -1,4 +1,4 @@
-package ditto_test
+package tests
 
 import (
 	"context"
@@ -112,4 +112,15 @@ func TestThousandsOfGoroutinesWaitWithoutThreads(t *testing.T) {
 	if created := threads.Count() - threadsBefore; created > 100 {
 		t.Errorf("the writers have taken %d threads", created)
 	}
+}
+
+func TestACommittedTransactionDoesNotReportItsContext(t *testing.T) {
+	ctx, cancel := context.WithCancel(t.Context())
+	var kept *ditto.Transaction
+	must(open(t).Store().TransactionContext(ctx, nil, func(tx *ditto.Transaction) (ditto.TransactionCompletionAction, error) {
+		kept = tx
+		return commit, nil
+	}))
+	cancel()
+	wantError(t, errorOf(insert(kept, car("late"))), ditto.ErrQueryExecution)
 }

@@ -1,4 +1,4 @@
-package ditto_test
+package tests
 
 import (
 	"context"
