@@ -446,7 +446,7 @@
     - {execute: SELECT * FROM cars ORDER BY _id, ok: {rows: [{_id: a}, {_id: b}]}}
 
 - name: a transaction that has ended says so, and does not ask to be run again
-  except: {rust: the compiler rejects a transaction that outlives its scope}
+  except: {rust: the compiler rejects a transaction that outlives its scope, cpp: a transaction is destroyed when its function returns}
   steps:
     - open: till
     - {transaction: commit, as: committed, steps: [{execute: "INSERT INTO cars DOCUMENTS ({'_id': 'a'})", inTransaction: true}]}
@@ -546,6 +546,7 @@
     - {status: null, ok: {userID: eve}}
 
 - name: a store that keeps its database open keeps its logins too
+  except: {cpp: &closes dropping the Ditto closes its database, rust: *closes}
   steps:
     - {open: till, url: $url, caFile: $caFile, as: till}
     - {onExpiration: ["eve:2", eve], as: handler}
