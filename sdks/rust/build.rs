@@ -1,18 +1,107 @@
-//! Records where `libibid` is at build time. The crate loads it at run time, so a build succeeds without it.
+//! Copies the native library into the folder of the programs that Cargo builds, where the crate loads it at run time.
+//! So that folder can be moved or shipped. Nothing is downloaded, and a build succeeds without the library.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::Command;
+use std::{env, fs, io};
 
 fn main() {
     println!("cargo::rerun-if-changed=build.rs");
+    println!("cargo::rerun-if-env-changed=IBID_NATIVE");
     println!("cargo::rerun-if-env-changed=PKG_CONFIG_PATH");
-    let packaged = Path::new(env!("CARGO_MANIFEST_DIR")).join("native");
-    let folder = if packaged.is_dir() { packaged.to_str().map(str::to_owned) } else { installed() };
-    println!("cargo::rustc-env=IBID_LIBRARY_FOLDER={}", folder.unwrap_or_default());
+    let source = chosen().or_else(packaged).or_else(installed);
+    println!("cargo::rustc-env=IBID_PLATFORM={}", platform());
+    let folder = source.as_ref().and_then(|source| source.library.parent()).unwrap_or(Path::new(""));
+    println!("cargo::rustc-env=IBID_LIBRARY_FOLDER={}", folder.display());
+    if let Some(Err(cause)) = source.as_ref().map(Source::copy_to_programs) {
+        println!("cargo::warning=Copying Ibid's native library from {} failed: {cause}", folder.display());
+    }
 }
 
-fn installed() -> Option<String> {
+struct Source {
+    library: PathBuf,
+    licences: PathBuf,
+}
+
+impl Source {
+    fn new(library_folder: &Path, licences: PathBuf) -> Option<Self> {
+        let library = library_folder.join(match variable("CARGO_CFG_TARGET_OS").as_str() {
+            "windows" => "ibid.dll",
+            "macos" => "libibid.dylib",
+            _ => "libibid.so",
+        });
+        (library.is_absolute() && library.is_file()).then_some(Self { library, licences })
+    }
+
+    fn copy_to_programs(&self) -> io::Result<()> {
+        // Cargo names no variable for that folder. It is the parent of the folder `build`, in which this script works.
+        let out = PathBuf::from(variable("OUT_DIR"));
+        let programs = out.ancestors().find(|folder| folder.ends_with("build")).and_then(Path::parent);
+        let programs = programs.ok_or_else(|| io::Error::other("the folder of the programs is unknown"))?;
+        let (scratch, copy) = (out.join("library"), programs.join(self.library.file_name().unwrap_or_default()));
+        // The rename spares a running program. The old time keeps Cargo from taking the copy for a change.
+        let mut file = fs::File::create(&scratch)?;
+        io::copy(&mut fs::File::open(&self.library)?, &mut file)?;
+        file.set_modified(self.library.metadata()?.modified()?)?;
+        fs::rename(scratch, &copy)?;
+        println!("cargo::rerun-if-changed={}", self.library.display());
+        println!("cargo::rerun-if-changed={}", copy.display());
+        if self.licences.is_dir() {
+            copy_folder(&self.licences, &programs.join("ibid-licenses"))?;
+        }
+        Ok(())
+    }
+}
+
+/// The unpacked archive of the library that the app has named.
+fn chosen() -> Option<Source> {
+    let root = PathBuf::from(env::var_os("IBID_NATIVE").filter(|root| !root.is_empty())?);
+    let source = Source::new(&root.join("lib"), root.join("licenses"));
+    if source.is_none() {
+        println!(
+            "cargo::error=IBID_NATIVE is {}, which is not the absolute path of an unpacked ibid-native-{}-{}",
+            root.display(),
+            variable("CARGO_PKG_VERSION"),
+            platform()
+        );
+    }
+    source
+}
+
+/// The crate among the files of a release has the library for one platform. That of a registry has none.
+fn packaged() -> Option<Source> {
+    let folder = Path::new(&variable("CARGO_MANIFEST_DIR")).join("native");
+    fs::read_to_string(folder.join("platform")).ok().filter(|name| name.trim() == platform())?;
+    Source::new(&folder, folder.join("licenses"))
+}
+
+fn installed() -> Option<Source> {
+    if variable("TARGET") != variable("HOST") {
+        return None;
+    }
     let output = Command::new("pkg-config").args(["--variable=libdir", "ibid"]).output().ok()?;
-    let folder = String::from_utf8(output.stdout).ok()?;
-    output.status.success().then(|| folder.trim().replace("\\ ", " "))
+    let folder = PathBuf::from(String::from_utf8(output.stdout).ok()?.trim().replace("\\ ", " "));
+    Source::new(&folder, folder.join("../licenses"))
+}
+
+/// The target, as the files of a release name it.
+fn platform() -> String {
+    let libc = if variable("CARGO_CFG_TARGET_ENV") == "musl" { "-musl" } else { "" };
+    let processor = variable("CARGO_CFG_TARGET_ARCH").replace("x86_64", "x64").replace("aarch64", "arm64");
+    format!("{}{libc}-{processor}", variable("CARGO_CFG_TARGET_OS"))
+}
+
+fn variable(name: &str) -> String {
+    env::var(name).unwrap_or_default()
+}
+
+/// The copies are writable, so that a later build can replace them.
+fn copy_folder(from: &Path, to: &Path) -> io::Result<()> {
+    fs::create_dir_all(to)?;
+    for entry in fs::read_dir(from)? {
+        let name = entry?.file_name();
+        let (from, to) = (from.join(&name), to.join(&name));
+        if from.is_dir() { copy_folder(&from, &to)? } else { fs::write(to, fs::read(from)?)? }
+    }
+    Ok(())
 }

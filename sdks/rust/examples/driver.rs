@@ -1,8 +1,11 @@
 //! Turns the commands of the shared scenarios into calls of the public API. `sdks/scenarios` describes the protocol.
 
 use std::collections::{BTreeMap, HashMap};
+use std::future::poll_fn;
+use std::pin::pin;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex, mpsc};
+use std::task::{Poll, Waker};
 use std::time::{Duration, UNIX_EPOCH};
 use std::{io, thread};
 
@@ -17,6 +20,30 @@ static DATABASES: Mutex<BTreeMap<u64, Arc<Ditto>>> = Mutex::new(BTreeMap::new())
 static ATTACHMENTS: Mutex<BTreeMap<u64, DittoAttachment>> = Mutex::new(BTreeMap::new());
 static SIGNALS: Mutex<BTreeMap<u64, SignalNext>> = Mutex::new(BTreeMap::new());
 static CANCELS: Mutex<BTreeMap<u64, Arc<dyn Fn() + Send + Sync>>> = Mutex::new(BTreeMap::new());
+static STREAMS: Mutex<BTreeMap<u64, String>> = Mutex::new(BTreeMap::new());
+
+/// A flag for which one future waits.
+#[derive(Default)]
+struct Flag(Mutex<(bool, Option<Waker>)>);
+
+impl Flag {
+    fn set(&self) {
+        let mut state = self.0.lock().unwrap();
+        state.0 = true;
+        state.1.take().into_iter().for_each(Waker::wake);
+    }
+
+    /// Drops the future once the flag is set, as `select!` would. Setting it waits for a poll that has begun.
+    async fn or<T>(&self, future: impl Future<Output = T>) -> Option<T> {
+        let mut future = pin!(future);
+        poll_fn(|context| {
+            let mut state = self.0.lock().unwrap();
+            state.1 = Some(context.waker().clone());
+            if state.0 { Poll::Ready(None) } else { future.as_mut().poll(context).map(Some) }
+        })
+        .await
+    }
+}
 
 struct Failure {
     code: String,
@@ -85,6 +112,14 @@ impl Command {
         CANCELS.lock().unwrap().insert(self.number("id"), Arc::new(cancel));
     }
 
+    /// Returns a flag, and lets `keep` store the function that sets it.
+    fn flag(&self, keep: impl FnOnce(Box<dyn Fn() + Send + Sync>)) -> Arc<Flag> {
+        let flag = Arc::new(Flag::default());
+        let lent = flag.clone();
+        keep(Box::new(move || lent.set()));
+        flag
+    }
+
     fn answer(&self, answer: Answer) {
         let id = self.number("id");
         match answer {
@@ -99,7 +134,7 @@ impl Command {
         let id = self.0["id"].as_u64().unwrap_or_default();
         match self.text("op") {
             "open" => self.open().await?,
-            "close" => self.ditto().close(),
+            "close" => self.ditto().close_async().await,
             "execute" => {
                 return Ok(describe(&match transaction.filter(|_| self.get("inTransaction")) {
                     Some(transaction) => transaction.execute(self.query()).await?,
@@ -110,12 +145,25 @@ impl Command {
                 let arguments = HashMap::from([("doc", self.first_row().await?)]);
                 return Ok(describe(&self.ditto().store().execute((self.text("statement"), arguments)).await?));
             }
-            "transaction" => self.transaction().await?,
+            "transaction" => {
+                let cancelled = self.flag(|cancel| self.on_cancel(cancel));
+                // A thread that blocks in `block_on` has no other duty, whether it serves a user interface or not.
+                if self.0["cancellable"] == true || self.0["blocksUi"] == true {
+                    emit(id, Json::Null);
+                }
+                cancelled.or(self.transaction()).await.ok_or_else(|| Failure::new("cancelled", "it was dropped"))??;
+            }
             "wait" => {
-                let (sender, signal) = mpsc::channel();
-                SIGNALS.lock().unwrap().insert(id, Box::new(move || sender.send(()).unwrap()));
+                let signalled = self.flag(|signal| drop(SIGNALS.lock().unwrap().insert(id, Box::new(signal))));
                 emit(id, Json::Null);
-                signal.recv().unwrap();
+                signalled.or(std::future::pending::<()>()).await;
+            }
+            "stream" => drop(STREAMS.lock().unwrap().insert(id, self.text("query").to_owned())),
+            "listen" => {
+                // An app pulls results through an observer with a signal.
+                let query = STREAMS.lock().unwrap()[&self.number("target")].clone();
+                Command(json!({"id": id, "db": self.0["db"], "query": query, "args": {}, "manual": true}))
+                    .observe(id)?;
             }
             "observe" => self.observe(id)?,
             "observeOnce" => {

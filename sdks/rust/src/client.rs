@@ -67,6 +67,7 @@ pub(crate) struct Client {
 impl Client {
     /// The client stays until [`Self::close`], because its thread holds it.
     pub fn open() -> Result<Arc<Self>> {
+        executor::start_pool()?;
         let client = Arc::new(Self {
             queue: Queue::open()?,
             routes: Mutex::new(Some(HashMap::new())),
@@ -74,7 +75,7 @@ impl Client {
             runtime: AppRuntime::current(),
         });
         let dispatcher = client.clone();
-        thread::Builder::new().name(DISPATCHER.into()).spawn(move || dispatcher.dispatch())?;
+        executor::start_thread(DISPATCHER, move || dispatcher.dispatch())?;
         Ok(client)
     }
 
@@ -116,8 +117,12 @@ impl Client {
         if thread::current().name() == Some(DISPATCHER) {
             return self.call(method, NONE);
         }
-        // A full heap may reject the request, so a failed one is repeated, and the second outcome counts.
-        executor::block_on(self.request(method, NONE)).or_else(|_| self.call(method, NONE))
+        executor::block_on(self.request_twice(method))
+    }
+
+    /// A full heap may reject an idempotent request, so a failed one is repeated, and the second outcome counts.
+    pub async fn request_twice(&self, method: &CStr) -> Result<Message> {
+        self.request(method, NONE).await.or_else(|_| self.call(method, NONE))
     }
 
     /// Makes an idempotent request whose reply nobody needs. A rollback or a signal must not be lost to a full queue,

@@ -5,14 +5,14 @@ use std::sync::Arc;
 use serde::Deserialize;
 
 use crate::auth::DittoAuthenticator;
-use crate::client::{Arguments, Client, NONE};
+use crate::client::{Arguments, Client, Message, NONE};
 use crate::codec::{self, Bytes, Fields};
 use crate::config::{DittoConfig, DittoConfigConnect};
 use crate::disk_usage::DiskUsage;
 use crate::error::{DittoError, Result};
 use crate::executor::{self, AppRuntime, oneshot};
 use crate::ffi;
-use crate::logger::logged;
+use crate::logger::{self, logged};
 use crate::observer::{HandlerSlot, Observer};
 use crate::presence::Presence;
 use crate::small_peer_info::SmallPeerInfo;
@@ -53,6 +53,7 @@ impl Ditto {
     pub async fn open(config: DittoConfig) -> Result<Self> {
         let (mut sender, opened) = oneshot();
         let runtime = AppRuntime::current();
+        executor::start_pool()?;
         executor::spawn(move || sender.send(runtime.enter(|| Self::open_sync(config))));
         opened.await
     }
@@ -66,6 +67,7 @@ impl Ditto {
             .call(c"database.open", config.open_options())
             .and_then(|_| client.call(c"device.get", NONE)?.decode())
             .inspect_err(|_| client.close())?;
+        ffi::missing_copy().into_iter().for_each(logger::warning);
         let parts = Parts {
             expiration_handler: HandlerSlot::new(),
             config,
@@ -87,7 +89,15 @@ impl Ditto {
     /// Closes the database, and blocks until its folder is unlocked. Writes in flight get their outcome, open
     /// transactions roll back, and later calls fail with `store/closed`. Closing again does nothing.
     pub fn close(&self) {
-        let closed = self.parts.client.call_in_order(c"database.close");
+        self.finish_closing(self.parts.client.call_in_order(c"database.close"));
+    }
+
+    /// Like [`Self::close`], but does not block. Dropping the `Ditto` afterwards does not block either.
+    pub async fn close_async(&self) {
+        self.finish_closing(self.parts.client.request_twice(c"database.close").await);
+    }
+
+    fn finish_closing(&self, closed: Result<Message>) {
         if !closed.as_ref().is_err_and(DittoError::is_closed) {
             logged("Closing the database", closed);
         }
@@ -110,6 +120,11 @@ impl Ditto {
     /// default is the variable `IBID_HEAP_MB`, or else 512 MiB.
     pub fn set_heap_limit(bytes: u64) -> Result<()> {
         ffi::set_heap_limit(bytes)
+    }
+
+    /// Empties the caches of all databases, and returns free memory to the system. It blocks until that is done.
+    pub fn trim_memory() -> Result<()> {
+        Client::of_process()?.call(c"process.trimMemory", NONE).map(drop)
     }
 
     /// The version of Ibid.

@@ -6,11 +6,11 @@ use std::pin::{Pin, pin};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
 use std::task::{Context, Poll, Wake, Waker};
-use std::thread::{self, Thread};
+use std::thread::{self, JoinHandle, Thread};
 use std::time::Duration;
 
 use crate::error::{DittoError, Result};
-use crate::logger;
+use crate::{ffi, logger};
 
 /// Locks a mutex. No lock of this crate is held while the app's code runs, so poisoning carries no information.
 pub(crate) fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
@@ -56,16 +56,39 @@ pub fn block_on<F: IntoFuture>(future: F) -> F::Output {
     }
 }
 
+/// Starts a thread that takes none of the signals that are sent to the process.
+pub(crate) fn start_thread<T: Send + 'static>(
+    name: &str,
+    work: impl FnOnce() -> T + Send + 'static,
+) -> Result<JoinHandle<T>> {
+    ffi::with_signals_blocked(|| thread::Builder::new().name(name.into()).spawn(work)).map_err(|cause| {
+        DittoError::new("store/backend", format_args!("The system has no thread left for {name}: {cause}"))
+    })
+}
+
+const WORKER: &str = "ibid-callback";
+
 type Job = Box<dyn FnOnce() + Send>;
 
 struct Pool {
     jobs: VecDeque<Job>,
     idle_threads: usize,
+    has_lasting_thread: bool,
 }
 
-static POOL: Mutex<Pool> = Mutex::new(Pool { jobs: VecDeque::new(), idle_threads: 0 });
+static POOL: Mutex<Pool> = Mutex::new(Pool { jobs: VecDeque::new(), idle_threads: 0, has_lasting_thread: false });
 static HAS_JOB: Condvar = Condvar::new();
 const IDLE_LIMIT: Duration = Duration::from_secs(10);
+
+/// Starts the one thread of the pool that never ends, so that jobs also run while no thread can start.
+pub(crate) fn start_pool() -> Result<()> {
+    let mut pool = lock(&POOL);
+    if !pool.has_lasting_thread {
+        start_thread(WORKER, || work(Duration::MAX))?;
+        pool.has_lasting_thread = true;
+    }
+    Ok(())
+}
 
 /// Runs a job on an idle or a new thread, so that it waits for no other job. Each caller bounds its own jobs.
 pub(crate) fn spawn(job: impl FnOnce() + Send + 'static) {
@@ -75,17 +98,17 @@ pub(crate) fn spawn(job: impl FnOnce() + Send + 'static) {
     drop(pool);
     if has_idle_thread {
         HAS_JOB.notify_one();
-    } else if let Err(cause) = thread::Builder::new().name("ibid-callback".into()).spawn(work) {
-        eprintln!("A callback of Ibid is delayed, because starting a thread failed: {cause}");
+    } else if let Err(cause) = start_thread(WORKER, || work(IDLE_LIMIT)) {
+        eprintln!("A callback of Ibid waits for another one. {cause}");
     }
 }
 
-fn work() {
+fn work(idle_limit: Duration) {
     loop {
         let mut pool = lock(&POOL);
         pool.idle_threads += 1;
         (pool, _) = HAS_JOB
-            .wait_timeout_while(pool, IDLE_LIMIT, |pool| pool.jobs.is_empty())
+            .wait_timeout_while(pool, idle_limit, |pool| pool.jobs.is_empty())
             .unwrap_or_else(PoisonError::into_inner);
         pool.idle_threads -= 1;
         let Some(job) = pool.jobs.pop_front() else { return };

@@ -1,4 +1,4 @@
-//! The functions of `ibid.h` behind safe signatures. No other module has `unsafe` code.
+//! The functions of `ibid.h` and of the system behind safe signatures. No other module has `unsafe` code.
 //!
 //! The library is loaded at run time, because Cargo passes no run path from a dependency to an app's binary. Any thread
 //! may call its functions, and a stale handle is an error. They copy their input before they return, and never call
@@ -26,6 +26,7 @@ struct Bytes {
 type Start = unsafe extern "C" fn(u64, u64, *const c_char, *const u8, usize, *mut Bytes) -> i32;
 
 struct Library {
+    file: PathBuf,
     set_heap_limit: unsafe extern "C" fn(u64, *mut Bytes) -> i32,
     queue_open: unsafe extern "C" fn(*mut u64, *mut Bytes) -> i32,
     queue_close: extern "C" fn(u64),
@@ -49,8 +50,10 @@ impl Library {
             DittoError::new(
                 "sdk/unsupported",
                 format!(
-                    "Loading Ibid's native library failed: {cause}. Copy libibid.so from the folder `native` of the \
-                     crate to the folder of this program, or set IBID_LIBRARY to its path"
+                    "Loading Ibid's native library failed: {cause}. Unpack ibid-native-{}-{}, and build with its folder \
+                     in IBID_NATIVE. Or copy the library into the folder of this program, or set IBID_LIBRARY to its path",
+                    env!("CARGO_PKG_VERSION"),
+                    env!("IBID_PLATFORM")
                 ),
             )
         })?;
@@ -63,6 +66,7 @@ impl Library {
         unsafe {
             let library = Box::leak(Box::new(libloading::Library::new(file)?));
             Ok(Self {
+                file: file.to_owned(),
                 set_heap_limit: *library.get(b"ibid_set_heap_limit")?,
                 queue_open: *library.get(b"ibid_queue_open")?,
                 queue_close: *library.get(b"ibid_queue_close")?,
@@ -99,13 +103,61 @@ impl Library {
 
 /// A bare file name leaves the search to the system's loader.
 fn find_library() -> PathBuf {
-    if let Some(chosen) = env::var_os("IBID_LIBRARY").filter(|path| !path.is_empty()) {
-        return chosen.into();
+    if let Some(chosen) = chosen_library() {
+        return chosen;
     }
     let name = libloading::library_filename("ibid");
-    let beside_program = env::current_exe().ok().map(|program| program.with_file_name(&name));
-    let of_build = Some(Path::new(env!("IBID_LIBRARY_FOLDER")).join(&name)).filter(|file| file.is_absolute());
-    beside_program.into_iter().chain(of_build).find(|file| file.is_file()).unwrap_or_else(|| name.into())
+    let program = env::current_exe().ok();
+    let folder = program.as_deref().and_then(Path::parent);
+    // Cargo puts tests and examples one level below the programs.
+    let above = folder.filter(|folder| folder.ends_with("deps") || folder.ends_with("examples")).and_then(Path::parent);
+    let mut files = folder.into_iter().chain(above).map(|folder| folder.join(&name)).chain(library_of_build());
+    files.find(|file| file.is_file()).unwrap_or_else(|| name.clone().into())
+}
+
+fn chosen_library() -> Option<PathBuf> {
+    env::var_os("IBID_LIBRARY").filter(|path| !path.is_empty()).map(PathBuf::from)
+}
+
+/// The file that the build has copied. A program that was moved without that copy, as by `cargo install`, uses it.
+fn library_of_build() -> Option<PathBuf> {
+    Some(Path::new(env!("IBID_LIBRARY_FOLDER")).join(libloading::library_filename("ibid")))
+        .filter(|it| it.is_absolute())
+}
+
+/// Returns a warning if the program runs only because it is on the machine that has built it.
+pub(crate) fn missing_copy() -> Option<String> {
+    let file = library_of_build().filter(|file| Library::get().is_ok_and(|library| library.file == *file))?;
+    let is_beside_program = env::current_exe().is_ok_and(|program| program.parent() == file.parent());
+    (chosen_library().is_none() && !is_beside_program).then(|| {
+        format!("This program needs {}, where it was built. To ship it, copy that file into its folder", file.display())
+    })
+}
+
+/// Runs code while this thread blocks all signals but those of its own faults. A new thread inherits that.
+#[cfg(unix)]
+pub(crate) fn with_signals_blocked<T>(code: impl FnOnce() -> T) -> T {
+    use libc::{SIGABRT, SIGBUS, SIGFPE, SIGILL, SIGSEGV, SIGSYS, SIGTRAP, sigset_t};
+
+    // SAFETY: Zero bytes are a valid set, and the pointers are valid during the calls.
+    let before = unsafe {
+        let (mut blocked, mut before): (sigset_t, sigset_t) = std::mem::zeroed();
+        libc::sigfillset(&raw mut blocked);
+        for fault in [SIGABRT, SIGBUS, SIGFPE, SIGILL, SIGSEGV, SIGSYS, SIGTRAP] {
+            libc::sigdelset(&raw mut blocked, fault);
+        }
+        libc::pthread_sigmask(libc::SIG_BLOCK, &raw const blocked, &raw mut before);
+        before
+    };
+    let value = code();
+    // SAFETY: The set is valid during the call, and the other pointer may be null.
+    unsafe { libc::pthread_sigmask(libc::SIG_SETMASK, &raw const before, ptr::null_mut()) };
+    value
+}
+
+#[cfg(not(unix))]
+pub(crate) fn with_signals_blocked<T>(code: impl FnOnce() -> T) -> T {
+    code()
 }
 
 pub(crate) fn set_heap_limit(bytes: u64) -> Result<()> {

@@ -24,9 +24,11 @@
 //!
 //! # The native library
 //!
-//! The first call loads `libibid.so` from the first of these places: the file that the variable `IBID_LIBRARY` names,
-//! the folder of the program, the folder where the build has found it, and the system's libraries. To ship a program,
-//! copy the library next to it.
+//! The build copies `libibid.so` and `ibid-licenses` into the folder of the program, such as `target/release`. Ship the
+//! three together. It takes them from the unpacked archive `ibid-native` that the variable `IBID_NATIVE` names, or else
+//! from this crate's folder `native`, which only the crate among the files of a release has, or else from pkg-config.
+//!
+//! At run time, the variable `IBID_LIBRARY` may name another file.
 
 pub mod auth;
 mod callback;

@@ -120,7 +120,7 @@ pub(crate) fn forward_to_tracing() -> Result<()> {
     let mut forwarder = crate::executor::lock(&FORWARDER);
     // A new thread sees only the global subscriber, as the threads of callbacks do.
     let has_subscriber = || tracing::dispatcher::get_default(|subscriber| !subscriber.is::<NoSubscriber>());
-    if forwarder.is_some() || !std::thread::Builder::new().spawn(has_subscriber)?.join().unwrap_or(false) {
+    if forwarder.is_some() || !crate::executor::start_thread("ibid-probe", has_subscriber)?.join().unwrap_or(false) {
         return Ok(());
     }
     *forwarder = Some(observe(|level, message| match level {
@@ -141,6 +141,10 @@ fn observe(mut callback: impl FnMut(LogLevel, &str) + Send + 'static) -> Result<
 
 pub(crate) fn error(message: impl Display) {
     DittoLogger::log(LogLevel::Error, &message.to_string());
+}
+
+pub(crate) fn warning(message: impl Display) {
+    DittoLogger::log(LogLevel::Warning, &message.to_string());
 }
 
 /// Logs a failure of a function that returns no `Result` in Ditto's API.

@@ -6,8 +6,8 @@ use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
 use crate::client::{Client, LATEST, NONE};
-use crate::codec::Fields;
-use crate::error::Result;
+use crate::codec::{self, Fields};
+use crate::error::{DittoError, Result};
 use crate::executor::{self, guarded};
 use crate::logger::{self, logged};
 use crate::observer::{HandlerSlot, Observer};
@@ -217,7 +217,11 @@ impl Presence {
 
     /// The metadata of this device as a type of the app.
     pub fn peer_metadata_serde<T: DeserializeOwned>(&self) -> Result<T> {
-        Ok(serde_json::from_str(&self.try_metadata()?.metadata_json)?)
+        let metadata = codec::encode(&self.try_metadata()?.metadata).and_then(|cbor| codec::decode_for_app(&cbor));
+        metadata.map_err(|cause| {
+            let message = format!("The peer metadata is no {}: {cause}", std::any::type_name::<T>());
+            DittoError::new("validation/invalid-json", message)
+        })
     }
 
     /// Sets the metadata that other devices see: an object of at most 4,096 bytes of JSON.

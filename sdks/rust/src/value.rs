@@ -8,6 +8,8 @@ use serde::de::value::{MapAccessDeserializer, SeqAccessDeserializer};
 use serde::de::{Error, MapAccess, SeqAccess, Unexpected, Visitor};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
+use crate::codec::json;
+
 /// Any value that a document can hold. Unlike JSON, it has bytes.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub enum Value {
@@ -193,6 +195,9 @@ impl<'de> Visitor<'de> for ValueVisitor {
     }
 
     fn visit_map<A: MapAccess<'de>>(self, fields: A) -> Result<Value, A::Error> {
-        Object::deserialize(MapAccessDeserializer::new(fields)).map(Value::Object)
+        let object = Object::deserialize(MapAccessDeserializer::new(fields))?;
+        // Under `arbitrary_precision`, serde_json passes a float as an object.
+        let digits = if object.len() == 1 { object.get(json::NUMBER).and_then(Value::as_str) } else { None };
+        Ok(digits.and_then(|digits| json::number(digits).ok()).unwrap_or(Value::Object(object)))
     }
 }

@@ -5,6 +5,7 @@
 //! that, and pass on integers that the database would round.
 
 mod de;
+pub(crate) mod json;
 mod ser;
 
 use std::convert::Infallible;
@@ -19,7 +20,13 @@ pub(crate) fn encode(value: &(impl Serialize + ?Sized)) -> Result<Vec<u8>, Error
 }
 
 pub(crate) fn decode<'a, T: Deserialize<'a>>(cbor: &'a [u8]) -> Result<T, Error> {
-    T::deserialize(&mut de::Reader(minicbor::Decoder::new(cbor)))
+    T::deserialize(&mut de::Reader::new(cbor))
+}
+
+/// Reads a type of the app. For a flattened struct or a tagged enum, serde reads values before it knows their types,
+/// and then rejects a whole float for an integer. So a second attempt has integers in place of all whole floats.
+pub(crate) fn decode_for_app<'a, T: Deserialize<'a>>(cbor: &'a [u8]) -> Result<T, Error> {
+    decode(cbor).or_else(|_| T::deserialize(&mut de::Reader::preferring_integers(cbor)))
 }
 
 /// The arguments of a call: a map that is encoded field by field, and keeps the first error.
@@ -60,7 +67,7 @@ impl Serialize for Bytes<'_> {
 #[derive(Clone, Debug)]
 pub(crate) struct Error {
     message: String,
-    /// The names of the fields that lead to the value, joined by dots.
+    /// The fields and positions that lead to the value, such as `cars[1].miles`.
     path: Option<String>,
 }
 
@@ -70,12 +77,20 @@ impl Error {
     }
 
     pub fn is_in_field(&self, field: &str) -> bool {
-        self.path.as_ref().is_some_and(|path| path.split('.').next() == Some(field))
+        self.path.as_ref().is_some_and(|path| path.split(['.', '[']).next() == Some(field))
     }
 
     fn in_field(self, field: &str) -> Self {
-        let path = self.path.map_or_else(|| field.to_owned(), |inner| format!("{field}.{inner}"));
+        let path = match self.path {
+            None => field.to_owned(),
+            Some(inner) if inner.starts_with('[') => format!("{field}{inner}"),
+            Some(inner) => format!("{field}.{inner}"),
+        };
         Self { message: self.message, path: Some(path) }
+    }
+
+    fn at_position(self, position: usize) -> Self {
+        self.in_field(&format!("[{position}]"))
     }
 }
 

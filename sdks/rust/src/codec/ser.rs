@@ -1,7 +1,9 @@
+use std::collections::BTreeMap;
+
 use minicbor::{Decoder, Encoder};
 use serde::ser::{self, Serialize};
 
-use super::Error;
+use super::{Error, json};
 
 type Written = Result<(), Error>;
 
@@ -15,14 +17,23 @@ impl Writer {
     }
 
     // Lengths are indefinite, because serde does not always know them.
-    fn array(&mut self) -> Result<Container<'_>, Error> {
+    fn array(&mut self, variant: Option<&'static str>) -> Result<Array<'_>, Error> {
         self.0.begin_array()?;
-        Ok(Container { writer: self, key_position: 0 })
+        Ok(Array { writer: self, variant, length: 0 })
     }
 
-    fn object(&mut self) -> Result<Container<'_>, Error> {
+    fn object(&mut self, variant: Option<&'static str>) -> Result<Object<'_>, Error> {
+        let start = self.position();
         self.0.begin_map()?;
-        Ok(Container { writer: self, key_position: 0 })
+        Ok(Object { writer: self, variant, start, key_start: start, has_private_field: false })
+    }
+
+    fn position(&self) -> usize {
+        self.0.writer().len()
+    }
+
+    fn written_from(&self, position: usize) -> Decoder<'_> {
+        Decoder::new(&self.0.writer()[position..])
     }
 }
 
@@ -46,13 +57,13 @@ macro_rules! wide_integers {
 impl<'a> ser::Serializer for &'a mut Writer {
     type Ok = ();
     type Error = Error;
-    type SerializeSeq = Container<'a>;
-    type SerializeTuple = Container<'a>;
-    type SerializeTupleStruct = Container<'a>;
-    type SerializeTupleVariant = Container<'a>;
-    type SerializeMap = Container<'a>;
-    type SerializeStruct = Container<'a>;
-    type SerializeStructVariant = Container<'a>;
+    type SerializeSeq = Array<'a>;
+    type SerializeTuple = Array<'a>;
+    type SerializeTupleStruct = Array<'a>;
+    type SerializeTupleVariant = Array<'a>;
+    type SerializeMap = Object<'a>;
+    type SerializeStruct = Object<'a>;
+    type SerializeStructVariant = Object<'a>;
 
     scalars! {
         serialize_bool(bool) => bool,
@@ -104,57 +115,63 @@ impl<'a> ser::Serializer for &'a mut Writer {
     }
 
     fn serialize_newtype_variant<T: Serialize + ?Sized>(self, _: &str, _: u32, variant: &str, value: &T) -> Written {
-        value.serialize(self.variant(variant)?)
+        value.serialize(self.variant(variant)?).map_err(|error| error.in_field(variant))
     }
 
-    fn serialize_seq(self, _: Option<usize>) -> Result<Container<'a>, Error> {
-        self.array()
+    fn serialize_seq(self, _: Option<usize>) -> Result<Array<'a>, Error> {
+        self.array(None)
     }
 
-    fn serialize_tuple(self, _: usize) -> Result<Container<'a>, Error> {
-        self.array()
+    fn serialize_tuple(self, _: usize) -> Result<Array<'a>, Error> {
+        self.array(None)
     }
 
-    fn serialize_tuple_struct(self, _: &str, _: usize) -> Result<Container<'a>, Error> {
-        self.array()
+    fn serialize_tuple_struct(self, _: &str, _: usize) -> Result<Array<'a>, Error> {
+        self.array(None)
     }
 
-    fn serialize_tuple_variant(self, _: &str, _: u32, variant: &str, _: usize) -> Result<Container<'a>, Error> {
-        self.variant(variant)?.array()
+    fn serialize_tuple_variant(self, _: &str, _: u32, variant: &'static str, _: usize) -> Result<Array<'a>, Error> {
+        self.variant(variant)?.array(Some(variant))
     }
 
-    fn serialize_map(self, _: Option<usize>) -> Result<Container<'a>, Error> {
-        self.object()
+    fn serialize_map(self, _: Option<usize>) -> Result<Object<'a>, Error> {
+        self.object(None)
     }
 
-    fn serialize_struct(self, name: &str, _: usize) -> Result<Container<'a>, Error> {
+    fn serialize_struct(self, name: &str, _: usize) -> Result<Object<'a>, Error> {
         if name == "SystemTime" {
             return Err(Error::new("a SystemTime would become an object that no query compares; use ibid::Timestamp"));
         }
-        self.object()
+        self.object(None)
     }
 
-    fn serialize_struct_variant(self, _: &str, _: u32, variant: &str, _: usize) -> Result<Container<'a>, Error> {
-        self.variant(variant)?.object()
+    fn serialize_struct_variant(self, _: &str, _: u32, variant: &'static str, _: usize) -> Result<Object<'a>, Error> {
+        self.variant(variant)?.object(Some(variant))
     }
 }
 
-/// An array or an object that is being written.
-pub(super) struct Container<'a> {
+fn in_variant(error: Error, variant: Option<&str>) -> Error {
+    variant.into_iter().fold(error, Error::in_field)
+}
+
+/// An array that is being written.
+pub(super) struct Array<'a> {
     writer: &'a mut Writer,
-    /// Where the last key begins, so that an error can name its field.
-    key_position: usize,
+    /// The variant of an enum whose data this is.
+    variant: Option<&'static str>,
+    length: usize,
 }
 
-macro_rules! containers {
-    ($($trait:ident::$method:ident($($key:ident)?),)*) => {$(
-        impl ser::$trait for Container<'_> {
+macro_rules! arrays {
+    ($($trait:ident::$method:ident,)*) => {$(
+        impl ser::$trait for Array<'_> {
             type Ok = ();
             type Error = Error;
 
-            fn $method<T: Serialize + ?Sized>(&mut self, $($key: &'static str,)? value: &T) -> Written {
-                $(self.writer.0.str($key)?;)?
-                value.serialize(&mut *self.writer)$(.map_err(|error| error.in_field($key)))?
+            fn $method<T: Serialize + ?Sized>(&mut self, value: &T) -> Written {
+                value.serialize(&mut *self.writer).map_err(|error| in_variant(error.at_position(self.length), self.variant))?;
+                self.length += 1;
+                Ok(())
             }
 
             fn end(self) -> Written {
@@ -164,31 +181,90 @@ macro_rules! containers {
     )*};
 }
 
-containers! {
-    SerializeSeq::serialize_element(),
-    SerializeTuple::serialize_element(),
-    SerializeTupleStruct::serialize_field(),
-    SerializeTupleVariant::serialize_field(),
-    SerializeStruct::serialize_field(key),
-    SerializeStructVariant::serialize_field(key),
+arrays! {
+    SerializeSeq::serialize_element,
+    SerializeTuple::serialize_element,
+    SerializeTupleStruct::serialize_field,
+    SerializeTupleVariant::serialize_field,
 }
 
-impl ser::SerializeMap for Container<'_> {
+/// An object that is being written.
+pub(super) struct Object<'a> {
+    writer: &'a mut Writer,
+    /// The variant of an enum whose data this is.
+    variant: Option<&'static str>,
+    start: usize,
+    /// Where the last key of a map begins, so that an error can name its field.
+    key_start: usize,
+    has_private_field: bool,
+}
+
+impl Object<'_> {
+    fn finish(self) -> Written {
+        self.writer.0.end()?;
+        if self.has_private_field { self.replace_with_its_json() } else { Ok(()) }
+    }
+
+    /// A map has the private field too, if `serde_json` has parsed into the tree of another library.
+    #[cold]
+    fn replace_with_its_json(self) -> Written {
+        let cbor = self.writer.0.writer_mut().split_off(self.start);
+        let text = json::read_private(&mut Decoder::new(&cbor))
+            .ok_or_else(|| Error::new("a RawValue or a Number of serde_json cannot be flattened or tagged"))?;
+        json::Text::parse::<Error>(text)?.serialize(self.writer)
+    }
+}
+
+macro_rules! structs {
+    ($($trait:ident)*) => {$(
+        impl ser::$trait for Object<'_> {
+            type Ok = ();
+            type Error = Error;
+
+            fn serialize_field<T: Serialize + ?Sized>(&mut self, key: &'static str, value: &T) -> Written {
+                self.has_private_field |= json::is_private(key);
+                self.writer.0.str(key)?;
+                value.serialize(&mut *self.writer).map_err(|error| in_variant(error.in_field(key), self.variant))
+            }
+
+            fn end(self) -> Written {
+                self.finish()
+            }
+        }
+    )*};
+}
+
+structs!(SerializeStruct SerializeStructVariant);
+
+impl ser::SerializeMap for Object<'_> {
     type Ok = ();
     type Error = Error;
 
     fn serialize_key<T: Serialize + ?Sized>(&mut self, key: &T) -> Written {
-        self.key_position = self.writer.0.writer().len();
-        key.serialize(&mut *self.writer)
+        self.key_start = self.writer.position();
+        let written = key.serialize(&mut *self.writer);
+        if let (Ok(()), Ok(text)) = (written, self.writer.written_from(self.key_start).str()) {
+            self.has_private_field |= json::is_private(text);
+            return Ok(());
+        }
+        self.writer.0.writer_mut().truncate(self.key_start);
+        Ok(self.writer.0.str(&text_of_key(key)?)?.ok()?)
     }
 
     fn serialize_value<T: Serialize + ?Sized>(&mut self, value: &T) -> Written {
-        value.serialize(&mut *self.writer).map_err(|error| {
-            error.in_field(Decoder::new(&self.writer.0.writer()[self.key_position..]).str().unwrap_or("?"))
-        })
+        let written = value.serialize(&mut *self.writer);
+        written.map_err(|error| error.in_field(self.writer.written_from(self.key_start).str().unwrap_or("?")))
     }
 
     fn end(self) -> Written {
-        Ok(self.writer.0.end()?.ok()?)
+        self.finish()
     }
+}
+
+/// Lets `serde_json` spell a key that is no string, such as a number, or reject it.
+fn text_of_key(key: &(impl Serialize + ?Sized)) -> Result<String, Error> {
+    let mut json = Vec::new();
+    ser::Serializer::collect_map(&mut serde_json::Serializer::new(&mut json), [(key, ())]).map_err(Error::new)?;
+    let map: BTreeMap<String, ()> = serde_json::from_slice(&json).map_err(Error::new)?;
+    Ok(map.into_keys().next().expect("the map has one key"))
 }

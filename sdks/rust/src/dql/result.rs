@@ -144,9 +144,10 @@ impl QueryResultItem {
         Self { row: row.clone(), value: OnceLock::new() }
     }
 
-    /// Reads the row as a type of the app, by the rules of `serde_json`. An error names the document and the field.
+    /// Reads the row as a type of the app, by the rules of `serde_json`, but an integer also reads a whole float. An
+    /// error names the document and the field.
     pub fn deserialize_value<'a, T: Deserialize<'a>>(&'a self) -> Result<T> {
-        codec::decode(&self.row).map_err(|cause| {
+        codec::decode_for_app(&self.row).map_err(|cause| {
             let id = self.value().get("_id").map(|id| DocumentId(id.clone()));
             let row = id.map_or_else(|| "A row".to_owned(), |id| format!("The document {id}"));
             let message = format!("{row} is no {}: {cause}", std::any::type_name::<T>());

@@ -26,7 +26,8 @@ impl Store {
     /// Calls the handler with the result of a `SELECT` soon, and after each change. A slow handler skips to the newest
     /// result. If the query fails later, that is logged, and it runs again after the next change.
     ///
-    /// Keep the observer: dropping its last `Arc` cancels it.
+    /// Keep the observer: dropping its last `Arc` cancels it. A drop before the first result is logged, since the
+    /// compiler does not warn of an unused `Arc`.
     pub fn register_observer(
         &self,
         query: impl IntoQuery,
@@ -75,7 +76,10 @@ impl Store {
     ) -> Result<Arc<StoreObserver>> {
         let arguments = self.with_nesting(statement(query).with("withDiff", with_diff));
         let mut live = LiveResult { text: query.parts().0.to_owned(), rows: Arc::default() };
+        let has_result = Arc::new(AtomicBool::new(false));
+        let has_first = has_result.clone();
         let watch = self.client.watch(c"store.observe", arguments, WAITING_EVENTS, move |watch, event| {
+            has_first.store(true, Ordering::Relaxed);
             let Some((result, diff)) = live.apply(&event?)? else { return Ok(()) };
             let signal = Arc::new(Signal { watch: watch.clone(), is_sent: AtomicBool::new(false) });
             let lent = signal.clone();
@@ -85,7 +89,8 @@ impl Store {
             }
             Ok(())
         })?;
-        let observer = Arc::new(StoreObserver { watch, query: Query::of(query), all: self.observers.clone() });
+        let observer =
+            Arc::new(StoreObserver { watch, query: Query::of(query), all: self.observers.clone(), has_result });
         lock(&self.observers).insert(observer.watch.id, Arc::downgrade(&observer));
         Ok(observer)
     }
@@ -136,10 +141,13 @@ impl LiveResult {
 }
 
 /// Keeps the handler of a live query registered. Dropping it cancels the handler.
+#[must_use = "dropping an observer cancels it"]
 pub struct StoreObserver {
     watch: Watch,
     query: Query,
     all: Arc<Registry>,
+    /// Whether a result, or the failure of the query, has arrived.
+    has_result: Arc<AtomicBool>,
 }
 
 impl StoreObserver {
@@ -167,7 +175,14 @@ impl StoreObserver {
 impl Drop for StoreObserver {
     fn drop(&mut self) {
         lock(&self.all).remove(&self.watch.id);
+        let is_unused = !self.has_result.load(Ordering::Relaxed) && !self.is_cancelled();
         self.cancel();
+        if is_unused {
+            logger::warning(format_args!(
+                "The observer of `{}` was dropped before its first result, which cancels it. Keep it in a variable",
+                self.query.text
+            ));
+        }
     }
 }
 

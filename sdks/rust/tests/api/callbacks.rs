@@ -96,7 +96,7 @@ fn an_observer_and_a_differ_give_the_same_diffs() {
 }
 
 #[test]
-fn the_log_callback_survives_its_panic() {
+fn the_log_callback_survives_its_panic_and_hears_of_a_forgotten_observer() {
     let (sender, lines) = channel();
     DittoLogger::set_custom_log_callback(move |level, message| {
         assert!(!message.contains("panic now"), "on purpose");
@@ -105,8 +105,48 @@ fn the_log_callback_survives_its_panic() {
     DittoLogger::log(LogLevel::Warning, "panic now");
     DittoLogger::log(LogLevel::Warning, "the line after");
     assert_eq!(await_event(&lines, |(_, message)| message.contains("the line after")).0, LogLevel::Warning);
+
+    // The first result may overtake the drop.
+    let (fixture, start) = (Fixture::open(), std::time::Instant::now());
+    while !lines.try_iter().any(|(_, line)| line.contains("`SELECT * FROM forgotten` was dropped before its first")) {
+        assert!(start.elapsed() < LIMIT);
+        fixture.ditto.store().register_observer("SELECT * FROM forgotten", drop).unwrap();
+    }
+    let cancelled = fixture.ditto.store().register_observer("SELECT * FROM cancelled", drop).unwrap();
+    cancelled.cancel();
+    drop(cancelled);
+    DittoLogger::log(LogLevel::Warning, "the last line");
+    await_event(&lines, |(_, line)| {
+        assert!(!line.contains("FROM cancelled` was dropped"));
+        line.contains("the last line")
+    });
     DittoLogger::clear_custom_log_callback();
     assert!(DittoLogger::get_logging_enabled());
+}
+
+#[test]
+fn the_threads_of_the_crate_block_the_signals_of_the_process_but_not_its_faults() {
+    fn is_blocked(thread: &std::path::Path, signal: u32) -> Option<bool> {
+        let status = std::fs::read_to_string(thread.join("status")).ok()?;
+        let mask = status.lines().find_map(|line| line.strip_prefix("SigBlk:"))?;
+        Some(u64::from_str_radix(mask.trim(), 16).unwrap() >> (signal - 1) & 1 == 1)
+    }
+    const SIGSEGV: u32 = 11;
+    const SIGTERM: u32 = 15;
+
+    let own = std::path::Path::new("/proc/thread-self");
+    let before = is_blocked(own, SIGTERM);
+    let fixture = Fixture::open();
+    assert_eq!(is_blocked(own, SIGTERM), before);
+    let (sender, masks) = channel();
+    let report = move |_| sender.send([SIGTERM, SIGSEGV].map(|signal| is_blocked(own, signal))).unwrap();
+    let _observer = fixture.ditto.store().register_observer(CARS, report);
+    assert_eq!(next(&masks), [Some(true), Some(false)]);
+
+    let threads = std::fs::read_dir("/proc/self/task").unwrap().map(|entry| entry.unwrap().path());
+    let dispatchers =
+        threads.filter(|thread| std::fs::read(thread.join("comm")).is_ok_and(|name| name == b"ibid-dispatcher\n"));
+    assert_eq!(dispatchers.filter_map(|thread| is_blocked(&thread, SIGTERM)).min(), Some(true));
 }
 
 #[test]

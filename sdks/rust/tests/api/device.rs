@@ -54,6 +54,19 @@ fn a_closed_database_can_be_encrypted_and_deleted() {
 }
 
 #[test]
+fn documents_outlast_a_trim_of_the_memory_and_an_asynchronous_close() {
+    let fixture = Fixture::open();
+    fixture.add("a");
+    Ditto::trim_memory().unwrap();
+    assert_eq!(fixture.ids(), ["a"]);
+
+    block_on(fixture.ditto.close_async());
+    assert_eq!(block_on(fixture.ditto.store().execute("SELECT * FROM cars")).unwrap_err().code(), "store/closed");
+    let reopened = Ditto::open_sync(config(&fixture.root)).unwrap();
+    assert_eq!(block_on(reopened.store().execute("SELECT * FROM cars")).unwrap().item_count(), 1);
+}
+
+#[test]
 fn the_device_describes_itself() {
     let fixture = Fixture::open();
     let ditto = &fixture.ditto;

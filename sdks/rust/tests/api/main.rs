@@ -2,6 +2,8 @@
 
 mod callbacks;
 mod device;
+mod differential;
+mod json;
 mod transactions;
 mod values;
 
@@ -71,6 +73,7 @@ fn handles_and_futures_can_move_to_other_threads() {
         let attachment = store.new_attachment_from_bytes(b"photo", Default::default()).await?;
         store.attachment(&attachment).await?.data().await?;
         ditto.auth().unwrap().set_expiration_handler(async |ditto: &Ditto, _| drop(ditto.auth()));
+        ditto.close_async().await;
         ditto.sync().when_synced_to_server(1).await
     });
 }

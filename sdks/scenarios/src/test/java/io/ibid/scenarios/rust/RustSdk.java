@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/** The Rust SDK. Its programs find the library through the folder that pkg-config has named at their build. */
+/** The Rust SDK. Its build copies the library that pkg-config names into the folder of its programs. */
 public final class RustSdk extends Sdk {
     /** All of Cargo's commands share this folder, so that each dependency is built once. */
     static final Path TARGET = Checkout.ROOT.resolve("sdks/scenarios/target/cargo");
@@ -46,6 +46,7 @@ public final class RustSdk extends Sdk {
                 .arguments(arguments)
                 .in(sources())
                 .with("CARGO_TARGET_DIR", TARGET)
+                .without("IBID_NATIVE")
                 .with("PKG_CONFIG_PATH", NativeLibrary.folder().resolve("lib/pkgconfig"));
     }
 }

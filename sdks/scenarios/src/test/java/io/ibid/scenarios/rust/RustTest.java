@@ -39,7 +39,10 @@ final class RustTest extends ScenarioSuite {
                 .in(rust.sources())
                 .output();
         Command.of(Programs.require("rustfmt"), "--check", "--edition=2024")
-                .arguments("sdks/rust/tests/app/src/main.rs", "dev/bench/native/reads/rust/src/main.rs")
+                .arguments(
+                        "sdks/rust/tests/app/src/main.rs",
+                        "sdks/rust/tests/libraries/values.rs",
+                        "dev/bench/native/reads/rust/src/main.rs")
                 .in(Checkout.ROOT)
                 .output();
         rust.cargo("clippy", "--all-targets", "--", "-D", "warnings").output();
@@ -57,6 +60,73 @@ final class RustTest extends ScenarioSuite {
                         .with("IBID_TEST_PORT", FreePort.choose())
                         .output())
                 .contains("test callbacks::");
+    }
+
+    @Test
+    @Tag("long")
+    void the_rule_for_values_holds_with_the_options_of_serde_json_and_other_libraries(@TempDir Path folder)
+            throws Exception {
+        Command.of("cp", "-R", rust.sources().resolve("tests"), folder).output();
+        Path project = folder.resolve("tests/libraries");
+        addCrate(project, rust.sources());
+        String output = Command.of(Programs.require("cargo"), "test")
+                .in(project)
+                .with("CARGO_TARGET_DIR", RustSdk.TARGET.resolveSibling("cargo-libraries"))
+                .with("IBID_NATIVE", NativeLibrary.folder())
+                .output();
+        assertThat(output).contains("test json::", "test the_trees_of_both_libraries");
+    }
+
+    @Test
+    @Tag("long")
+    void a_project_can_be_renamed_and_shipped_with_either_crate(@TempDir Path folder) throws Exception {
+        Path project = folder.resolve("notes");
+        Command.of(Programs.require("cargo"), "new", "--vcs=none", project).output();
+        Files.writeString(project.resolve("src/main.rs"), """
+                fn main() {
+                    let ditto = ibid::Ditto::open_sync(Default::default()).unwrap();
+                    let row = ibid::block_on(ditto.store().execute("SELECT 6 * 7 AS n")).unwrap().get_item(0).unwrap();
+                    println!("{}", row.json_string());
+                }
+                """);
+        String answer = "{\"n\":42}";
+        String warning = "To ship it, copy that file";
+
+        Path packed = packedCrate(Files.createDirectory(folder.resolve("registry")), "");
+        assertThat(Files.size(packed)).as("the limit of crates.io").isLessThan(10_000_000);
+        Command.of("tar", "xzf", packed).in(project).output();
+        addCrate(project, Path.of("ibid-" + VERSION));
+        assertThat(inProject(project, "cargo run --release").run().output()).contains("sdk/unsupported", "IBID_NATIVE");
+        assertThat(inProject(project, "cargo run --release")
+                        .with("IBID_NATIVE", "nowhere")
+                        .run()
+                        .output())
+                .contains("IBID_NATIVE is nowhere");
+        assertThat(inProject(project, "cargo run --release")
+                        .with("IBID_NATIVE", NativeLibrary.folder())
+                        .output())
+                .contains(answer)
+                .doesNotContain(warning);
+
+        Command.of("rm", "-r", "ibid-" + VERSION, "target/release/libibid.so")
+                .in(project)
+                .output();
+        Files.move(unpackedCrate(folder), project.resolve("ibid-" + VERSION));
+        assertThat(inProject(project, "cargo run --release").output()).contains(answer);
+        assertThat(inProject(project, "cp target/release/notes alone && ./alone")
+                        .output())
+                .contains(answer, warning);
+        Path renamed = Files.move(project, folder.resolve("renamed"));
+        assertThat(inProject(renamed, "cargo run --release").output())
+                .contains(answer)
+                .doesNotContain(warning);
+        assertThat(inProject(renamed, "cargo build --release").output()).doesNotContain("Compiling");
+
+        inProject(renamed, GuidePage.of("rust").script("dist")).output();
+        Path shipped = Files.move(renamed.resolve("dist"), folder.resolve("shipped"));
+        Command.of("rm", "-r", renamed).output();
+        assertThat(inProject(shipped, "./notes").output()).contains(answer).doesNotContain(warning);
+        assertThat(shipped.resolve("ibid-licenses/README.md")).exists();
     }
 
     @Test
@@ -153,6 +223,23 @@ final class RustTest extends ScenarioSuite {
         rust.cargo("clippy", "--features=default", "--", "-D", "warnings").output();
     }
 
+    /** The crate's lock file and the lack of its features spare the build most dependencies. */
+    private void addCrate(Path project, Path crate) throws Exception {
+        Files.copy(rust.sources().resolve("Cargo.lock"), project.resolve("Cargo.lock"));
+        Command.of(Programs.require("cargo"), "add", "--no-default-features", "--path", crate)
+                .in(project)
+                .output();
+    }
+
+    private static Command inProject(Path project, String script) {
+        return Command.shell("set -e\n" + script)
+                .in(project)
+                .with("CARGO_PROFILE_RELEASE_OPT_LEVEL", 0)
+                .without("IBID_NATIVE")
+                .without("PKG_CONFIG_PATH")
+                .without("LD_LIBRARY_PATH");
+    }
+
     private static Command oldestCargo(Path project, Object... arguments) {
         Path cargo = Programs.requireOldestCargo();
         return Command.of(cargo)
@@ -164,22 +251,27 @@ final class RustTest extends ScenarioSuite {
 
     /** Runs the package's script on the library of the tests, which has no licences if it is built for HotSpot. */
     private Path unpackedCrate(Path folder) throws Exception {
-        Programs.require("cargo");
         Path archive = folder.resolve("native archive");
         Files.writeString(Files.createDirectories(archive.resolve("licenses")).resolve("README.md"), "Licences");
         Path library = Files.createDirectory(archive.resolve("lib")).resolve("libibid.so");
         Files.copy(NativeLibrary.folder().resolve("lib/libibid.so"), library);
+        Command.of("tar", "xzf", packedCrate(folder, archive.toString()))
+                .in(folder)
+                .output();
+        return folder.resolve("ibid-" + VERSION);
+    }
+
+    private Path packedCrate(Path folder, String archive) throws Exception {
+        Programs.require("cargo");
         Path out = Files.createDirectory(folder.resolve("out"));
         Command.of("bash", "package.sh")
                 .in(rust.sources())
                 .with("IBID_VERSION", VERSION)
+                .with("IBID_PLATFORM", "linux-x64")
                 .with("IBID_NATIVE", archive)
                 .with("IBID_OUT", out)
                 .with("IBID_WORK", Files.createDirectory(folder.resolve("work")))
                 .output();
-        Command.of("tar", "xzf", out.resolve("ibid-" + VERSION + ".crate"))
-                .in(folder)
-                .output();
-        return folder.resolve("ibid-" + VERSION);
+        return out.resolve("ibid-" + VERSION + ".crate");
     }
 }
