@@ -4,6 +4,7 @@
 
 #include "ibid/any.h"
 #include "ibid/ditto.h"
+#include "ibid/json.h"
 #include "ibid/logger.h"
 #include "ibid/timestamp.h"
 

@@ -1,4 +1,4 @@
-# Defines the target ibid::cpp.
+# Defines the target ibid::cpp, and the function ibid_install.
 #
 # It is precompiled, with the nlohmann::json of this package. It is compiled from source instead if the project has the
 # target nlohmann_json::nlohmann_json already, or sets IBID_CPP_FROM_SOURCE, as another standard library requires.
@@ -32,6 +32,16 @@ if(TARGET nlohmann_json::nlohmann_json)
 else()
   target_include_directories(${_ibid_target} SYSTEM ${_ibid_scope} "${_ibid_root}/include/ibid-cpp-json")
 endif()
+
+# ibid_install(TARGET DESTINATION) installs a program into a folder that can be shipped, with the library and its licences.
+set_property(GLOBAL PROPERTY IBID_LICENSES "${_ibid_root}/licenses")
+function(ibid_install target destination)
+  get_property(licenses GLOBAL PROPERTY IBID_LICENSES)
+  set_property(TARGET ${target} APPEND PROPERTY INSTALL_RPATH "$ORIGIN")
+  install(TARGETS ${target} DESTINATION "${destination}")
+  install(FILES "$<TARGET_FILE:ibid::ibid>" DESTINATION "${destination}")
+  install(DIRECTORY "${licenses}/" DESTINATION "${destination}/ibid-licenses")
+endfunction()
 
 unset(_ibid_root)
 unset(_ibid_scope)

@@ -1,5 +1,7 @@
 // The whole SDK as one translation unit. Each separate one would spend seconds on the templates of nlohmann::json.
 
+#include "ibid/json.h"
+
 #include "attachment.cpp"
 #include "auth.cpp"
 #include "callbacks.cpp"
@@ -17,3 +19,7 @@
 #include "sync.cpp"
 #include "timestamp.cpp"
 #include "transport.cpp"
+
+#if JSON_DIAGNOSTICS && defined(__GNUC__)
+const char ditto::detail::with_JSON_DIAGNOSTICS_compile_the_source_that_the_guide_names = 0;
+#endif

@@ -6,6 +6,7 @@
 #include <cassert>
 #include <chrono>
 #include <cstdlib>
+#include <pthread.h>
 #include <system_error>
 #include <thread>
 
@@ -19,6 +20,8 @@ constexpr int THREAD_IDLE_SECONDS = 10;
 /// The mailbox whose callback runs on this thread.
 thread_local Mailbox *draining = nullptr;
 
+std::atomic<bool> has_forked{false};
+
 class CallbackPool {
 public:
     /// The pool is never destroyed, since its threads run until the process ends.
@@ -27,7 +30,18 @@ public:
         return *pool;
     }
 
+    void start() {
+        const std::lock_guard<std::mutex> lock(mutex_);
+        if (!has_lasting_thread_) {
+            start_thread(Lifetime::lasting);
+            has_lasting_thread_ = true;
+        }
+    }
+
     void post(std::function<void()> job) {
+        // The later this is registered, the more of the app's static objects outlive it.
+        static const int registration = std::atexit(stop_at_exit);
+        static_cast<void>(registration);
         std::unique_lock<std::mutex> lock(mutex_);
         jobs_.push_back(std::move(job));
         has_job_.notify_one();
@@ -39,11 +53,28 @@ public:
     Activity &activity() { return activity_; }
 
 private:
+    enum class Lifetime { lasting, until_idle };
+
     CallbackPool() {
-        std::atexit([] {
+        pthread_atfork(nullptr, nullptr, [] { has_forked = true; });
+    }
+
+    static void stop_at_exit() {
+        if (!is_forked()) {
             instance().is_exiting_ = true;
             instance().activity_.await_idle("The exit of the process");
-        });
+        }
+    }
+
+    void start_thread(Lifetime lifetime) {
+        try {
+            const BlockedSignals blocked;
+            std::thread(&CallbackPool::work, this, lifetime).detach();
+            idle_++;
+        } catch (const std::system_error &failure) {
+            throw DittoError(std::string("The system has no thread left for callbacks: ") + failure.what(),
+                             "store/backend");
+        }
     }
 
     /// Threads start one after the other, so that a burst of quick callbacks needs only a few.
@@ -52,19 +83,20 @@ private:
             return;
         }
         try {
-            std::thread(&CallbackPool::work, this).detach();
-            idle_++;
-        } catch (const std::system_error &failure) {
+            start_thread(Lifetime::until_idle);
+        } catch (const DittoError &failure) {
             lock.unlock();
-            Logger::e(std::string("Starting a thread failed, so callbacks are delayed: ") + failure.what());
+            Logger::e(std::string("A callback waits for another one. ") + failure.what());
             lock.lock();
         }
     }
 
-    void work() {
+    void work(Lifetime lifetime) {
         const std::chrono::seconds idle_limit(THREAD_IDLE_SECONDS);
         std::unique_lock<std::mutex> lock(mutex_);
-        while (has_job_.wait_for(lock, idle_limit, [this] { return !jobs_.empty(); })) {
+        const auto has_job = [this] { return !jobs_.empty(); };
+        while (lifetime == Lifetime::lasting || has_job_.wait_for(lock, idle_limit, has_job)) {
+            has_job_.wait(lock, has_job);
             std::function<void()> job = std::move(jobs_.front());
             jobs_.pop_front();
             idle_--;
@@ -84,6 +116,7 @@ private:
 
     /// The threads that are starting, or waiting for a job.
     int idle_ = 0;
+    bool has_lasting_thread_ = false;
     Activity activity_;
     std::atomic<bool> is_exiting_{false};
 };
@@ -95,11 +128,30 @@ void dispatch(const Listener &listener, const Message &message) {
     } else if (listener.on_error) {
         listener.on_error(error_from(body));
     } else if (text(body, "code") != "store/closed") {
-        Logger::e(std::string("The ") + listener.name + " has ended: " + text(body, "message"));
+        Logger::e("The " + listener.name + " has ended: " + text(body, "message"));
     }
 }
 
 } // namespace
+
+BlockedSignals::BlockedSignals() {
+    sigset_t blocked;
+    sigfillset(&blocked);
+    for (const int fault : {SIGABRT, SIGBUS, SIGFPE, SIGILL, SIGSEGV, SIGSYS, SIGTRAP}) {
+        sigdelset(&blocked, fault);
+    }
+    pthread_sigmask(SIG_BLOCK, &blocked, &before_);
+}
+
+BlockedSignals::~BlockedSignals() { pthread_sigmask(SIG_SETMASK, &before_, nullptr); }
+
+void start_callback_pool() {
+    if (!is_forked()) {
+        CallbackPool::instance().start();
+    }
+}
+
+bool is_forked() { return has_forked; }
 
 void Activity::add(int running, int waiting) {
     const std::lock_guard<std::mutex> lock(mutex_);
@@ -174,6 +226,15 @@ bool Mailbox::is_closed() const {
     return !listener_ || has_last_;
 }
 
+void Mailbox::warn_if_unused() const {
+    std::unique_lock<std::mutex> lock(mutex_);
+    if (listener_ && listener_->calls_app && !has_delivered_ && !has_last_) {
+        const std::string name = listener_->name;
+        lock.unlock();
+        Logger::w("The " + name + " was dropped before its first result, which cancels it. Keep it in a variable");
+    }
+}
+
 void Mailbox::count(int running, int waiting) {
     activity_.add(running, waiting);
     group_->add(running, waiting);
@@ -196,6 +257,7 @@ bool Mailbox::deliver_next() {
     }
     const Message message = std::move(unread_.front());
     unread_.pop_front();
+    has_delivered_ = true;
     const std::shared_ptr<const Listener> listener = listener_;
     if (message.kind != Message::Kind::event) {
         listener_.reset();
@@ -206,10 +268,9 @@ bool Mailbox::deliver_next() {
             dispatch(*listener, message);
         }
     } catch (const std::exception &failure) {
-        Logger::e(std::string("The callback of the ") + listener->name + " has thrown: " + failure.what());
+        Logger::e("The callback of the " + listener->name + " has thrown: " + failure.what());
     } catch (...) {
-        Logger::e(std::string("The callback of the ") + listener->name +
-                  " has thrown something that is no std::exception");
+        Logger::e("The callback of the " + listener->name + " has thrown something that is no std::exception");
     }
     return true;
 }

@@ -15,9 +15,31 @@
 #include <functional>
 #include <memory>
 #include <mutex>
+#include <signal.h>
+#include <string>
 
 namespace ditto {
 namespace detail {
+
+/// Blocks all signals of this thread but those of its own faults. A thread that starts meanwhile inherits that, and so
+/// takes none of the signals that are sent to the process.
+class BlockedSignals {
+public:
+    BlockedSignals();
+    BlockedSignals(const BlockedSignals &) = delete;
+    BlockedSignals &operator=(const BlockedSignals &) = delete;
+    ~BlockedSignals();
+
+private:
+    sigset_t before_{};
+};
+
+/// Starts the one thread of the pool that never ends, so that callbacks also run while no thread can start.
+void start_callback_pool();
+
+/// Returns whether this is a child of fork(). It has none of the SDK's threads, so it must wait for no callback, and
+/// take no lock that one of them may have held.
+bool is_forked();
 
 /// Counts running callbacks, so that a thread can wait before it destroys what they use.
 class Activity {
@@ -41,10 +63,10 @@ private:
 struct Listener {
     /// @param kind names the callback in the log
     /// @param limit is the number of unread events beyond which the oldest is dropped
-    Listener(const char *kind, std::size_t limit, std::function<void(Json &)> callback)
-        : name(kind), backlog(limit), on_event(std::move(callback)) {}
+    Listener(std::string kind, std::size_t limit, std::function<void(Json &)> callback)
+        : name(std::move(kind)), backlog(limit), on_event(std::move(callback)) {}
 
-    const char *name;
+    std::string name;
     std::size_t backlog;
 
     /// Receives each event of a watch, or the reply to a request.
@@ -81,6 +103,9 @@ public:
 
     bool is_closed() const;
 
+    /// Logs that the app drops a registration, if that is active and has not had an event.
+    void warn_if_unused() const;
+
     /// Counts this mailbox's callback in its own activity, its group's and that of the process.
     void count(int running, int waiting);
 
@@ -95,6 +120,7 @@ private:
     /// Null once the mailbox is closed, or has delivered its last message.
     std::shared_ptr<const Listener> listener_;
     std::deque<Message> unread_;
+    bool has_delivered_ = false;
     bool has_last_ = false;
     bool is_draining_ = false;
 };

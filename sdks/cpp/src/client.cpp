@@ -21,6 +21,17 @@ Slice checked(std::int32_t status, const ibid_bytes &answer) {
     return bytes;
 }
 
+/// Like checked. The library rejects a string that is not UTF-8 without its path, so only a failure pays for finding
+/// it.
+Slice checked(std::int32_t status, const ibid_bytes &answer, const Json &request) {
+    try {
+        return checked(status, answer);
+    } catch (const DittoError &) {
+        require_utf8_arguments(request);
+        throw;
+    }
+}
+
 /// The functions that take no request report their error as JSON.
 void check_json(std::int32_t status, const ibid_bytes &answer) {
     const Slice bytes = adopt(answer.data, answer.length);
@@ -58,6 +69,7 @@ void Client::set_heap_limit(std::uint64_t bytes) {
 }
 
 void Client::open() {
+    start_callback_pool();
     std::unique_ptr<std::shared_ptr<Client>> context(new std::shared_ptr<Client>(shared_from_this()));
     ibid_bytes error{};
     check_json(ibid_queue_open(&queue_, &error), error);
@@ -69,6 +81,9 @@ void Client::open() {
 }
 
 void Client::close() {
+    if (is_forked()) {
+        return;
+    }
     abort_calls();
     std::exception_ptr failure;
     {
@@ -114,7 +129,7 @@ Json Client::call(const char *method, const Json &request) const {
 Slice Client::call_undecoded(const char *method, const Json &request) const {
     const Bytes cbor = encode_request(request);
     ibid_bytes answer{};
-    return checked(ibid_call(queue_, method, cbor.data(), cbor.size(), &answer), answer);
+    return checked(ibid_call(queue_, method, cbor.data(), cbor.size(), &answer), answer, request);
 }
 
 void Client::notify(const char *method, const Json &request) const noexcept {
@@ -179,6 +194,9 @@ void Client::on_message(void *context, std::uint64_t id, std::int32_t status, st
 }
 
 void Client::add(std::uint64_t id, Call call) {
+    if (is_forked()) {
+        throw_error(closed_error());
+    }
     const std::lock_guard<std::mutex> lock(mutex_);
     if (is_closed_) {
         throw_error(closed_error());
@@ -234,7 +252,7 @@ void Watch::start(const char *method, const Json &request, Listener listener, st
     try {
         client_->add(id_, {mailbox_, method, std::move(handle)});
         ibid_bytes error{};
-        checked(ibid_watch(client_->queue_, id_, method, cbor.data(), cbor.size(), &error), error);
+        checked(ibid_watch(client_->queue_, id_, method, cbor.data(), cbor.size(), &error), error, request);
     } catch (...) {
         cancel();
         throw;
@@ -242,13 +260,22 @@ void Watch::start(const char *method, const Json &request, Listener listener, st
 }
 
 void Watch::cancel() const {
+    if (is_forked()) {
+        return;
+    }
     client_->remove(id_);
     if (mailbox_) {
         mailbox_->close();
     }
 }
 
-bool Watch::has_ended() const { return !mailbox_ || mailbox_->is_closed(); }
+bool Watch::has_ended() const { return is_forked() || !mailbox_ || mailbox_->is_closed(); }
+
+void Watch::warn_if_unused() const {
+    if (!has_ended()) {
+        mailbox_->warn_if_unused();
+    }
+}
 
 } // namespace detail
 } // namespace ditto

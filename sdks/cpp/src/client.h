@@ -109,6 +109,9 @@ public:
 
     bool has_ended() const;
 
+    /// Logs that the app drops the watch, if that has not had an event.
+    void warn_if_unused() const;
+
 private:
     const std::shared_ptr<Client> client_;
     const std::uint64_t id_;

@@ -13,8 +13,22 @@ constexpr int NESTING_MAX = 512;
 
 constexpr std::size_t ROW_LENGTH_BYTES = 4;
 
-/// Returns what CBOR cannot carry, or null. `field` then has the name of the innermost field that holds it.
-const char *find_unencodable(const Json &value, int depth, std::string &field) {
+enum class Strings { unchecked, checked };
+
+bool is_utf8(const std::string &text) {
+    try {
+        Json(text).dump();
+        return true;
+    } catch (const Json::type_error &) {
+        return false;
+    }
+}
+
+/// Returns what CBOR cannot carry, or null. `path` then leads to it, such as `.cars[1].miles`.
+const char *find_unencodable(const Json &value, Strings strings, int depth, std::string &path) {
+    if (strings == Strings::checked && value.is_string() && !is_utf8(value.get_ref<const std::string &>())) {
+        return "a string that is not UTF-8; pass bytes as json::binary";
+    }
     if (value.is_number_unsigned() &&
         value.get<std::uint64_t>() > static_cast<std::uint64_t>(std::numeric_limits<std::int64_t>::max())) {
         return "an integer above 2^63-1, which would be rounded to a float; pass a string or a signed integer";
@@ -32,14 +46,28 @@ const char *find_unencodable(const Json &value, int depth, std::string &field) {
         return "values that are nested too deeply";
     }
     for (auto child = value.begin(); child != value.end(); ++child) {
-        if (const char *problem = find_unencodable(*child, depth + 1, field)) {
-            if (field.empty() && value.is_object()) {
-                field = child.key();
-            }
+        if (strings == Strings::checked && value.is_object() && !is_utf8(child.key())) {
+            return "a key that is not UTF-8";
+        }
+        if (const char *problem = find_unencodable(*child, strings, depth + 1, path)) {
+            path.insert(0, value.is_object() ? "." + child.key() : "[" + std::to_string(child - value.begin()) + "]");
             return problem;
         }
     }
     return nullptr;
+}
+
+void require_encodable(const Json &value, Strings strings, const char *subject, const char *code) {
+    std::string path;
+    if (const char *problem = find_unencodable(value, strings, 0, path)) {
+        const std::string place =
+            path.empty() ? ": found " : ": the field " + path.substr(value.is_object() ? 1 : 0) + " has ";
+        throw DittoError(std::string("Cannot encode ") + subject + place + problem, code);
+    }
+}
+
+void require_encodable_arguments(const Json &arguments, Strings strings) {
+    require_encodable(arguments, strings, "the arguments of the statement", "query/arguments-invalid");
 }
 
 Slice subslice(const Slice &whole, std::size_t start, std::size_t size) {
@@ -83,11 +111,7 @@ Slice share(Bytes bytes) {
 Json decode(const Slice &cbor) { return Json::from_cbor(cbor.data.get(), cbor.data.get() + cbor.size); }
 
 void require_encodable(const Json &value, const char *subject, const char *code) {
-    std::string field;
-    if (const char *problem = find_unencodable(value, 0, field)) {
-        const std::string place = field.empty() ? ": found " : ": the field " + field + " has ";
-        throw DittoError(std::string("Cannot encode ") + subject + place + problem, code);
-    }
+    require_encodable(value, Strings::checked, subject, code);
 }
 
 Json statement_request(std::string query, Json arguments) {
@@ -102,9 +126,16 @@ Json statement_request(std::string query, Json arguments) {
                 arguments.type_name(),
             "query/arguments-invalid");
     }
-    require_encodable(arguments, "the arguments of the statement", "query/arguments-invalid");
+    require_encodable_arguments(arguments, Strings::unchecked);
     request["args"] = std::move(arguments);
     return request;
+}
+
+void require_utf8_arguments(const Json &request) {
+    const auto arguments = request.find("args");
+    if (arguments != request.end()) {
+        require_encodable_arguments(*arguments, Strings::checked);
+    }
 }
 
 std::vector<Slice> split_rows(const Slice &rows) {

@@ -27,11 +27,15 @@ Slice share(Bytes bytes);
 
 Json decode(const Slice &cbor);
 
-/// Throws the error code if CBOR would change the value, or cannot carry it. The message names the subject.
+/// Throws the error code if CBOR would change the value, or cannot carry it. The message names the subject, and
+/// the path within it.
 void require_encodable(const Json &value, const char *subject, const char *code);
 
 /// Returns the request of a statement, an observer or a subscription.
 Json statement_request(std::string query, Json arguments);
+
+/// Throws if the arguments in such a request have a string that is not UTF-8, which statement_request does not check.
+void require_utf8_arguments(const Json &request);
 
 /// Splits the field `rows` of an answer, in which each row follows its length.
 std::vector<Slice> split_rows(const Slice &rows);

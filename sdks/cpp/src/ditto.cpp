@@ -65,6 +65,7 @@ std::shared_ptr<Ditto> Ditto::open(DittoConfig config) {
 }
 
 std::future<std::shared_ptr<Ditto>> Ditto::open_async(DittoConfig config) {
+    const detail::BlockedSignals blocked;
     return std::async(std::launch::async, open, std::move(config));
 }
 
@@ -79,6 +80,8 @@ void Ditto::change_encryption_key(const DittoConfig &config, const std::vector<s
 }
 
 void Ditto::set_heap_limit(std::uint64_t bytes) { detail::Client::set_heap_limit(bytes); }
+
+void Ditto::trim_memory() { detail::Client::process().call("process.trimMemory"); }
 
 std::string Ditto::get_version() { return detail::text(detail::Client::process().call("process.info"), "version"); }
 

@@ -78,6 +78,7 @@ void Logger::set_custom_log_cb(Callback callback) {
 }
 
 std::future<std::uint64_t> Logger::export_to_file(const std::string &path) {
+    const detail::BlockedSignals blocked;
     return std::async(std::launch::async, [path] {
         return detail::Client::process().call("log.export", {{"path", path}}).get<std::uint64_t>();
     });

@@ -12,7 +12,12 @@ Observer &Observer::operator=(Observer &&other) noexcept {
     return *this;
 }
 
-Observer::~Observer() { cancel(); }
+Observer::~Observer() {
+    if (watch_) {
+        watch_->warn_if_unused();
+    }
+    cancel();
+}
 
 void Observer::cancel() noexcept {
     // The copy outlives this object, whose last reference may be a capture of the callback.

@@ -133,9 +133,9 @@ std::shared_ptr<StoreObserver> Store::register_observer(std::string query, nlohm
     WritingScope::mark_if_nested(*database, request);
     const auto watch = std::make_shared<detail::Watch>(*database);
     const auto observer = std::make_shared<StoreObserver>(watch);
+    std::string name = "observer of `" + query + "`";
     ObserverListener listener(database, watch->id(), std::move(query), std::move(handler));
-    watch->start("store.observe", request, {"store observer", ObserverListener::BACKLOG, std::move(listener)},
-                 observer);
+    watch->start("store.observe", request, {std::move(name), ObserverListener::BACKLOG, std::move(listener)}, observer);
     return observer;
 }
 

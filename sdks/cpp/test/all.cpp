@@ -8,3 +8,4 @@
 #include "callbacks_test.cpp"
 #include "device_test.cpp"
 #include "store_test.cpp"
+#include "values_test.cpp"

@@ -1,5 +1,7 @@
 #include "support.h"
 
+#include <csignal>
+#include <sys/wait.h>
 #include <thread>
 
 namespace {
@@ -7,12 +9,16 @@ namespace {
 /// Fails the process if it is destroyed while a callback uses it.
 struct ExitWitness {
     ~ExitWitness() {
+        if (is_child) {
+            std::_Exit(0); // The runtime of the tests and the leak check need the parent's threads.
+        }
         if (is_in_use) {
             std::fputs("The exit has not waited for a callback\n", stderr);
             std::_Exit(1);
         }
     }
 
+    bool is_child = false;
     std::atomic<bool> is_in_use{false};
     std::promise<void> exit_has_begun;
 } exit_witness;
@@ -31,6 +37,12 @@ struct CapturedLog {
 
     Texts lines;
 };
+
+bool is_blocked(int signal) {
+    sigset_t mask;
+    pthread_sigmask(SIG_BLOCK, nullptr, &mask);
+    return sigismember(&mask, signal) == 1;
+}
 
 } // namespace
 
@@ -244,6 +256,70 @@ TEST_CASE("an expiration handler that is running does not keep the database open
 
     CHECK(codes.take() == "store/closed");
     CHECK_NOTHROW(open_database(config));
+}
+
+TEST_CASE("an observer that is dropped before its first result is logged, unless it was cancelled") {
+    const auto ditto = open_database();
+    const CapturedLog log;
+    const auto observe = [&](const char *query) {
+        return ditto->get_store().register_observer(query, [](const QueryResult &) {});
+    };
+    const auto deadline = std::chrono::steady_clock::now() + LIMIT;
+    // The first result may overtake the drop.
+    for (bool is_logged = false; !is_logged;) {
+        REQUIRE(std::chrono::steady_clock::now() < deadline);
+        observe("SELECT * FROM cancelled")->cancel();
+        observe("SELECT * FROM forgotten");
+        Logger::w("the last line");
+        for (std::string line; line.find("the last line") == std::string::npos; line = log.lines.take()) {
+            CHECK(line.find("FROM cancelled` was dropped") == std::string::npos);
+            is_logged |= line.find("FROM forgotten` was dropped before its first result") != std::string::npos;
+        }
+    }
+}
+
+TEST_CASE("callbacks run on threads that block the signals of the process, but not its faults") {
+    const bool was_blocked = is_blocked(SIGTERM);
+    const auto ditto = Ditto::open_async(new_config()).get();
+    const Numbers answers;
+    const auto observer = ditto->get_store().register_observer("SELECT * FROM cars", [=](const QueryResult &) {
+        answers.put(is_blocked(SIGTERM) && is_blocked(SIGINT) && !is_blocked(SIGSEGV));
+    });
+
+    CHECK(answers.take() == 1);
+    CHECK(is_blocked(SIGTERM) == was_blocked);
+}
+
+TEST_CASE("a child that is forked during a callback does not wait for it") {
+    auto ditto = open_database();
+    const Numbers started, release;
+    auto observer = ditto->get_store().register_observer("SELECT * FROM cars", [=](const QueryResult &) {
+        started.put(0);
+        release.take();
+    });
+    started.take();
+    int errors[2];
+    REQUIRE(pipe(errors) == 0);
+
+    const pid_t child = fork();
+    if (child == 0) {
+        dup2(errors[1], STDERR_FILENO);
+        observer.reset();
+        ditto.reset();
+        exit_witness.is_child = true;
+        std::exit(1);
+    }
+    close(errors[1]);
+    int status = -1;
+    waitpid(child, &status, 0);
+    release.put(0);
+
+    // Each wait that runs out is logged.
+    char output[256] = {};
+    CHECK_MESSAGE(read(errors[0], output, sizeof output - 1) == 0, std::string(output));
+    CHECK(status == 0);
+    CHECK(ditto->get_store().execute("SELECT * FROM cars").item_count() == 0);
+    close(errors[0]);
 }
 
 TEST_CASE("a null callback is rejected") {

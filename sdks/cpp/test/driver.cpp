@@ -184,6 +184,7 @@ private:
         std::shared_ptr<Observer> observer;
         std::shared_ptr<Attachment> attachment;
         std::function<void()> signal;
+        std::string query;
     };
 
     Json run(const Json &command, const Transaction *transaction) {
@@ -238,6 +239,15 @@ private:
             transact(command, store);
         } else if (op == "observe") {
             keep(command.at("id"), &Object::observer, observe(command, store));
+        } else if (op == "stream") {
+            keep(command.at("id"), &Object::query, text(command, "query"));
+        } else if (op == "listen") {
+            // An app pulls results through an observer with a signal.
+            const Json pull = {{"id", command.at("id")},
+                               {"query", find(command.at("target")).query},
+                               {"args", nullptr},
+                               {"manual", true}};
+            keep(command.at("id"), &Object::observer, observe(pull, store));
         } else if (op == "fetch") {
             keep(command.at("id"), &Object::observer, fetch(command, store));
         } else {
@@ -304,6 +314,10 @@ private:
     }
 
     void transact(const Json &command, const Store &store) {
+        // A blocking call needs nothing else of its thread, whether that serves a user interface or not.
+        if (command.contains("blocksUi")) {
+            write_message(command.at("id"), "event", nullptr);
+        }
         store.execute_transaction(TransactionOptions().set_read_only(flag(command, "readOnly")),
                                   [&](Transaction &transaction) {
                                       for (const Json &step : command.at("steps")) {

@@ -40,7 +40,7 @@ TEST_CASE("arguments that CBOR would change are rejected, and write nothing") {
     CHECK_FAILS("query/arguments-invalid", insert_car(store, {{"n", Json(Json::value_t::discarded)}}));
     CHECK_FAILS("query/arguments-invalid", insert_car(store, {{"n", deep}}));
     CHECK_FAILS("query/arguments-invalid", store.execute("SELECT * FROM cars WHERE _id = :id", {"id", 7}));
-    CHECK_THROWS_AS(insert_car(store, {{"n", "\xff"}}), DittoError);
+    CHECK_FAILS("query/arguments-invalid", insert_car(store, {{"n", "\xff"}}));
     CHECK_THROWS_AS(store.execute("SELECT * FROM cars WHERE n = '\xff'"), DittoError);
 
     insert_car(store, {{"n", largest}});
@@ -105,6 +105,19 @@ TEST_CASE("a write in a transaction has its commit id after the commit") {
 
     CHECK(written.commitID() > 0);
     CHECK(insert_car(ditto->get_store(), {{"_id", "b"}}).commitID() > written.commitID());
+}
+
+TEST_CASE("a transaction says that it has ended after its rollback, and a trim of the memory loses nothing") {
+    const auto ditto = open_database();
+    insert_car(ditto->get_store(), {{"_id", "a"}});
+    ditto->get_store().execute_transaction([](Transaction &transaction) {
+        transaction.rollback();
+        CHECK_FAILS("query/execution", transaction.execute("INSERT INTO cars DOCUMENTS ({'_id': 'b'})"));
+    });
+
+    Ditto::trim_memory();
+
+    CHECK(ditto->get_store().execute("SELECT * FROM cars").item_count() == 1);
 }
 
 TEST_CASE("a read-only transaction throws its own type of error, and may write beside itself") {

@@ -118,4 +118,4 @@ inline std::string code_of(const std::function<void()> &function) {
     return "no error";
 }
 
-#define CHECK_FAILS(code, ...) CHECK(code_of([&] { __VA_ARGS__; }) == code)
+#define CHECK_FAILS(code, ...) CHECK(code_of([&] { static_cast<void>(__VA_ARGS__); }) == code)

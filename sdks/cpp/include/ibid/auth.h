@@ -68,7 +68,7 @@ public:
     AuthenticationStatus get_status() const;
 
     /// Reports the status, at once and after each change, while the app keeps the observer.
-    std::shared_ptr<Observer> observe_status(std::function<void(AuthenticationStatus)> callback) const;
+    IBID_NODISCARD std::shared_ptr<Observer> observe_status(std::function<void(AuthenticationStatus)> callback) const;
 
 private:
     std::shared_ptr<detail::Database> database_;

@@ -73,7 +73,7 @@ public:
     DiskUsageChild exec() const;
 
     /// Reports the usage, at once and at most once a second when it changes, while the app keeps the observer.
-    std::shared_ptr<Observer> observe(std::function<void(DiskUsageChild)> callback) const;
+    IBID_NODISCARD std::shared_ptr<Observer> observe(std::function<void(DiskUsageChild)> callback) const;
 
 private:
     std::shared_ptr<detail::Database> database_;

@@ -36,6 +36,9 @@ public:
     /// Limits the heap that all databases of the process share. Call this before anything else of the SDK.
     static void set_heap_limit(std::uint64_t bytes);
 
+    /// Empties the caches of all databases, and returns free memory to the system.
+    static void trim_memory();
+
     /// Returns the release of the library, such as `0.5.0`.
     static std::string get_version();
 

@@ -4,6 +4,17 @@
 
 #include <memory>
 
+/// @cond INTERNAL
+// Marks a function whose result is an observer. GCC has the attribute before C++17 too.
+#if defined(__clang__)
+#define IBID_NODISCARD __attribute__((warn_unused_result))
+#elif __cplusplus >= 201703L || __GNUC__ >= 7
+#define IBID_NODISCARD [[nodiscard]]
+#else
+#define IBID_NODISCARD
+#endif
+/// @endcond
+
 namespace ditto {
 
 /// @cond INTERNAL
@@ -13,7 +24,7 @@ class Watch;
 } // namespace detail
 /// @endcond
 
-/// Keeps a callback registered. Destroying the observer cancels it.
+/// Keeps a callback registered. Destroying the observer cancels it, and logs a warning if it has not been called.
 class Observer {
 public:
     /// Creates an observer that is cancelled already.

@@ -99,7 +99,7 @@ public:
     PresenceGraph graph() const;
 
     /// Reports the graph, at once and after changes, while the app keeps the observer.
-    PresenceObserver observe(PresenceCallback callback) const;
+    IBID_NODISCARD PresenceObserver observe(PresenceCallback callback) const;
 
     /// Returns the object that other peers see for this device.
     nlohmann::json peer_metadata() const;

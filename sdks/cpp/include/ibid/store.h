@@ -97,19 +97,21 @@ public:
     /// Calls the handler with the result of a SELECT, at once and after each change, while the app keeps the observer.
     ///
     /// If the query fails later, the error is logged, and the query runs again after the next change.
-    std::shared_ptr<StoreObserver> register_observer(std::string query, nlohmann::json query_arguments,
-                                                     StoreObservationHandler handler) const;
+    IBID_NODISCARD std::shared_ptr<StoreObserver> register_observer(std::string query, nlohmann::json query_arguments,
+                                                                    StoreObservationHandler handler) const;
 
     /// Registers an observer of a query without arguments.
-    std::shared_ptr<StoreObserver> register_observer(std::string query, StoreObservationHandler handler) const;
+    IBID_NODISCARD std::shared_ptr<StoreObserver> register_observer(std::string query,
+                                                                    StoreObservationHandler handler) const;
 
     /// Registers an observer whose handler signals when it is ready for the next result.
-    std::shared_ptr<StoreObserver> register_observer(std::string query, nlohmann::json query_arguments,
-                                                     StoreObservationHandlerWithSignalNext handler) const;
+    IBID_NODISCARD std::shared_ptr<StoreObserver>
+    register_observer(std::string query, nlohmann::json query_arguments,
+                      StoreObservationHandlerWithSignalNext handler) const;
 
     /// Registers an observer with a signal, of a query without arguments.
-    std::shared_ptr<StoreObserver> register_observer(std::string query,
-                                                     StoreObservationHandlerWithSignalNext handler) const;
+    IBID_NODISCARD std::shared_ptr<StoreObserver>
+    register_observer(std::string query, StoreObservationHandlerWithSignalNext handler) const;
 
     /// Returns the active observers.
     std::set<std::shared_ptr<StoreObserver>> get_observers() const;

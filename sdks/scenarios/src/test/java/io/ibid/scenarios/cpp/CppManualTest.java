@@ -2,6 +2,7 @@ package io.ibid.scenarios.cpp;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ibid.Ditto;
 import io.ibid.DittoConfig;
@@ -27,6 +28,11 @@ import org.junit.jupiter.api.io.TempDir;
 final class CppManualTest {
     private static final GuidePage GUIDE = GuidePage.of("cpp");
     private static final Path EXAMPLE = Checkout.ROOT.resolve("examples/cpp");
+    private static final String PROJECT = """
+            cmake_minimum_required(VERSION 3.14)
+            project(app LANGUAGES CXX)
+            add_executable(app app.cpp)
+            """;
 
     private final CppSdk sdk = new CppSdk();
 
@@ -39,14 +45,68 @@ final class CppManualTest {
     }
 
     @Test
+    void the_compiler_warns_of_an_observer_that_is_not_kept() throws Exception {
+        Path source = Files.writeString(folder.resolve("app.cpp"), """
+                #include "Ibid.h"
+                void forget(ditto::Store &store) { store.register_observer("", [](const ditto::QueryResult &) {}); }
+                """);
+        assertThatThrownBy(() -> CppSdk.compile(sdk.unpacked(), "-std=c++11", "-fsyntax-only", source))
+                .hasMessageContaining("nodiscard");
+    }
+
+    @Test
+    void with_diagnostics_the_linker_names_the_remedy_and_that_works() throws Exception {
+        copyPackage();
+        Files.writeString(folder.resolve("app.cpp"), """
+                #include "Ibid.h"
+                #include <iostream>
+                int main() {
+                    auto row = ditto::Ditto::open()->get_store().execute("SELECT :n AS n", {{"n", 7}}).get_item(0).value();
+                    try {
+                        row.at("n").get<std::string>();
+                    } catch (const std::exception &error) {
+                        std::cout << error.what();
+                    }
+                }
+                """);
+        String script = GUIDE.script("JSON_DIAGNOSTICS");
+        Command.Result precompiled = Command.shell(script.replace("$(pkg-config --variable=source ibid-cpp)", ""))
+                .in(folder)
+                .run();
+        assertThat(precompiled.output()).contains("with_JSON_DIAGNOSTICS_compile_the_source");
+
+        Command.shell(script).in(folder).output();
+        assertThat(command(folder.resolve("app")).output()).contains("(/n) type must be string");
+    }
+
+    @Test
+    void a_shipped_folder_runs_without_the_build_and_the_package(@TempDir Path elsewhere) throws Exception {
+        Programs.require("cmake");
+        Programs.require("make");
+        copyPackage();
+        Files.writeString(
+                folder.resolve("CMakeLists.txt"),
+                PROJECT + GUIDE.blocks("cmake").getFirst());
+        try (NotesServer server = new NotesServer(elsewhere)) {
+            Files.writeString(
+                    folder.resolve("app.cpp"),
+                    server.withPort(GUIDE.blocks("cpp").getFirst()));
+            Command.shell("set -e\n" + GUIDE.script("--install"))
+                    .in(folder)
+                    .with("CXXFLAGS", CppSdk.OPTIONS)
+                    .output();
+            Path shipped = Files.move(folder.resolve("dist"), elsewhere.resolve("shipped"));
+            Command.of("rm", "-r", "build", "ibid").in(folder).output();
+
+            assertThat(shipped.resolve("ibid-licenses/nlohmann-json.txt")).exists();
+            server.assertSync(List.of(command(shipped.resolve("app")).arguments("ann")));
+        }
+    }
+
+    @Test
     void the_guide_runs_with_the_sdk_compiled_from_source_as_cpp17() throws Exception {
-        String project = """
-                cmake_minimum_required(VERSION 3.14)
-                project(app LANGUAGES CXX)
-                set(CMAKE_CXX_STANDARD 17)
-                find_package(nlohmann_json REQUIRED)
-                add_executable(app app.cpp)
-                """;
+        String options = "set(CMAKE_CXX_STANDARD 17)\nfind_package(nlohmann_json REQUIRED)\n";
+        String project = PROJECT.replace("add_executable", options + "add_executable");
         Files.writeString(
                 folder.resolve("CMakeLists.txt"),
                 project + GUIDE.blocks("cmake").getFirst());
@@ -87,6 +147,10 @@ final class CppManualTest {
                     .isEmpty());
         }
         assertThat(tasks.waitFor()).as(Files.readString(screen)).isZero();
+    }
+
+    private void copyPackage() throws Exception {
+        Command.of("cp", "-RL", sdk.unpacked(), folder.resolve("ibid")).output();
     }
 
     /** The program must find the library by the path that the package has given to the linker. */

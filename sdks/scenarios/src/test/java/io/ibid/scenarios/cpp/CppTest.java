@@ -24,7 +24,9 @@ final class CppTest extends ScenarioSuite {
     void the_tests_of_the_sdk_pass_as_cpp20_under_the_sanitizers(@TempDir Path folder) throws Exception {
         Programs.requireFile("/usr/include/doctest/doctest.h");
         Path tests = folder.resolve("tests");
-        CppSdk.compile(new CppSdk().unpacked(), "-std=c++20", sdk.sources().resolve("test/all.cpp"), "-o", tests);
+        String scope = Boolean.getBoolean("ibid.long") ? "-DIBID_LONG_TESTS" : "-UIBID_LONG_TESTS";
+        CppSdk.compile(
+                new CppSdk().unpacked(), "-std=c++20", scope, sdk.sources().resolve("test/all.cpp"), "-o", tests);
 
         String output = Command.of(tests)
                 .in(folder)
