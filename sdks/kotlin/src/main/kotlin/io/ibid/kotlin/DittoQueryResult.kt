@@ -1,6 +1,7 @@
 package io.ibid.kotlin
 
 import io.ibid.kotlin.serialization.DittoCborSerializable
+import io.ibid.kotlin.serialization.DittoJson
 import io.ibid.kotlin.serialization.cborOf
 import io.ibid.kotlin.serialization.decodePlain
 import kotlinx.serialization.DeserializationStrategy
@@ -20,7 +21,7 @@ class DittoQueryResult internal constructor(private val delegate: io.ibid.DittoQ
     fun mutatedDocumentIds(): Set<DittoCborSerializable> = delegate.mutatedDocumentIds().mapTo(LinkedHashSet(), ::cborOf)
 
     /** The items as objects of a `@Serializable` class; see [DittoCborSerializable.decode]. */
-    inline fun <reified T> decode(): List<T> = decode(serializer<T>())
+    inline fun <reified T> decode(): List<T> = decode(DittoJson.serializersModule.serializer<T>())
 
     fun <T> decode(deserializer: DeserializationStrategy<T>): List<T> = items.map { it.decode(deserializer) }
 
@@ -53,7 +54,7 @@ class DittoQueryResultItem internal constructor(internal val delegate: io.ibid.D
     fun cborData(): ByteArray = delegate.cborData()
 
     /** The content as an object of a `@Serializable` class; see [DittoCborSerializable.decode]. */
-    inline fun <reified T> decode(): T = decode(serializer<T>())
+    inline fun <reified T> decode(): T = decode(DittoJson.serializersModule.serializer<T>())
 
     fun <T> decode(deserializer: DeserializationStrategy<T>): T = decodePlain(deserializer, delegate.value)
 

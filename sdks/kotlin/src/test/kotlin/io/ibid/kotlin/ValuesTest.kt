@@ -107,7 +107,7 @@ class ValuesTest : Databases() {
     @Test
     fun a_value_that_cannot_be_stored_is_rejected() {
         val cycle = mutableListOf<Any>().apply { add(this) }
-        for (value in listOf(java.util.Date(), mapOf(1 to 2), cycle, 1 to 2)) {
+        for (value in listOf(java.util.Date(), mapOf(listOf(1) to 2), cycle, 1 to 2)) {
             assertThrows<IllegalArgumentException> { listOf(value).toDittoCbor() }
         }
         for (value in listOf(Double.NaN, ULong.MAX_VALUE, Car("a", null, wear = Float.NaN))) {

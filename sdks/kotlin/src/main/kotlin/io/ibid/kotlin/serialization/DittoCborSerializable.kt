@@ -46,7 +46,7 @@ sealed class DittoCborSerializable(content: Any?) : DittoValue(content) {
      *
      * @throws DittoException.ValidationException if the class cannot hold the value
      */
-    inline fun <reified T> decode(): T = decode(serializer<T>())
+    inline fun <reified T> decode(): T = decode(DittoJson.serializersModule.serializer<T>())
 
     fun <T> decode(deserializer: DeserializationStrategy<T>): T = decodePlain(deserializer, plainOf(this))
 

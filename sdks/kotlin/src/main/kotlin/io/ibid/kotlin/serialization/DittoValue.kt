@@ -1,11 +1,13 @@
 package io.ibid.kotlin.serialization
 
 import io.ibid.kotlin.DittoException
+import java.math.BigDecimal
 
 /**
  * The accessors that values of CBOR and JSON share. For another type, or a number out of range, `xOrNull` gives null and `x` throws
  * [DittoException.FatalException]. `nullableX` gives null for a null or a missing field, and is otherwise like `x`.
- * An integer can be read as a floating-point number, but not the reverse. Values are equal if their contents are.
+ * An integer can be read as a floating-point number, and such a number as an integer if it has no fraction.
+ * Values are equal if their contents are.
  */
 sealed class DittoValue(internal val content: Any?) {
     val isNull: Boolean get() = content == null
@@ -18,7 +20,7 @@ sealed class DittoValue(internal val content: Any?) {
     val boolean: Boolean get() = booleanOrNull ?: mismatch("a Boolean")
     val nullableBoolean: Boolean? get() = if (isNull) null else boolean
 
-    val longOrNull: Long? get() = content as? Long
+    val longOrNull: Long? get() = content as? Long ?: wholeFloat?.toLongOrNull()
     val long: Long get() = longOrNull ?: mismatch("a Long")
     val nullableLong: Long? get() = if (isNull) null else long
 
@@ -46,7 +48,7 @@ sealed class DittoValue(internal val content: Any?) {
     val uByte: UByte get() = uByteOrNull ?: mismatch("a UByte")
     val nullableUByte: UByte? get() = if (isNull) null else uByte
 
-    val uLongOrNull: ULong? get() = content as? ULong ?: longOrNull?.takeIf { it >= 0 }?.toULong()
+    val uLongOrNull: ULong? get() = content as? ULong ?: longOrNull?.takeIf { it >= 0 }?.toULong() ?: wholeFloat?.toULongOrNull()
     val uLong: ULong get() = uLongOrNull ?: mismatch("a ULong")
     val nullableULong: ULong? get() = if (isNull) null else uLong
 
@@ -57,6 +59,9 @@ sealed class DittoValue(internal val content: Any?) {
     val floatOrNull: Float? get() = doubleOrNull?.toFloat()?.takeIf { it.isFinite() }
     val float: Float get() = floatOrNull ?: mismatch("a Float")
     val nullableFloat: Float? get() = if (isNull) null else float
+
+    /** The digits of a float without a fraction. */
+    private val wholeFloat: String? get() = (content as? Double)?.takeIf { it % 1 == 0.0 }?.let { BigDecimal(it).toPlainString() }
 
     internal fun mismatch(expected: String): Nothing {
         val found = when (content) {

@@ -6,66 +6,93 @@ import io.ibid.kotlin.exceptionOf
 import java.math.BigDecimal
 import java.math.BigInteger
 import java.time.Instant
+import kotlinx.serialization.json.JsonElement
 
 // A plain value is one that the Java SDK accepts and returns: null, Boolean, Long, Double, String, ByteArray, List, or
 // Map with string keys.
 
 /** Stops a cycle before the stack overflows. The store's own limit is lower. */
 private const val MAX_DEPTH = 256
+private const val MAX_PHRASE_LENGTH = 100
 
-/** Where a value is: its depth, and the name of the innermost field. */
-internal class Place(val depth: Int = 0, val name: String = "") {
+/** Where a value is: its depth, the name of the innermost field, and the place of that field's object. */
+internal class Place(val depth: Int = 0, val name: String = "", private val parent: Place? = null) {
     val phrase: String
-        get() = if (name.isEmpty()) "" else " in the field $name"
+        get() = if (parent == null) "" else " in the field $path"
 
-    fun deeper() = Place(depth + 1, name)
+    private val path: String
+        get() = if (parent?.parent == null) name else "${parent.path}.$name"
 
-    fun field(child: String) = Place(depth + 1, child)
+    fun deeper() = Place(depth + 1, name, parent)
+
+    fun field(child: String) = Place(depth + 1, child, this)
 }
 
 /** A plain copy of an application's value. The application may change the original while a statement is queued. */
 internal fun plainOf(value: Any?, place: Place = Place()): Any? {
-    require(place.depth <= MAX_DEPTH) { "Cannot store a value that contains itself or has more than $MAX_DEPTH levels" }
+    require(place.depth <= MAX_DEPTH) {
+        "Cannot store a value that contains itself or has more than $MAX_DEPTH levels${place.phrase.take(MAX_PHRASE_LENGTH)}"
+    }
     return when (value) {
         null, is Boolean, is Long, is String -> value
         is Byte, is Short, is Int -> (value as Number).toLong()
-        is UByte, is UShort, is UInt, is ULong, is BigInteger -> value.toString().toLongOrNull() ?: throw unstorable(value, place)
+        is UByte, is UShort, is UInt, is ULong -> integerOf(value, place)
         is Float, is Double -> (value as Number).toDouble().takeIf { it.isFinite() } ?: throw unstorable(value, place)
-        is Char, is CharSequence -> value.toString()
+        is Char -> value.toString()
         is ByteArray -> value.clone()
         is DittoAttachment -> value.token.plain
         is DittoAttachmentToken -> value.plain
-        is Map<*, *> -> plainMapOf(value, place)
-        is Collection<*> -> value.map { plainOf(it, place.deeper()) }
-        is Array<*> -> value.map { plainOf(it, place.deeper()) }
         is DittoCborSerializable.Tagged -> throw unstorable(value, place)
         is DittoValue -> plainOf(value.content, place)
-        is BigDecimal -> convertedByJava(value, place)
+        is JsonElement -> fromTree(value, null, place)
+        is Map<*, *> -> if (hasOwnSerializer(value)) encodeByClass(value, place) else plainMapOf(value, place)
+        is Collection<*> -> if (hasOwnSerializer(value)) encodeByClass(value, place) else value.map { plainOf(it, place.deeper()) }
+        is Array<*> -> value.map { plainOf(it, place.deeper()) }
         else -> objectOf(value, place)
     }
 }
 
-/** Kotlin's own instant is known by its name, because older releases of Kotlin lack the class or its serializer. */
-private fun objectOf(value: Any, place: Place): Any? = when {
-    value.javaClass in timeParsers -> convertedByJava(value, place)
-    value.javaClass.name == "kotlin.time.Instant" -> convertedByJava(Instant.parse(value.toString()), place)
-    else -> encodeByClass(value, place)
-}
+private fun hasOwnSerializer(value: Any) = isSerializable(value.javaClass) && !isGeneric(value.javaClass)
 
-/** The Java SDK has the rules for times and decimals, and warns of a rounded one with the name of its field. */
-private fun convertedByJava(value: Any, place: Place): Any {
-    val converted = io.ibid.serialization.DittoCborSerializable.from(mapOf(place.name to value)).asDictionary().get(place.name)
+private fun integerOf(value: Any, place: Place) = value.toString().toLongOrNull() ?: throw unstorable(value, place)
+
+private fun objectOf(value: Any, place: Place): Any? {
+    val contextual = contextualSerializerOf(value)
     return when {
-        value !is BigDecimal -> converted.asString()
-        value.scale() == 0 -> converted.asLong()
-        else -> converted.asDoubleOrNull() ?: throw unstorable(value, place)
+        contextual != null -> encode(contextual, value, place)
+        value is BigInteger -> integerOf(value, place)
+        value is BigDecimal || value.javaClass in timeParsers -> convertedByJava(value, place)
+        isKotlinInstant(value) -> convertedByJava(Instant.parse(value.toString()), place)
+        value is CharSequence && !hasOwnSerializer(value) -> value.toString()
+        else -> encodeByClass(value, place)
     }
 }
 
-internal fun plainMapOf(map: Map<*, *>, place: Place = Place()): Map<String, Any?> = map.entries.associate { (key, value) ->
-    val name = plainOf(key, place.deeper())
-    require(name is String) { "The keys of a map must be strings, but $key is not" }
-    name to plainOf(value, place.field(name))
+/** Kotlin's own instant is known by its name, because older releases of Kotlin lack the class or its serializer. */
+private fun isKotlinInstant(value: Any) = value.javaClass.name == "kotlin.time.Instant"
+
+/** The Java SDK has the rules for times and decimals, and warns of a rounded one with the name of its field. */
+internal fun convertedByJava(value: Any, place: Place): Any {
+    val converted: Map<String, Any?> = io.ibid.serialization.DittoCborSerializable.from(mapOf(place.name to value)).asDictionary()
+    return converted[place.name] ?: throw unstorable(value, place)
+}
+
+internal fun plainMapOf(map: Map<*, *>, place: Place = Place()): Map<String, Any?> {
+    val fields = map.entries.associate { (key, value) ->
+        val name = key as? String ?: nameOf(key, place)
+        name to plainOf(value, place.field(name))
+    }
+    require(fields.size == map.size) { "Two keys of a map have the same text${place.phrase}" }
+    return fields
+}
+
+/** The text that `Json` writes for a key. */
+private fun nameOf(key: Any?, place: Place): String {
+    val isWrittenAsPrinted = key is Float || key is ULong ||
+        (key != null && (key.javaClass in timeParsers || isKotlinInstant(key)) && contextualSerializerOf(key) == null)
+    val name = if (isWrittenAsPrinted) key.toString() else plainOf(key, place.deeper())
+    require(name is String || name is Number || name is Boolean) { "A map cannot have the key $key${place.phrase}" }
+    return name.toString()
 }
 
 internal fun unstorable(value: Any, place: Place) = exceptionOf(
