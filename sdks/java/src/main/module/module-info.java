@@ -3,9 +3,9 @@
  * can use the others at run time.
  */
 open module ibid.lite {
+    requires transitive com.fasterxml.jackson.databind;
     requires transitive ibid.jvm;
     requires transitive org.jspecify;
-    requires com.fasterxml.jackson.databind;
     requires ibid.core;
     requires org.slf4j;
 

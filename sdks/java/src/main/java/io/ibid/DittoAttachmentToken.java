@@ -4,6 +4,7 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.AttachmentToken;
 import io.ibid.core.value.Value;
+import io.ibid.peer.sdk.FieldPath;
 import io.ibid.peer.sdk.PlainValues;
 import io.ibid.peer.sdk.TokenAccessor;
 import io.ibid.runtime.attachment.Token;
@@ -46,7 +47,7 @@ public final class DittoAttachmentToken {
      */
     public static DittoAttachmentToken of(Map<String, ?> token) throws DittoException {
         try {
-            Token parsed = Token.parse(PlainValues.valueOf(token));
+            Token parsed = Token.parse(PlainValues.unmapped(token, FieldPath.ROOT));
             if (parsed != null) {
                 return of(parsed.id(), parsed.length(), parsed.metadata());
             }

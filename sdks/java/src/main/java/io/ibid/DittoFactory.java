@@ -13,6 +13,7 @@ import io.ibid.peer.runtime.Preloading;
 import io.ibid.peer.runtime.folder.DatabaseDeletion;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.folder.KeyChange;
+import io.ibid.peer.sdk.FieldPath;
 import io.ibid.peer.sdk.PlainValues;
 import io.ibid.peer.transport.tls.SharedKey;
 import io.ibid.peer.transport.tls.TrustedCertificates;
@@ -148,7 +149,7 @@ public final class DittoFactory {
         Value.Struct.Builder values = Value.Struct.builder();
         config.getSystemParameters().forEach((name, value) -> {
             try {
-                values.put(name, PlainValues.valueOf(value));
+                values.put(name, PlainValues.unmapped(value, FieldPath.ROOT));
             } catch (IbidException e) {
                 throw new IbidException(
                         ErrorCode.VALIDATION, "The system parameter " + name + " cannot be set: " + e.getMessage(), e);

@@ -104,9 +104,8 @@ public final class DittoStore implements DittoQueryExecuting {
      * Runs a statement. Cancelling the stage's future stops a SELECT, and no other statement.
      *
      * @param query DQL, with {@code :name} in place of values
-     * @param arguments the values by parameter name, without the colon; null or an empty map for none. A value is null,
-     *     a string, a number, a boolean, a {@code byte[]}, a list, a map with string keys, an attachment, an attachment
-     *     token or a value of {@link DittoCborSerializable}
+     * @param arguments the values by parameter name, without the colon; null or an empty map for none. A value is an
+     *     attachment, its token, or what {@link DittoCborSerializable#from} accepts. The call copies the values
      * @return a stage of the result. It fails with a {@link DittoException.StoreException}: {@code query/invalid} with
      *     line and column, {@code query/parameter} for a missing argument, {@code query/arguments-invalid} for an
      *     argument that cannot be converted to a value, or {@code store/closed}
@@ -139,6 +138,9 @@ public final class DittoStore implements DittoQueryExecuting {
      * Runs statements atomically. Read-write transactions run one at a time, in the order in which they were submitted.
      * Read-only transactions run concurrently with them, on the latest state. The stage completes once the commit is
      * durable and visible.
+     *
+     * <p>Cancelling the stage's future rolls the transaction back, whether it waits or runs. Once the commit has begun,
+     * {@code cancel} returns false, and the stage completes with the outcome.
      *
      * @param hint identifies the transaction in the log if it is slow; if null, the log uses a number
      * @param isReadOnly whether to reject mutations, with {@code store/transaction-read-only}

@@ -40,6 +40,11 @@ public abstract sealed class DittoCborSerializable extends ValueFactories
     static {
         ValueAccessor.install(new ValueAccessor() {
             @Override
+            protected boolean holds(Object object) {
+                return object instanceof DittoCborSerializable;
+            }
+
+            @Override
             protected @Nullable Value content(Object object) {
                 return object instanceof DittoCborSerializable value ? value.content() : null;
             }

@@ -4,11 +4,8 @@ import io.ibid.DittoException;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Json;
-import io.ibid.core.value.Nesting;
 import io.ibid.core.value.Value;
 import io.ibid.peer.sdk.PlainValues;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -100,33 +97,12 @@ public abstract sealed class DittoJsonSerializable
 
     private static Value valueOf(Object object) {
         try {
-            Value value = PlainValues.valueOf(plainOf(object, 0));
+            Value value = PlainValues.valueOf(object);
             requireNoBytes(value);
             return value;
         } catch (IbidException e) {
             throw new IllegalArgumentException(e.getMessage(), e);
         }
-    }
-
-    /** Replaces the JSON values inside lists and maps by plain objects. */
-    private static @Nullable Object plainOf(@Nullable Object object, int depth) {
-        if (depth > Nesting.MAX) {
-            return object; // PlainValues rejects it
-        }
-        return switch (object) {
-            case DittoJsonSerializable json -> json.toPlain();
-            case List<?> list -> {
-                List<@Nullable Object> plain = new ArrayList<>(list.size());
-                list.forEach(element -> plain.add(plainOf(element, depth + 1)));
-                yield plain;
-            }
-            case Map<?, ?> map -> {
-                Map<@Nullable Object, @Nullable Object> plain = new LinkedHashMap<>();
-                map.forEach((key, element) -> plain.put(key, plainOf(element, depth + 1)));
-                yield plain;
-            }
-            case null, default -> object;
-        };
     }
 
     private static void requireNoBytes(Value value) {

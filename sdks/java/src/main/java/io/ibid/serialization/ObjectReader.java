@@ -1,16 +1,13 @@
 package io.ibid.serialization;
 
 import io.ibid.DittoULong;
-import io.ibid.core.error.ErrorCode;
-import io.ibid.core.error.IbidException;
-import io.ibid.core.value.Nesting;
 import io.ibid.core.value.ValueOrder;
 import io.ibid.peer.sdk.FieldPath;
 import io.ibid.peer.sdk.PlainValues;
 import io.ibid.peer.sdk.UserObjects;
-import java.lang.reflect.Array;
 import java.math.BigInteger;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -18,50 +15,31 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Converts an application's objects to {@link DittoCborSerializable} values. */
-final class ObjectReader {
+enum ObjectReader {
+    /** Reads the objects as the application has passed them. */
+    GIVEN,
 
-    private ObjectReader() {}
+    /** Reads what the mapper has returned, which must not pass through it again. */
+    MAPPED;
 
-    static DittoCborSerializable read(@Nullable Object object) {
-        return read(object, FieldPath.ROOT);
-    }
-
-    private static DittoCborSerializable read(@Nullable Object object, FieldPath path) {
-        if (path.depth() > Nesting.MAX) {
-            throw new IbidException(
-                    ErrorCode.QUERY_ARGUMENTS_INVALID,
-                    "Invalid arguments: the nesting is deeper than " + Nesting.MAX + " levels");
-        }
+    DittoCborSerializable read(@Nullable Object object, FieldPath path) {
+        path.checkDepth();
         return switch (object) {
             case null -> DittoCborSerializable.nullValue();
             case DittoCborSerializable value -> value;
-            case BigInteger number -> DittoCborSerializable.of(number);
             case DittoULong number -> DittoCborSerializable.of(number);
+            case Object other
+            when this == GIVEN && PlainValues.needsMapper(other) -> MAPPED.read(UserObjects.plain(other, path), path);
+            case BigInteger number -> DittoCborSerializable.of(number);
             case Float number when Float.isFinite(number) -> DittoCborSerializable.of(number.floatValue());
             case Map<?, ?> map -> dictionary(map, path);
             case Iterable<?> elements -> array(elements, path);
-            default -> {
-                if (PlainValues.isScalar(object)) {
-                    yield DittoCborSerializable.wrap(PlainValues.valueOf(object, path));
-                }
-                if (object.getClass().isArray()) {
-                    yield array(elements(object), path);
-                }
-                yield read(UserObjects.plain(object), path.deeper());
-            }
+            case Object[] elements -> array(Arrays.asList(elements), path);
+            default -> DittoCborSerializable.wrap(PlainValues.unmapped(object, path));
         };
     }
 
-    private static List<@Nullable Object> elements(Object array) {
-        int length = Array.getLength(array);
-        List<@Nullable Object> elements = new ArrayList<>(length);
-        for (int i = 0; i < length; i++) {
-            elements.add(Array.get(array, i));
-        }
-        return elements;
-    }
-
-    private static DittoCborSerializable array(Iterable<?> elements, FieldPath path) {
+    private DittoCborSerializable array(Iterable<?> elements, FieldPath path) {
         List<DittoCborSerializable> values = new ArrayList<>();
         for (Object element : elements) {
             values.add(read(element, path.deeper()));
@@ -69,16 +47,10 @@ final class ObjectReader {
         return DittoCborSerializable.Array.holding(values);
     }
 
-    private static DittoCborSerializable dictionary(Map<?, ?> map, FieldPath path) {
+    /** A map with other keys than strings has passed through the mapper. */
+    private DittoCborSerializable dictionary(Map<?, ?> map, FieldPath path) {
         SortedMap<String, DittoCborSerializable> fields = new TreeMap<>(ValueOrder.KEYS);
-        for (Map.Entry<?, ?> entry : map.entrySet()) {
-            if (!(entry.getKey() instanceof String name)) {
-                throw new IbidException(
-                        ErrorCode.QUERY_ARGUMENTS_INVALID,
-                        "Invalid arguments: map keys must be strings, not " + entry.getKey());
-            }
-            fields.put(name, read(entry.getValue(), path.field(name)));
-        }
+        map.forEach((key, value) -> fields.put((String) key, read(value, path.field((String) key))));
         return DittoCborSerializable.Dictionary.holding(fields);
     }
 }

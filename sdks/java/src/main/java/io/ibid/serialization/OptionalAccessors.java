@@ -4,6 +4,7 @@ import io.ibid.DittoAttachmentToken;
 import io.ibid.DittoException;
 import io.ibid.DittoULong;
 import io.ibid.core.value.Value;
+import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The accessors that never throw. Each {@code asXOrNull} returns null if the value has another type, or is a number out
- * of range. The integer accessors accept only integers. The floating-point accessors also accept integers that they can
- * hold exactly.
+ * of range. The integer accessors also accept a float without a fraction, and the floating-point accessors an integer
+ * that they can hold exactly.
  */
 abstract class OptionalAccessors {
 
@@ -23,7 +24,13 @@ abstract class OptionalAccessors {
     abstract @Nullable Value valueOrNull();
 
     private @Nullable Long integerWithin(long min, long max) {
-        return valueOrNull() instanceof Value.Int(long number) && number >= min && number <= max ? number : null;
+        if (valueOrNull() instanceof Value.Int(long number)) {
+            return number >= min && number <= max ? number : null;
+        }
+        BigInteger whole = wholeOrNull();
+        return whole != null && whole.bitLength() < Long.SIZE && whole.longValue() >= min && whole.longValue() <= max
+                ? Long.valueOf(whole.longValue())
+                : null;
     }
 
     public @Nullable String asStringOrNull() {
@@ -68,13 +75,21 @@ abstract class OptionalAccessors {
     }
 
     public @Nullable DittoULong asUnsignedLongOrNull() {
-        BigInteger number = integerOrNull();
-        return number == null || number.signum() < 0 ? null : DittoULong.of(number.longValue());
+        BigInteger number = wholeOrNull();
+        return number == null || number.signum() < 0 || number.bitLength() > Long.SIZE
+                ? null
+                : DittoULong.of(number.longValue());
     }
 
     /** Returns any integer, including one with the tag 2 or 3. */
     public @Nullable BigInteger asBigIntegerOrNull() {
-        return this instanceof DittoCborSerializable.Tagged tagged ? tagged.bigIntegerOrNull() : integerOrNull();
+        return this instanceof DittoCborSerializable.Tagged tagged ? tagged.bigIntegerOrNull() : wholeOrNull();
+    }
+
+    private @Nullable BigInteger wholeOrNull() {
+        return valueOrNull() instanceof Value.Float(double number) && number % 1 == 0
+                ? new BigDecimal(number).toBigInteger()
+                : integerOrNull();
     }
 
     private @Nullable BigInteger integerOrNull() {

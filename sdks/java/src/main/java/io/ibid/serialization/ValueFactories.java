@@ -4,6 +4,7 @@ import io.ibid.DittoException;
 import io.ibid.DittoULong;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Value;
+import io.ibid.peer.sdk.FieldPath;
 import io.ibid.peer.sdk.PlainValues;
 import java.math.BigInteger;
 import java.util.List;
@@ -48,7 +49,7 @@ abstract class ValueFactories extends NullableAccessors {
 
     /** Returns a number. NaN and the infinities become null. */
     public static DittoCborSerializable of(double number) {
-        return DittoCborSerializable.wrap(PlainValues.valueOf(number));
+        return DittoCborSerializable.wrap(PlainValues.unmapped(number, FieldPath.ROOT));
     }
 
     /** Returns a byte string with a copy of the bytes. */
@@ -68,15 +69,14 @@ abstract class ValueFactories extends NullableAccessors {
     }
 
     /**
-     * Converts an object to a value. It accepts null, boxed primitives, strings, bytes, integers of any size,
-     * iterables, arrays, maps with string keys, and values of this class. Characters and enums become strings. Jackson
-     * reads the properties of a record or bean.
+     * Converts an object to a value. The result is what Jackson writes for it, with the settings of
+     * {@link DittoJackson}. Bytes stay bytes, integers may have any size, and values of this class stay as they are.
      *
-     * @throws IllegalArgumentException naming the class that cannot be converted
+     * @throws IllegalArgumentException naming the field that cannot be converted
      */
     public static DittoCborSerializable from(@Nullable Object object) {
         try {
-            return ObjectReader.read(object);
+            return ObjectReader.GIVEN.read(object, FieldPath.ROOT);
         } catch (IbidException e) {
             throw new IllegalArgumentException(e.getMessage(), e);
         }

@@ -45,7 +45,7 @@ class BadInputAcceptanceTest extends OneInstance {
                 Map.of("a", new Object()),
                 Map.of("a", BigInteger.TWO.pow(63)),
                 Map.of("a", DittoCborSerializable.of(BigInteger.TWO.pow(70))),
-                Map.of("a", Map.of(1, 2)));
+                Map.of("a", Map.of(1, 2, "1", 3)));
         for (Map<String, ?> arguments : bad) {
             assertThatThrownBy(() -> Peers.await(ditto.getStore().execute("SELECT * FROM a WHERE x = :a", arguments)))
                     .as(arguments.toString())

@@ -77,10 +77,10 @@ class CollectionTest {
     }
 
     @Test
-    void a_nested_key_that_is_not_a_string_is_rejected() {
-        assertThatThrownBy(() -> cars.upsert(Map.of("_id", 1, "seats", Map.of(7, "free"))))
+    void nested_keys_with_the_same_text_are_rejected() {
+        assertThatThrownBy(() -> cars.upsert(Map.of("seats", Map.of(7, "free", "7", "taken"))))
                 .isInstanceOf(DittoException.StoreException.class)
-                .hasMessageContaining("key");
+                .hasMessageContaining("seats.7");
     }
 
     @Test

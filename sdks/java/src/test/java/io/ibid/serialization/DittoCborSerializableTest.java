@@ -77,7 +77,13 @@ class DittoCborSerializableTest {
         assertThat(DittoCborSerializable.of(1e39).asFloatOrNull()).isNull();
         assertThat(DittoCborSerializable.of((1L << 24) + 1).asFloatOrNull()).isNull();
         assertThat(DittoCborSerializable.of(0.1f).asFloatOrNull()).isEqualTo(0.1f);
-        assertThat(DittoCborSerializable.of(1.0).asLongOrNull()).isNull();
+        assertThat(DittoCborSerializable.of(1.0).asLongOrNull()).isEqualTo(1);
+        assertThat(DittoCborSerializable.of(1.5).asLongOrNull()).isNull();
+        assertThat(DittoCborSerializable.of(128.0).asByteOrNull()).isNull();
+        assertThat(DittoCborSerializable.of(-0x1p63).asLongOrNull()).isEqualTo(Long.MIN_VALUE);
+        assertThat(DittoCborSerializable.of(0x1p63).asLongOrNull()).isNull();
+        assertThat(DittoCborSerializable.of(0x1p63).asUnsignedLongOrNull()).hasToString("9223372036854775808");
+        assertThat(DittoCborSerializable.of(0x1p64).asUnsignedLongOrNull()).isNull();
     }
 
     @Test

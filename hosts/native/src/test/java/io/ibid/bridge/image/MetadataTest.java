@@ -37,8 +37,9 @@ class MetadataTest {
     private static final Set<String> CALLERS = Set.of(
             "ConcurrentBackports", "Intrinsics", "Processes", "RuntimePlatform", "SlimTls", "StoreKind", "TlsProvider");
 
-    /** The first only serves the callers, the second is substituted, and the third maps the objects of Java apps. */
-    private static final Set<String> EXEMPT = Set.of("OptionalMethod", "Preloading", "UserObjects");
+    /** The first only serves the callers, the second is substituted, and the others map the objects of Java apps. */
+    private static final Set<String> EXEMPT =
+            Set.of("OptionalMethod", "Preloading", "JsonTrees", "LostContent", "UserObjects");
 
     /** Only Android before API 29 looks for it. */
     private static final String CONSCRYPT = "org.conscrypt.Conscrypt";

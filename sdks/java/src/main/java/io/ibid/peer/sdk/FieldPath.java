@@ -2,6 +2,7 @@ package io.ibid.peer.sdk;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.value.Nesting;
 import io.ibid.peer.logging.ChangedValues;
 import org.jspecify.annotations.Nullable;
 
@@ -32,9 +33,24 @@ public final class FieldPath {
         return depth;
     }
 
+    /** Rejects a place that is nested too deeply, which also ends a cycle. */
+    public void checkDepth() {
+        if (depth > Nesting.MAX) {
+            FieldPath outermost = this;
+            while (outermost.parent != null && outermost.parent.name != null) {
+                outermost = outermost.parent;
+            }
+            throw outermost.invalid("the nesting is deeper than " + Nesting.MAX + " levels");
+        }
+    }
+
     /** Returns the error for a value at this place that cannot be stored. */
     IbidException invalid(String reason) {
         return new IbidException(ErrorCode.QUERY_ARGUMENTS_INVALID, "Invalid arguments: " + describe(reason));
+    }
+
+    IbidException invalid(String reason, Throwable cause) {
+        return new IbidException(ErrorCode.QUERY_ARGUMENTS_INVALID, "Invalid arguments: " + describe(reason), cause);
     }
 
     /** Logs that a value at this place is changed, unless the log has that for a field of this name already. */

@@ -3,19 +3,21 @@ package io.ibid.peer.sdk;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.platform.DoubleText;
 import io.ibid.core.value.Json;
-import io.ibid.core.value.Nesting;
 import io.ibid.core.value.RoundedNumbers;
 import io.ibid.core.value.Value;
 import io.ibid.peer.logging.ChangedValues;
 import java.math.BigDecimal;
+import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Date;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +25,21 @@ import org.jspecify.annotations.Nullable;
  * {@link String}, {@code byte[]}, {@link List} and {@link Map}.
  */
 public final class PlainValues {
+    /** The classes whose values need no mapper, unless the application has configured it. */
+    private static final Set<Class<?>> SCALARS = Set.of(
+            Boolean.class,
+            Byte.class,
+            Short.class,
+            Integer.class,
+            Float.class,
+            Double.class,
+            BigInteger.class,
+            BigDecimal.class,
+            Character.class,
+            Date.class,
+            byte[].class);
+
+    private static volatile boolean mapsEverything;
 
     private PlainValues() {}
 
@@ -67,25 +84,75 @@ public final class PlainValues {
 
     /** Converts the arguments of a statement. Null means none. */
     public static Value.Struct arguments(@Nullable Map<String, ?> arguments) {
-        return arguments == null ? Value.Struct.EMPTY : (Value.Struct) valueOf(arguments);
+        return arguments == null
+                ? Value.Struct.EMPTY
+                : (Value.Struct) convert(arguments, FieldPath.ROOT, PlainValues::valueOf);
     }
 
     /**
-     * Converts an object to a value. It accepts the results of {@link #of}, all other numbers, maps with string keys,
-     * iterables, arrays of objects, the API's value classes, and records and beans. Characters, enums and the
-     * values of {@code java.time} become strings.
+     * Converts an application's object to the value that Jackson writes for it. Bytes stay bytes, and times get the text
+     * of {@link Times}.
      *
-     * @throws IbidException {@code query/arguments-invalid}, naming the class that cannot be converted
+     * @throws IbidException {@code query/arguments-invalid}, naming the field that cannot be converted
      */
     public static Value valueOf(@Nullable Object object) {
         return valueOf(object, FieldPath.ROOT);
     }
 
-    /** Like {@link #valueOf(Object)}, for an object at a place that errors and warnings name. */
-    public static Value valueOf(@Nullable Object object, FieldPath path) {
-        if (path.depth() > Nesting.MAX) {
-            throw FieldPath.ROOT.invalid("the nesting is deeper than " + Nesting.MAX + " levels");
+    private static Value valueOf(@Nullable Object object, FieldPath path) {
+        return object != null && needsMapper(object)
+                ? unmapped(UserObjects.plain(object, path), path)
+                : convert(object, path, PlainValues::valueOf);
+    }
+
+    /** Converts what the mapper has returned, or a value that the application's serializers must not change. */
+    public static Value unmapped(@Nullable Object object, FieldPath path) {
+        return convert(object, path, PlainValues::unmapped);
+    }
+
+    static void setMapsEverything(boolean isConfigured) {
+        mapsEverything = isConfigured;
+    }
+
+    /** Returns false if Jackson is known to write the object as {@link #convert} does, which is faster. */
+    public static boolean needsMapper(Object object) {
+        if (mapsEverything) {
+            return true;
         }
+        return switch (object) {
+            case String text -> false;
+            case Long number -> false;
+            case Object scalar when SCALARS.contains(scalar.getClass()) -> false;
+            case Map<?, ?> map when isStandard(map) -> !hasOnlyStringKeys(map);
+            case Collection<?> elements when isStandard(elements) -> false;
+            case Iterable<?> range when range.getClass().getName().startsWith("kotlin.") -> false;
+            case Object[] elements -> false;
+            default -> !Times.isTime(object) && !ValueAccessor.isValue(object) && TokenAccessor.tokenOf(object) == null;
+        };
+    }
+
+    /** Another container may have annotations, or be a tree of JSON. */
+    private static boolean isStandard(Object container) {
+        String name = container.getClass().getName();
+        return name.startsWith("java.") || name.startsWith("kotlin.");
+    }
+
+    private static boolean hasOnlyStringKeys(Map<?, ?> map) {
+        for (Object key : map.keySet()) {
+            if (!(key instanceof String)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Converts the fields and elements of a container. */
+    private interface Children {
+        Value valueOf(@Nullable Object child, FieldPath path);
+    }
+
+    private static Value convert(@Nullable Object object, FieldPath path, Children children) {
+        path.checkDepth();
         Value content = contentOf(object, path);
         if (content != null) {
             return content;
@@ -105,15 +172,14 @@ public final class PlainValues {
             case Float number -> real(number.doubleValue(), path);
             case String text -> Value.of(text);
             case Character character -> Value.of(character.toString());
-            case Enum<?> constant -> Value.of(constant.name());
             case byte[] bytes -> new Value.Binary(bytes.clone());
-            case Map<?, ?> map -> struct(map, path);
-            case Iterable<?> elements -> array(elements, path);
-            case Object[] elements -> array(Arrays.asList(elements), path);
+            case Map<?, ?> map -> struct(map, path, children);
+            case Iterable<?> elements -> array(elements, path, children);
+            case Object[] elements -> array(Arrays.asList(elements), path, children);
             case Number number -> decimal(number, path);
             case Object date when date.getClass() == Date.class -> milliseconds((Date) date, path);
             case Object time when Times.isTime(time) -> Value.of(Times.text(time, path));
-            default -> valueOf(UserObjects.plain(object), path.deeper());
+            default -> unmapped(UserObjects.plain(object, path), path.deeper());
         };
     }
 
@@ -161,40 +227,23 @@ public final class PlainValues {
         return Value.NULL;
     }
 
-    private static Value.Struct struct(Map<?, ?> map, FieldPath path) {
+    private static Value.Struct struct(Map<?, ?> map, FieldPath path, Children children) {
         Value.Struct.Builder struct = Value.Struct.builder();
         map.forEach((key, element) -> {
             if (!(key instanceof String name)) {
-                throw path.invalid("map keys must be strings, not " + key);
+                throw path.invalid("a name must be a string, not " + key);
             }
-            struct.put(name, valueOf(element, path.field(name)));
+            struct.put(name, children.valueOf(element, path.field(name)));
         });
         return struct.build();
     }
 
-    private static Value.Array array(Iterable<?> elements, FieldPath path) {
+    private static Value.Array array(Iterable<?> elements, FieldPath path, Children children) {
         List<Value> values = new ArrayList<>();
         FieldPath inner = path.deeper();
         for (Object element : elements) {
-            values.add(valueOf(element, inner));
+            values.add(children.valueOf(element, inner));
         }
         return new Value.Array(values);
-    }
-
-    /**
-     * Returns whether {@link #valueOf} accepts the object without looking into it as a container or bean. A token
-     * counts as a scalar.
-     */
-    public static boolean isScalar(Object object) {
-        return object instanceof Number
-                || object instanceof Boolean
-                || object instanceof String
-                || object instanceof Character
-                || object instanceof Enum<?>
-                || object instanceof byte[]
-                || object.getClass() == Date.class
-                || Times.isTime(object)
-                || ValueAccessor.contentOf(object) != null
-                || TokenAccessor.tokenOf(object) != null;
     }
 }

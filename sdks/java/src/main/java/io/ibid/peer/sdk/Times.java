@@ -1,5 +1,6 @@
 package io.ibid.peer.sdk;
 
+import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -13,6 +14,7 @@ import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoField;
 import java.time.temporal.TemporalAccessor;
+import java.time.temporal.TemporalQuery;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -32,6 +34,14 @@ final class Times {
 
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("HH:mm:ss.SSS", Locale.ROOT);
     private static final Map<Class<?>, Function<String, Object>> PARSERS = parsers();
+    private static final Map<Class<?>, TemporalQuery<?>> QUERIES = Map.of(
+            Instant.class, Instant::from,
+            OffsetDateTime.class, OffsetDateTime::from,
+            ZonedDateTime.class, ZonedDateTime::from,
+            LocalDateTime.class, LocalDateTime::from,
+            LocalDate.class, LocalDate::from,
+            LocalTime.class, LocalTime::from,
+            YearMonth.class, YearMonth::from);
 
     private Times() {}
 
@@ -94,10 +104,21 @@ final class Times {
     /**
      * Reads ISO text as one of the {@link #types}. An instant may also be the milliseconds that a {@code Date} stores.
      *
-     * @throws java.time.DateTimeException if the value is no such time
+     * @throws DateTimeException if the value is no such time
      */
     static Object parse(Object stored, Class<?> type) {
         Object time = stored instanceof Long millis ? Instant.ofEpochMilli(millis) : stored;
         return Objects.requireNonNull(PARSERS.get(type)).apply(time.toString());
+    }
+
+    /** Reads a time in the pattern, or else as {@link #parse(Object, Class)} does. */
+    static Object parse(Object stored, Class<?> type, DateTimeFormatter pattern) {
+        try {
+            return stored instanceof String text
+                    ? pattern.parse(text, Objects.requireNonNull(QUERIES.get(type)))
+                    : parse(stored, type);
+        } catch (DateTimeException otherForm) {
+            return parse(stored, type);
+        }
     }
 }

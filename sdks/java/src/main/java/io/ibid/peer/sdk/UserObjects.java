@@ -1,36 +1,21 @@
 package io.ibid.peer.sdk;
 
 import com.fasterxml.jackson.core.JacksonException;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.databind.BeanDescription;
-import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.JsonMappingException;
-import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.Module;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializationConfig;
-import com.fasterxml.jackson.databind.SerializationFeature;
-import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.exc.InvalidDefinitionException;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.module.SimpleModule;
-import com.fasterxml.jackson.databind.ser.BeanSerializerModifier;
-import com.fasterxml.jackson.databind.ser.std.DateSerializer;
-import com.fasterxml.jackson.databind.ser.std.NumberSerializer;
-import com.fasterxml.jackson.databind.type.MapType;
+import com.fasterxml.jackson.databind.util.TokenBuffer;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.peer.platform.Host;
 import java.io.IOException;
-import java.math.BigInteger;
-import java.time.DateTimeException;
 import java.util.Arrays;
-import java.util.Date;
 import java.util.List;
-import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,31 +23,36 @@ import org.jspecify.annotations.Nullable;
  * applications know. Jackson's classes are loaded only on first use.
  */
 public final class UserObjects {
+    /** The path of a cycle is as long as the stack was deep. */
+    private static final int NAMED_STEPS_MAX = 16;
+
+    private static volatile ObjectMapper mapper = builder().build();
 
     private UserObjects() {}
 
-    /** Holds Jackson's mapper, which is created on first use. */
-    private static final class Mapper {
-        static final ObjectMapper INSTANCE = JsonMapper.builder()
+    /** Replaces the mapper by one with the application's settings, or with none. */
+    public static synchronized void configure(@Nullable Consumer<JsonMapper.Builder> settings) {
+        JsonMapper.Builder builder = builder();
+        if (settings != null) {
+            settings.accept(builder);
+        }
+        mapper = builder.build();
+        PlainValues.setMapsEverything(settings != null);
+    }
+
+    /** A later module takes precedence over an earlier one. */
+    private static JsonMapper.Builder builder() {
+        return JsonMapper.builder()
                 .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES, DeserializationFeature.ACCEPT_FLOAT_AS_INT)
                 .enable(DeserializationFeature.USE_LONG_FOR_INTS)
-                .enable(SerializationFeature.FAIL_ON_SELF_REFERENCES)
-                .addModule(ownConversions())
+                .addModules(new JsonTrees(), new OptionalValues(), new TimeValues())
+                .addModule(new SimpleModule()
+                        .setSerializerModifier(new LostContent())
+                        .setDeserializerModifier(new WholeFloats()))
                 .addModules(kotlinSupport())
                 .addModules(Host.current().jacksonModules().stream()
                         .map(Module.class::cast)
-                        .toList())
-                .build();
-
-        private static Module ownConversions() {
-            SimpleModule module = new SimpleModule().setSerializerModifier(new OwnClasses());
-            Times.types().forEach(type -> addTime(module, type));
-            return module.addSerializer(BigInteger.class, new KeptInteger());
-        }
-
-        private static <T> void addTime(SimpleModule module, Class<T> type) {
-            module.addSerializer(type, new Kept()).addDeserializer(type, new TimeReader<>(type));
-        }
+                        .toList());
     }
 
     /**
@@ -87,8 +77,8 @@ public final class UserObjects {
      * Returns the remedy for a Kotlin class that Jackson cannot construct without {@code ibid-kotlin}; empty for all
      * other failures.
      */
-    private static String kotlinRemedy(IllegalArgumentException e) {
-        boolean isKotlinClass = e.getCause() instanceof InvalidDefinitionException invalid
+    private static String kotlinRemedy(IOException e) {
+        boolean isKotlinClass = e instanceof InvalidDefinitionException invalid
                 && invalid.getType() != null
                 && Arrays.stream(invalid.getType().getRawClass().getAnnotations())
                         .anyMatch(mark -> mark.annotationType().getName().equals("kotlin.Metadata"));
@@ -98,105 +88,34 @@ public final class UserObjects {
     }
 
     /**
-     * Passes the API's values, tokens and numbers through Jackson unchanged, wherever an application's object holds
-     * them.
+     * Converts an object to lists, maps and the values that {@link PlainValues#unmapped} accepts.
+     *
+     * @throws IbidException {@code query/arguments-invalid}, naming the field and the class, if it has no properties or
+     *     one that cannot be read
      */
-    private static final class OwnClasses extends BeanSerializerModifier {
-        private static final long serialVersionUID = 1L;
-        /** The classes are listed by name, because importing them would create a cycle. */
-        private static final Set<String> NAMES = Set.of(
-                "io.ibid.DittoAttachment",
-                "io.ibid.DittoAttachmentToken",
-                "io.ibid.DittoULong",
-                "io.ibid.serialization.DittoCborSerializable");
-
-        @Override
-        public JsonSerializer<?> modifySerializer(
-                SerializationConfig config, BeanDescription type, JsonSerializer<?> serializer) {
-            return serializer.getClass() == DateSerializer.class ? new KeptDate() : kept(type, serializer);
-        }
-
-        @Override
-        public JsonSerializer<?> modifyMapSerializer(
-                SerializationConfig config, MapType mapped, BeanDescription type, JsonSerializer<?> serializer) {
-            return kept(type, serializer);
-        }
-
-        private static JsonSerializer<?> kept(BeanDescription type, JsonSerializer<?> serializer) {
-            return isOwn(type.getBeanClass()) ? new Kept() : serializer;
-        }
-
-        private static boolean isOwn(@Nullable Class<?> type) {
-            return type != null && (NAMES.contains(type.getName()) || isOwn(type.getSuperclass()));
+    public static @Nullable Object plain(Object object, FieldPath path) {
+        ObjectMapper current = mapper;
+        try (TokenBuffer tokens = new TokenBuffer(current, false)) {
+            current.writeValue(tokens, object);
+            return JacksonTokens.read(tokens.asParser(), path);
+        } catch (IOException e) {
+            String problem = "cannot convert an object of " + object.getClass().getName() + " to a value: " + reason(e);
+            throw placeOf(e, path).invalid(problem, e);
+        } catch (StackOverflowError e) { // Jackson catches this only in beans
+            throw path.invalid("an object of " + object.getClass().getName() + " contains itself", e);
         }
     }
 
-    private static final class Kept extends JsonSerializer<Object> {
-        @Override
-        public void serialize(Object value, JsonGenerator out, SerializerProvider serializers) throws IOException {
-            out.writeEmbeddedObject(value);
-        }
-    }
-
-    /** Leaves a date to {@link PlainValues}, which warns of it. Jackson replaces this for a {@code JsonFormat}. */
-    private static final class KeptDate extends DateSerializer {
-        private static final long serialVersionUID = 1L;
-
-        @Override
-        @SuppressWarnings("JavaUtilDate") // the application has chosen the class
-        public void serialize(Date date, JsonGenerator out, SerializerProvider serializers) throws IOException {
-            out.writeEmbeddedObject(new Date(date.getTime()));
-        }
-    }
-
-    /** Leaves an integer to {@link PlainValues}, whose error for one beyond 64 bits names the field. */
-    private static final class KeptInteger extends NumberSerializer {
-        private static final long serialVersionUID = 1L;
-
-        KeptInteger() {
-            super(BigInteger.class);
-        }
-
-        @Override
-        public void serialize(Number number, JsonGenerator out, SerializerProvider serializers) throws IOException {
-            out.writeEmbeddedObject(number);
-        }
-    }
-
-    private static final class TimeReader<T> extends JsonDeserializer<T> {
-        private final Class<T> type;
-
-        TimeReader(Class<T> type) {
-            this.type = type;
-        }
-
-        @Override
-        public T deserialize(JsonParser in, DeserializationContext context) throws IOException {
-            Object stored = context.readValue(in, Object.class);
-            try {
-                return type.cast(Times.parse(stored, type));
-            } catch (DateTimeException e) {
-                throw JsonMappingException.from(in, stored + " is no " + type.getSimpleName() + " in ISO 8601", e);
+    private static FieldPath placeOf(IOException failure, FieldPath root) {
+        FieldPath place = root;
+        if (failure instanceof JsonMappingException mapping) {
+            for (JsonMappingException.Reference step : mapping.getPath()) {
+                if (step.getFieldName() != null && place.depth() < root.depth() + NAMED_STEPS_MAX) {
+                    place = place.field(step.getFieldName());
+                }
             }
         }
-    }
-
-    /**
-     * Converts a record or bean to a plain object.
-     *
-     * @throws IbidException {@code query/arguments-invalid}, naming the class, if it has no properties or one that
-     *     cannot be read
-     */
-    public static @Nullable Object plain(Object object) {
-        try {
-            return Mapper.INSTANCE.convertValue(object, Object.class);
-        } catch (IllegalArgumentException e) {
-            throw new IbidException(
-                    ErrorCode.QUERY_ARGUMENTS_INVALID,
-                    "Invalid arguments: cannot convert an object of "
-                            + object.getClass().getName() + " to a value: " + reason(e),
-                    e);
-        }
+        return place;
     }
 
     /**
@@ -205,27 +124,32 @@ public final class UserObjects {
      * @throws IbidException {@code validation/invalid}, naming the class and the property that does not fit
      */
     public static <T> @Nullable T as(@Nullable Object plain, Class<T> type) {
-        try {
-            return Mapper.INSTANCE.convertValue(plain, type);
-        } catch (IllegalArgumentException e) {
+        ObjectMapper current = mapper;
+        try (TokenBuffer tokens = new TokenBuffer(current, false)) {
+            JacksonTokens.write(plain, tokens);
+            return current.readValue(tokens.asParser(), type);
+        } catch (IOException e) {
+            String place = e instanceof JsonMappingException mapping
+                            && !mapping.getPath().isEmpty()
+                    ? " at " + mapping.getPathReference()
+                    : "";
             throw new IbidException(
                     ErrorCode.VALIDATION,
-                    "cannot convert the value to " + type.getSimpleName() + ": " + reason(e) + kotlinRemedy(e),
+                    "cannot convert the value to " + type.getSimpleName() + ": " + reason(e) + place + kotlinRemedy(e),
+                    e);
+        } catch (IllegalArgumentException e) { // a deserializer outside any property has thrown it
+            throw new IbidException(
+                    ErrorCode.VALIDATION,
+                    "cannot convert the value to " + type.getSimpleName() + ": " + e.getMessage(),
                     e);
         }
     }
 
-    private static String reason(IllegalArgumentException e) {
-        return switch (e.getCause()) {
-            case JsonMappingException mapping -> {
-                // Removes Jackson's advice about its configuration, which the application cannot change.
-                String why = mapping.getOriginalMessage()
-                        .replaceFirst(" \\(to avoid exception[^)]*\\)", "")
-                        .replaceFirst(": add Module .*", "");
-                yield mapping.getPath().isEmpty() ? why : why + " at " + mapping.getPathReference();
-            }
-            case JacksonException other -> other.getOriginalMessage();
-            case null, default -> String.valueOf(e.getMessage());
-        };
+    /** Leaves out Jackson's advice to switch off a check, which would store or read a wrong value. */
+    private static String reason(IOException failure) {
+        String message = failure instanceof JacksonException known ? known.getOriginalMessage() : failure.getMessage();
+        return String.valueOf(message)
+                .replaceFirst(" \\((to avoid exception|but could if)[^)]*\\)", "")
+                .replaceFirst(": add Module .*", "");
     }
 }

@@ -23,6 +23,12 @@ public abstract class ValueAccessor {
         return accessor == null || object == null ? null : accessor.content(object);
     }
 
+    /** Returns whether the object is one of the API's values. */
+    static boolean isValue(Object object) {
+        ValueAccessor accessor = installed;
+        return accessor != null && accessor.holds(object);
+    }
+
     /** Wraps a value in the API's class, which must have been initialized. */
     public static Object wrapped(Value value) {
         ValueAccessor accessor = installed;
@@ -31,6 +37,8 @@ public abstract class ValueAccessor {
         }
         return accessor.wrap(value);
     }
+
+    protected abstract boolean holds(Object object);
 
     protected abstract @Nullable Value content(Object object);
 
