@@ -62,18 +62,22 @@ class ConsoleBrowsingTest {
                 INSERT INTO menu DOCUMENTS
                   ({'_id': 1, 'name': 'Crème brûlée', 'note': 'with tea', 'price': 7}),
                   ({'_id': 2, 'name': 'Café crème', 'tags': ['hot'], 'price': 3}),
-                  ({'_id': 3, 'name': 'Green tea', 'tags': ['hot'], 'price': 2})""");
+                  ({'_id': 3, 'name': 'Green tea', 'tags': ['hot'], 'price': 2, 'shop': {'at': [{'city': 'Oslo'}]}})""");
         browser.open(site.withNewKey("searcher", "read"), "/data/menu?sort=price");
         data.awaitIds("3", "2", "1");
 
         browser.fill("Search documents", "cre");
         data.awaitIds("2", "1");
-        browser.awaitText("Searching in name, note, tags");
+        browser.awaitText("Searching in name, note, shop, tags");
         browser.screenshot("search");
         browser.type("me bru");
         data.awaitIds("1");
         browser.type(" it's ')");
         browser.awaitText("No document matches");
+        browser.type(Keys.ESCAPE);
+        data.awaitIds("3", "2", "1");
+        browser.type("oslo");
+        data.awaitIds("3");
         browser.type(Keys.ESCAPE);
         data.awaitIds("3", "2", "1");
         browser.type("hot", Keys.TAB, "price > 2", Keys.ENTER);

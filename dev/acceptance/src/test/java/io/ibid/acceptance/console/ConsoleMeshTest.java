@@ -77,8 +77,9 @@ class ConsoleMeshTest {
         assertThat(browser.script("""
                 const { iconOf } = await load('mesh/labels.js');
                 return [{ platform: 'Firefox on Android', os: 'Android' }, { platform: 'Node 22.12.0 on Linux', os: 'Linux' },
-                        { os: 'Linux' }, { os: 'Android' }, { role: 'server', os: 'Linux' }].map(iconOf);
-                """)).isEqualTo(List.of("browser", "terminal", "computer", "device", "server"));
+                        { os: 'Linux' }, { os: 'Android' }, { role: 'server', os: 'Linux' }, {}].map(iconOf);
+                """))
+                .isEqualTo(List.of("browser", "terminal", "computer", "device", "server", "peer"));
         browser.screenshot("mesh-platforms");
     }
 

@@ -57,6 +57,7 @@ class ConsoleStartTest {
                         "Go",
                         "Rust",
                         "C++",
+                        "C",
                         "Command line",
                         "HTTP");
         for (WebElement tab : browser.findAll("[role=tab]")) {

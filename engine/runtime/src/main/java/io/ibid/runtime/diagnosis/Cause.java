@@ -17,13 +17,16 @@ public enum Cause {
     WRONG_CLOCK("Correct the clock that is wrong."),
     LOGIN_EXPIRED("Let the device log in again. To stay offline for longer, it needs a login with a longer lifetime."),
     LOGIN_REVOKED("Let the device log in again with a new token, if its user should still have access."),
-    LOGIN_REJECTED("Check the provider and the token with which the device logs in (auth.login, --login, --dev-token)."),
+    LOGIN_REJECTED(
+            "Check the provider and the token with which the device logs in (auth.login, --login, --dev-token)."),
     NO_CREDENTIAL("Give all peers the same key from ibid keygen with --shared-key, or let them log in at a server."),
     OTHER_KEY("Start all peers with the same --shared-key, or let all log in at the same server and database."),
-    OTHER_DATABASE("Use the same database id everywhere: give DittoConfig the id that the commands get with --database."),
+    OTHER_DATABASE(
+            "Use the same database id everywhere: give DittoConfig the id that the commands get with --database."),
     OTHER_SYNC_GROUP("Give the peers that should sync the same sync group (--sync-group)."),
     COPIED_DEVICE("Delete ditto_auth in the copied folder, so that the copy gets a device key of its own."),
-    UNTRUSTED_SERVER("Give the server a trusted certificate for the name in the URL, or trust its CA with --ca FILE or in DittoConfig."),
+    UNTRUSTED_SERVER(
+            "Give the server a trusted certificate for the name in the URL, or trust its CA with --ca FILE or in DittoConfig."),
     SERVER_UNREACHABLE("Check the URL, that the server is running, and that no firewall blocks its port."),
     PORT_BLOCKED(
             "Check that the remote peer is running and listens on this port, and that no firewall blocks the port."),

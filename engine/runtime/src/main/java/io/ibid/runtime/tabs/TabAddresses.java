@@ -50,11 +50,10 @@ public final class TabAddresses {
         last = given.fields();
         problemByClient.remove(request.client());
         TransportConfig.Connect connect = given.config().connect();
-        List<String> urls =
-                Addresses.ofServers(null, connect.websocketUrls(), valid -> {}, invalid -> {
-                    SyncLifecycle.warnOfUnusable(invalid);
-                    problemByClient.put(request.client(), String.valueOf(invalid.getMessage()));
-                });
+        List<String> urls = Addresses.ofServers(null, connect.websocketUrls(), valid -> {}, invalid -> {
+            SyncLifecycle.warnOfUnusable(invalid);
+            problemByClient.put(request.client(), String.valueOf(invalid.getMessage()));
+        });
         dialledByClient.put(request.client(), new Dialled(connect.tcpServers(), urls));
         sync.configure(combined(), request::end);
     }
@@ -75,7 +74,8 @@ public final class TabAddresses {
     private Value.Struct combined() {
         Value.Struct connect = (Value.Struct) last.get("connect");
         return last.with(
-                "connect", connect.with("tcpServers", all(Dialled::tcpServers)).with("websocketUrls", all(Dialled::urls)));
+                "connect",
+                connect.with("tcpServers", all(Dialled::tcpServers)).with("websocketUrls", all(Dialled::urls)));
     }
 
     private Value all(Function<Dialled, List<String>> kind) {

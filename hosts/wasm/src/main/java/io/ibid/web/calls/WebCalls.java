@@ -8,11 +8,11 @@ import io.ibid.runtime.calls.LogEvents;
 import io.ibid.runtime.calls.OpenOptions;
 import io.ibid.runtime.sync.DialOnlyTransports;
 import io.ibid.runtime.sync.SyncLifecycle;
-import io.ibid.web.device.EngineLog;
 import io.ibid.runtime.tabs.LastLogout;
 import io.ibid.runtime.tabs.TabAddresses;
-import io.ibid.web.tabs.TabFailover;
 import io.ibid.runtime.tabs.TabSync;
+import io.ibid.web.device.EngineLog;
+import io.ibid.web.tabs.TabFailover;
 
 /** Registers the engine's calls, and those for the storage and tabs. */
 public final class WebCalls {

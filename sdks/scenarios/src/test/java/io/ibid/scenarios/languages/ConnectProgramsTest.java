@@ -50,7 +50,7 @@ final class ConnectProgramsTest {
     Path folder;
 
     @ParameterizedTest
-    @CsvSource({"javascript,npm", "go,go", "dart,dart", "csharp,dotnet", "rust,cargo", "cpp,c++", "swift,bash"})
+    @CsvSource({"javascript,npm", "go,go", "dart,dart", "csharp,dotnet", "rust,cargo", "cpp,c++", "c,cc", "swift,bash"})
     void the_app_syncs_with_a_development_login_and_with_a_provider(String sdk, String tool) throws Exception {
         Programs.require(tool);
         Path release = writePackage(sdk);
@@ -145,6 +145,11 @@ final class ConnectProgramsTest {
                     library.resolve(part), NativeLibrary.folder().resolve(part));
         }
         Path release = Files.createDirectory(folder.resolve("release"));
+        if (sdk.equals("c")) {
+            Path archive = release.resolve("ibid-native-" + Release.VERSION + "-linux-x64.tar.gz");
+            Command.of("tar", "-czhf", archive, "-C", folder, "native").output();
+            return release;
+        }
         shell("", "bash package.sh")
                 .in(Checkout.ROOT.resolve("sdks").resolve(sdk))
                 .with("IBID_VERSION", Release.VERSION)

@@ -83,7 +83,11 @@ function keyset({ collection, sort }, cursor, isDescending, args) {
 }
 
 /** The last word may be unfinished. */
-const matches = ({ collection, search }, args) => `MATCH([${search.paths.map((path) => qualified(collection, path)).join(', ')}], ${args.add(search.text)} || '*')`;
+function matches({ collection, search }, args) {
+  const textOf = (path) =>
+    search.nested?.has(path[0]) ? `ARRAY \`~text\` FOR \`~text\` WITHIN [${qualified(collection, path)}] WHEN is_string(\`~text\`) END` : qualified(collection, path);
+  return `MATCH([${search.paths.map(textOf).join(', ')}], ${args.add(search.text)} || '*')`;
+}
 
 function selectFrom(select, selection, cursor, isDescending, limit) {
   const args = new Arguments();
@@ -101,9 +105,10 @@ export const selectForwards = (selection, cursor, limit) => selectFrom(selectRow
  */
 export const selectBackwards = (selection, cursor, limit) => selectFrom(selectRows(selection.collection), selection, cursor, !selection.isDescending, limit);
 
-/** Returns the statement and arguments that list, for each of the first rows, its fields with a string or an array of strings. */
+/** Returns the statement and arguments that list, for each of the first rows, its fields with text at any depth, and those with a map. */
 export function selectTextFields(selection, limit) {
   const name = quote(selection.collection);
-  const names = `ARRAY \`~name\` FOR \`~name\`:\`~value\` IN ${name} WHEN is_string(\`~value\`) OR is_string(\`~value\`[0]) END`;
-  return selectFrom(`SELECT ${names} AS \`~names\` FROM ${name}`, selection, null, selection.isDescending, limit);
+  const namesWith = (test) => `ARRAY \`~name\` FOR \`~name\`:\`~value\` IN ${name} WHEN ANY \`~inner\` WITHIN [\`~value\`] SATISFIES ${test}(\`~inner\`) END END`;
+  const select = `SELECT ${namesWith('is_string')} AS \`~texts\`, ${namesWith('is_object')} AS \`~maps\` FROM ${name}`;
+  return selectFrom(select, selection, null, selection.isDescending, limit);
 }

@@ -25,7 +25,8 @@ export function iconOf({ role, platform, deviceName, os }) {
   if (role === 'server') return 'server';
   if (/^(Browser|Chrome|Edge|Firefox|Safari) on /.test(platform ?? deviceName)) return 'browser';
   if (platform?.startsWith('Node ')) return 'terminal';
-  return /linux|mac|windows/i.test(os) ? 'computer' : 'device';
+  if (/android|ios/i.test(os)) return 'device';
+  return /linux|mac|windows/i.test(os) ? 'computer' : 'peer';
 }
 
 export function statusOf({ status, role }) {

@@ -24,6 +24,6 @@ export const kotlinString = literal('"', fixedEscape, '$');
 export const dartString = literal("'", fixedEscape, '$');
 /** Also for Swift. */
 export const rustString = literal('"', bracedEscape);
-/** Before C++17, two question marks begin a trigraph. */
+/** Also for C. There, and before C++17, two question marks begin a trigraph. */
 export const cppString = literal('"', octalEscape, '?');
 export const shellWord = (text) => (/^[\w:/.-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`);

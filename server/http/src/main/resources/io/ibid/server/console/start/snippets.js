@@ -1,4 +1,5 @@
 // The code that connects to this database. Tests compile and run it, some of them by importing this module in Node.
+import { c } from './sdks/c.js';
 import { cpp } from './sdks/cpp.js';
 import { csharp } from './sdks/csharp.js';
 import { dart } from './sdks/dart.js';
@@ -35,7 +36,7 @@ import { shellWord } from './literals.js';
  */
 
 /** @type {Sdk[]} */
-export const SDKS = [javascript, kotlin, java, swift, dart, csharp, go, rust, cpp];
+export const SDKS = [javascript, kotlin, java, swift, dart, csharp, go, rust, cpp, c];
 
 /** @param {Target} target */
 export function peerCommand({ url, database, provider, needsToken }) {
