@@ -18,33 +18,46 @@ public final class Ditto: Sendable {
         let name: String
     }
 
-    public let config: DittoConfig
-    /// The folder of the database.
-    public let absolutePersistenceDirectory: URL
+    /// All that a database has beside its store. The store owns it, because the store alone keeps the database open,
+    /// and the expiration handler then still needs a `Ditto`.
+    struct Parts: Sendable {
+        let config: DittoConfig
+        let directory: URL
+        let sync: DittoSync
+        let auth: DittoAuthenticator?
+        let presence: DittoPresence
+        let smallPeerInfo: DittoSmallPeerInfo
+        let diskUsage: DittoDiskUsage
+        let platform: DittoPlatform
+        let transportLock = NSRecursiveLock()
+    }
+
     public let store: DittoStore
-    public let sync: DittoSync
+    public var config: DittoConfig { store.parts.config }
+    /// The folder of the database.
+    public var absolutePersistenceDirectory: URL { store.parts.directory }
+    public var sync: DittoSync { store.parts.sync }
     /// Nil without a server.
-    public let auth: DittoAuthenticator?
-    public let presence: DittoPresence
-    public let smallPeerInfo: DittoSmallPeerInfo
-    public let diskUsage: DittoDiskUsage
+    public var auth: DittoAuthenticator? { store.parts.auth }
+    public var presence: DittoPresence { store.parts.presence }
+    public var smallPeerInfo: DittoSmallPeerInfo { store.parts.smallPeerInfo }
+    public var diskUsage: DittoDiskUsage { store.parts.diskUsage }
     /// Takes what the library cannot find out by itself on a phone.
-    public let platform: DittoPlatform
+    public var platform: DittoPlatform { store.parts.platform }
 
-    let client: Client
-    let transportLock = NSRecursiveLock()
+    var client: Client { store.client }
+    var transportLock: NSRecursiveLock { store.parts.transportLock }
 
-    private init(config: DittoConfig, client: Client, reply: Message) throws {
-        absolutePersistenceDirectory = URL(fileURLWithPath: try reply.decode(Opened.self).directory, isDirectory: true)
-        self.config = config
-        self.client = client
-        store = DittoStore(client)
-        sync = DittoSync(client)
-        auth = if case .server = config.connect { DittoAuthenticator(client) } else { nil }
-        presence = DittoPresence(client)
-        smallPeerInfo = DittoSmallPeerInfo(client)
-        diskUsage = DittoDiskUsage(client)
-        platform = DittoPlatform(client)
+    init(store: DittoStore) { self.store = store }
+
+    private convenience init(config: DittoConfig, client: Client, reply: Message) throws {
+        let directory = URL(fileURLWithPath: try reply.decode(Opened.self).directory, isDirectory: true)
+        let auth: DittoAuthenticator? = if case .server = config.connect { DittoAuthenticator(client) } else { nil }
+        let parts = Parts(
+            config: config, directory: directory, sync: DittoSync(client), auth: auth, presence: DittoPresence(client),
+            smallPeerInfo: DittoSmallPeerInfo(client), diskUsage: DittoDiskUsage(client),
+            platform: DittoPlatform(client))
+        self.init(store: DittoStore(client, parts: parts))
         auth?.belong(to: self)
     }
 

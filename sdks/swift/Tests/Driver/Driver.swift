@@ -10,6 +10,10 @@ enum Driver {
     }
 
     static var databases: [Int: Ditto] = [:]
+    /// The stores whose `Ditto` has been dropped.
+    static var keptStores: [Int: DittoStore] = [:]
+    static var transactions: [Int: DittoTransaction] = [:]
+    static var streams: [Int: DittoQueryResults] = [:]
     static var attachments: [Int: DittoAttachment] = [:]
     static var cancellations: [Int: () -> Void] = [:]
     static var signals: [Int: () -> Void] = [:]
@@ -36,7 +40,8 @@ enum Driver {
     }
 
     nonisolated static func code(of error: any Error) -> String {
-        (error as? DittoError)?.code ?? (error as? Failure)?.code ?? "driver"
+        if error is CancellationError { return "cancelled" }
+        return (error as? DittoError)?.code ?? (error as? Failure)?.code ?? "driver"
     }
 
     private static func message(of error: any Error) -> String { (error as? DittoError)?.message ?? "\(error)" }

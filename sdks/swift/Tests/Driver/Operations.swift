@@ -14,23 +14,43 @@ extension Driver {
             send(command, "event", .null)
             for await _ in signalled {}
         case "repeat": try await repeatedly(command["command"], times: command["times"].int)
-        default: return try await run(command, on: database(of: command), in: transaction)
+        case "execute":
+            let target: any DittoQueryExecuting =
+                try command["inTransaction"].isTrue
+                ? require(transaction, "transaction") : keptStores[command["db"].int] ?? database(of: command).store
+            return describe(try await target.execute(query: command["query"].text, arguments: arguments(of: command)))
+        case "executeLate":
+            let ended = try require(transactions[command["target"].int], "transaction")
+            return describe(try await ended.execute(query: command["query"].text))
+        case "keepOnlyStore":
+            keptStores[command["db"].int] = try database(of: command).store
+            databases[command["db"].int] = nil
+        case "close":
+            // A store has no `close`, and closes when it is released.
+            keptStores[command["db"].int] = nil
+            await databases[command["db"].int]?.close()
+        case "listen": try listen(command)
+        default: return try await run(command, on: database(of: command))
         }
         return .null
     }
 
-    private static func run(_ command: JSON, on ditto: Ditto, in transaction: DittoTransaction?) async throws -> JSON {
+    private static func run(_ command: JSON, on ditto: Ditto) async throws -> JSON {
         let (id, query, store) = (command["id"].int, command["query"].text, ditto.store)
         switch command["op"].text {
-        case "close": await ditto.close()
-        case "execute":
-            let target: any DittoQueryExecuting =
-                command["inTransaction"].isTrue ? try require(transaction, "transaction") : store
-            return describe(try await target.execute(query: query, arguments: arguments(of: command)))
         case "resave":
             let item = try require(await store.execute(query: query).items.first, "item")
             return describe(try await store.execute(query: command["statement"].text, arguments: ["doc": item.value]))
+        case "transaction" where command["cancellable"].isTrue:
+            let task = Task {
+                send(command, "event", .null)
+                try await transact(command, store)
+            }
+            cancellations[id] = task.cancel
+            try await task.value
+        case "transaction" where command["blocksUi"].isTrue: try await blockThread(on: command, store)
         case "transaction": try await transact(command, store)
+        case "stream": streams[id] = store.observe(query: query)
         case "observe": cancellations[id] = try observe(command, store).cancel
         case "observeOnce": return try await rows(of: observeOnce(store, query, arguments(of: command)))
         case "subscribe":
@@ -101,11 +121,46 @@ extension Driver {
     }
 
     private static func transact(_ command: JSON, _ store: DittoStore) async throws {
-        try await store.transaction(isReadOnly: command["readOnly"].isTrue) { transaction in
-            for step in command["steps"].elements { await answer(step, in: transaction) }
-            if command["end"].text == "throw" { throw Failure(code: "app", message: "The scope has thrown") }
-            return command["end"].text == "commit" ? .commit : .rollback
+        try await store.transaction(isReadOnly: command["readOnly"].isTrue) { try await runScope(command, $0) }
+    }
+
+    private static func runScope(_ command: JSON, _ transaction: DittoTransaction) async throws
+        -> DittoTransactionCompletionAction
+    {
+        transactions[command["id"].int] = transaction
+        for step in command["steps"].elements { await answer(step, in: transaction) }
+        if command["end"].text == "throw" { throw Failure(code: "app", message: "The scope has thrown") }
+        return command["end"].text == "commit" ? .commit : .rollback
+    }
+
+    /// The driver needs the main thread for other commands. `TransactionTests` blocks that thread itself.
+    private static func blockThread(on command: JSON, _ store: DittoStore) async throws {
+        send(command, "event", .null)
+        let ended = await withCheckedContinuation { continuation in
+            Thread.detachNewThread {
+                let done = DispatchSemaphore(value: 0)
+                let task = Task.detached {
+                    defer { done.signal() }
+                    try await transact(command, store)
+                }
+                done.wait()
+                continuation.resume(returning: task)
+            }
         }
+        try await ended.value
+    }
+
+    private static func listen(_ command: JSON) throws {
+        let results = try require(streams[command["target"].int], "stream")
+        let (signalled, signal) = AsyncStream.makeStream(of: Void.self)
+        signals[command["id"].int] = { signal.yield() }
+        let task = Task {
+            for try await result in results {
+                send(command, "event", rows(of: result))
+                for await _ in signalled { break }
+            }
+        }
+        cancellations[command["id"].int] = task.cancel
     }
 
     private static func observe(_ command: JSON, _ store: DittoStore) throws -> DittoStoreObserver {

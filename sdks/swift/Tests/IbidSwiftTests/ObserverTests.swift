@@ -44,6 +44,28 @@ final class ObserverTests: DatabaseTestCase {
         expect(store.observers, [])
     }
 
+    func testAnIteratorGetsTheResultOfTheMomentAtWhichItAsks() async throws {
+        let store = try await open().store
+        var results = store.observe(query: allCars).makeAsyncIterator()
+        expect(store.observers, [])
+        for ids in [["a", "b"], ["c", "d"]] {
+            for id in ids { try await store.insert(Car(id: id)) }
+            expect(try await results.next()?.decode(Car.self).last?.id, ids.last)
+        }
+    }
+
+    func testAnObserverThatIsReleasedBeforeItsFirstResultIsLogged() async throws {
+        let (ditto, lines) = (try await open(), Log<String>())
+        DittoLogger.setCustomLogCallback { _, message in if message.contains("first result") { lines.add(message) } }
+        defer { DittoLogger.setCustomLogCallback(nil) }
+        await MainActor.run {
+            ditto.diskUsage.observe { _ in }.stop()
+            _ = ditto.presence.observe { _ in }
+        }
+        try await until { !lines.entries.isEmpty }
+        expect(lines.entries.map { $0.contains("presence") }, [true])
+    }
+
     func testALoopEndsWithItsTaskAnInvalidQueryOrTheDatabase() async throws {
         let (ditto, seen) = (try await open(), Log<Int>())
         let loop = { @Sendable (query: String) in

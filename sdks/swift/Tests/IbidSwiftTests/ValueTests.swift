@@ -77,6 +77,59 @@ final class ValueTests: DatabaseTestCase {
         expect(try await store(UInt64(Int64.max), in: ditto).value["v"] as? Int, .max)
     }
 
+    func testAnErrorNamesThePathOfTheValue() async throws {
+        struct Line<Value: Encodable>: Encodable {
+            let serial: Value
+        }
+        struct Failing: Encodable {
+            func encode(to encoder: any Encoder) throws { throw Mishap() }
+        }
+        struct Mixed: Encodable {
+            func encode(to encoder: any Encoder) throws {
+                try ["kind": "note"].encode(to: encoder)
+                try "text".encode(to: encoder)
+            }
+        }
+        let ditto = try await open()
+        let lines: [Any] = [
+            Line(serial: UInt64.max), Line(serial: Failing()), Line(serial: Mixed()), ["serial": (1, 2)],
+            Line(serial: Decimal(string: "12345678901234567.89")), Line(serial: Date.distantFuture + 1e12),
+            ["serial": [1.5: 1] as [Double: Any]], ["serial": [1: 1, "1": 2] as [AnyHashable: Any]],
+        ]
+        for line in lines {
+            let error = await failure { try await store(["lines": [0, line]], in: ditto) }
+            expect(error?.code, "query/arguments-invalid")
+            expect(error?.message.components(separatedBy: " cannot").first, "The field v.lines[1].serial")
+        }
+    }
+
+    func testADecimalThatWasAFloatIsThatFloat() async throws {
+        let ditto = try await open()
+        let floats = (1...2000).map { Double($0) / 100 } + [-19.99, 1234567.89, 1e-9, 0.000123, 7.7e25]
+        expect(try await store(floats.map { Decimal($0) }, in: ditto).value["v"] as? [Double], floats)
+        let price: Decimal = 19.99
+        expect(try await store(price, in: ditto).decode([String: Decimal].self)["v"], Decimal(string: "19.99"))
+        for digits in ["0.1000000000000000001", "19.98999999999999489", "9223372036854775809"] {
+            let error = await failure { try await store(Decimal(string: digits), in: ditto) }
+            expect(error?.code, "query/arguments-invalid")
+        }
+    }
+
+    func testANumberIsReadOnlyIntoATypeThatHoldsIt() async throws {
+        let ditto = try await open()
+        func read<T: Decodable>(_ value: Any, as type: T.Type) async throws -> T? {
+            let item = try await store(value, in: ditto)
+            return try? item.decode([String: T].self)["v"]
+        }
+        expect(try await read(10.0, as: UInt8.self), 10)
+        expect(try await read(10.0, as: Int128.self), 10)
+        expect(try await read(10.5, as: Int.self), nil)
+        expect(try await read(1e300, as: Float.self), nil)
+        expect(try await read(1, as: Bool.self), nil)
+        expect(try await read(1_773_570_645_000, as: Date.self), nil)
+        expect(try await read("1970-01-01T02:00:01+02:00", as: Date.self), Date(timeIntervalSince1970: 1))
+    }
+
     func testADecodingErrorNamesTheField() async throws {
         let item = try await store([256], in: open())
         expect(try item.decode([String: [Double]].self), ["v": [256]])
@@ -90,6 +143,7 @@ final class ValueTests: DatabaseTestCase {
         let store = try await open().store
         let ids = try await store.execute(query: "INSERT INTO cars DOCUMENTS ({'_id': {'n': 1}})").mutatedDocumentIDs()
         expect(ids.map(\.description), [#"{"n":1}"#])
+        expect(ids.map(\.stringValue), [""])
 
         let item = try await store.execute(query: "SELECT * FROM cars WHERE _id = :id", arguments: ["id": ids[0]])
             .items[0]
@@ -129,6 +183,12 @@ final class ValueTests: DatabaseTestCase {
         expect(fetched, photo)
         expect(try fetched.data(), bytes)
         expect(store.attachmentFetchers, [])
+        let publisher = store.fetchAttachmentPublisher(attachmentToken: [
+            "id": token.id, "len": token.len, "metadata": token.metadata,
+        ])
+        var last: DittoAttachmentFetchEvent?
+        for try await event in publisher.values { last = event }
+        guard case .completed(photo) = last else { return XCTFail("\(String(describing: last))") }
         expect(try await store.newAttachment(data: Data()).data(), Data())
         expect(await failure { try store.fetchAttachment(token: [:]) { _ in } }?.code, "store/attachment-token-invalid")
     }

@@ -100,6 +100,12 @@ struct EncodedValue: Hashable, Sendable, Decodable {
 }
 
 extension EncodedValue {
+    init(argument: Any?, coding: DittoCoding = .shared) throws {
+        bytes = try CBORWriter.encode(argument, coding: coding, code: "query/arguments-invalid")
+    }
+
+    init(metadata: Fields) throws { bytes = try CBORWriter.encode(metadata, coding: .shared) }
+
     init(json: String) throws {
         bytes = Array(try Client.process.call("json.parse", ["json": json]).decode(Data.self))
     }

@@ -10,11 +10,24 @@ struct CBORWriter {
     /// The name of the innermost field that is being written.
     private var fieldName = ""
 
-    init() { bytes.reserveCapacity(128) }
+    /// Whether that field is an `_id`, or a part of one.
+    private var isInID = false
+
+    /// Nil stands for the shared coding, which is looked up only for a value that it can change.
+    private let chosenCoding: DittoCoding?
+
+    private var coding: DittoCoding { chosenCoding ?? .shared }
+
+    init(coding: DittoCoding? = .library) {
+        chosenCoding = coding
+        bytes.reserveCapacity(128)
+    }
 
     /// Encodes a value, and fails with the error `code` if that has no CBOR.
-    static func encode(_ value: Any?, code: String = "validation/invalid") throws -> [UInt8] {
-        var writer = CBORWriter()
+    static func encode(_ value: Any?, coding: DittoCoding = .library, code: String = "validation/invalid") throws
+        -> [UInt8]
+    {
+        var writer = CBORWriter(coding: coding)
         try writer.append(value, code: code)
         return writer.bytes
     }
@@ -23,8 +36,7 @@ struct CBORWriter {
         do {
             try append(value, depth: 0)
         } catch {
-            let subject = fieldName.isEmpty ? "A value" : "The field \(fieldName)"
-            throw DittoError(code: code, message: "\(subject) cannot be encoded: \(error)")
+            throw DittoError(code: code, message: Unencodable(error).message)
         }
     }
 
@@ -47,26 +59,70 @@ struct CBORWriter {
         } else if type == Bool.self, let flag = value as? Bool {
             bytes.append(flag ? 0xf5 : 0xf4)
         } else if type == Double.self, let float = value as? Double {
+            if !float.isFinite, let text = text(ofNonFinite: float) { return append(text: text) }
             bytes.append(0xfb)
             appendBigEndian(float.bitPattern, count: 8)
-        } else if type == Data.self, let data = value as? Data {
-            appendHead(2, UInt64(data.count))
-            bytes.append(contentsOf: data)
         } else if type == [String: Any?].self, let map = value as? [String: Any?] {
-            beginMap(count: map.count)
-            let outer = fieldName
-            for (key, field) in map.sorted(by: { $0.key < $1.key }) {
-                fieldName = key
-                append(text: key)
-                try append(field, depth: depth + 1)
-            }
-            fieldName = outer
+            try append(map: map, depth: depth)
         } else if type == [Any?].self, let array = value as? [Any?] {
             appendHead(4, UInt64(array.count))
-            for element in array { try append(element, depth: depth + 1) }
+            try append(elements: array[...], depth: depth)
+        } else if type == Data.self, let data = value as? Data, case .base64 = coding.encoder.dataEncodingStrategy {
+            appendHead(2, UInt64(data.count))
+            bytes.append(contentsOf: data)
+        } else if type == UnorderedArray.self, let array = value as? UnorderedArray {
+            try append(unordered: array, depth: depth)
+        } else if type == EncodedValue.self, let encoded = value as? EncodedValue {
+            bytes += encoded.bytes
         } else {
             try append(simplify(value), depth: depth)
         }
+    }
+
+    private mutating func append(map: [String: Any?], depth: Int) throws {
+        beginMap(count: map.count)
+        let outer = (fieldName: fieldName, isInID: isInID)
+        for (key, field) in map.sorted(by: { $0.key < $1.key }) {
+            (fieldName, isInID) = (key, outer.isInID || key == "_id")
+            append(text: key)
+            do {
+                try append(field, depth: depth + 1)
+            } catch {
+                throw Unencodable(error, at: [PathKey(stringValue: key)])
+            }
+        }
+        (fieldName, isInID) = outer
+    }
+
+    private mutating func append(elements: ArraySlice<Any?>, depth: Int) throws {
+        for index in elements.indices {
+            do {
+                try append(elements[index], depth: depth + 1)
+            } catch {
+                throw Unencodable(error, at: [PathKey(intValue: index)])
+            }
+        }
+    }
+
+    /// Sorts the entries by their bytes. Swift's own order differs between equal sets, so no query would find one.
+    private mutating func append(unordered array: UnorderedArray, depth: Int) throws {
+        appendHead(4, UInt64(array.elements.count))
+        let start = bytes.count
+        var entries: [[UInt8]] = []
+        for first in stride(from: 0, to: array.elements.count, by: array.elementsPerEntry) {
+            try append(elements: array.elements[first..<first + array.elementsPerEntry], depth: depth)
+            entries.append(Array(bytes[start...]))
+            bytes.removeSubrange(start...)
+        }
+        bytes += entries.sorted { $0.lexicographicallyPrecedes($1) }.joined()
+    }
+
+    private func text(ofNonFinite float: Double) -> String? {
+        guard
+            case .convertToString(let positive, let negative, let nan) = coding.encoder
+                .nonConformingFloatEncodingStrategy
+        else { return nil }
+        return float.isNaN ? nan : float > 0 ? positive : negative
     }
 
     /// Converts a value of any other type, one step toward those that `append` writes.
@@ -79,30 +135,52 @@ struct CBORWriter {
             guard let exact = Int(exactly: integer) else { throw Unencodable("\(integer) needs more than 64 bits") }
             return exact
         case let number as any BinaryFloatingPoint: return Double(number)
-        case let decimal as Decimal: return try float(of: decimal)
+        case let decimal as Decimal: return try decimal.storedNumber()
         case let text as String: return text
         case let text as Substring: return String(text)
-        case let data as Data: return data
-        case let date as Date: return try DateText.format(date, field: fieldName)
+        case let data as Data: return try simplify(encodable: data)
+        case let date as Date:
+            guard case .deferredToDate = coding.encoder.dateEncodingStrategy else {
+                return try simplify(encodable: date)
+            }
+            return try DateText.format(date, field: fieldName)
         case let url as URL: return url.absoluteString
-        case let id as DittoDocumentID: return id.value
+        case let id as DittoDocumentID: return id.encoded
+        case let attachment as DittoAttachment: return attachment.token
+        case let token as DittoAttachmentToken:
+            return ["id": token.id, "len": token.len, "metadata": token.metadata] as Fields
         case is NSNull: return nil
-        case let map as [String: Any?]: return map
+        // An empty dictionary passes this cast whatever its keys are, but with some keys it is an array.
+        case let map as [String: Any?] where !map.isEmpty || !(value is any Encodable): return map
         case let array as [Any?]: return array
-        case let encodable as any Encodable: return try ValueEncoder.encode(encodable)
+        case let encodable as any Encodable: return try simplify(encodable: encodable)
+        case let map as [AnyHashable: Any?]: return try simplify(map: map)
         default: throw Unencodable("the type \(type(of: value)) is not Encodable")
         }
     }
 
-    private func float(of decimal: Decimal) throws -> Double {
-        guard let number = Double(decimal.description), decimal.isNaN || Decimal(string: "\(number)") == decimal else {
-            throw Unencodable("\(decimal) has more digits than a float holds; round it, or store a string")
+    private func simplify(encodable: some Encodable) throws -> Any? {
+        let coding = coding
+        return try ValueEncoder.encode(encodable, coding: coding, omitsNil: coding.omitsNil || isInID)
+    }
+
+    private func simplify(map: [AnyHashable: Any?]) throws -> [String: Any?] {
+        let fields: [(String, Any?)] = try map.map { key, value in
+            guard let name = key.base as? any CodingKeyRepresentable else {
+                throw Unencodable("the key type \(type(of: key.base)) is not CodingKeyRepresentable")
+            }
+            return (name.codingKey.stringValue, value)
         }
-        return number
+        return try Dictionary(fields) { _, _ in throw Unencodable("two of its keys have the same text") }
     }
 
     private func simplify(number: NSNumber) throws -> Any? {
-        if let decimal = number as? NSDecimalNumber { return try float(of: decimal.decimalValue) }
+        if let decimal = (number as? NSDecimalNumber)?.decimalValue {
+            // JSONSerialization parses a float that was printed with 17 digits as a decimal.
+            let float = Double(decimal.description) ?? .nan
+            let isFloat = float.rounded() != float && Decimal(string: String(format: "%.17g", float)) == decimal
+            return isFloat ? float : try decimal.storedNumber()
+        }
         if type(of: number) == type(of: NSNumber(value: true)) { return number.boolValue }
         switch String(cString: number.objCType) {
         case "f", "d": return number.doubleValue
@@ -123,13 +201,30 @@ struct CBORWriter {
     }
 }
 
-/// Why a value has no CBOR.
-struct Unencodable: Error, CustomStringConvertible {
+/// Why a value has no CBOR, and where it stands.
+struct Unencodable: Error {
     static let tooDeep = Unencodable("it has more than \(CBORWriter.depthMax) levels")
 
-    let description: String
+    /// Bounds the path in a message, since a value that contains itself has a very long one.
+    private static let shownStepsMax = 32
 
-    init(_ description: String) { self.description = description }
+    private let cause: String
+    private var path: [any CodingKey] = []
+
+    init(_ cause: String) { self.cause = cause }
+
+    /// Wraps an error, and puts steps before its path.
+    init(_ error: any Error, at steps: [any CodingKey] = []) {
+        self = error as? Unencodable ?? Unencodable("\(error)")
+        path = steps + path
+    }
+
+    var message: String {
+        let steps = path.prefix(Self.shownStepsMax).enumerated().map { position, step in
+            (step as? PathKey)?.intValue.map { "[\($0)]" } ?? (position == 0 ? "" : ".") + step.stringValue
+        }
+        return "\(path.isEmpty ? "A value" : "The field " + steps.joined()) cannot be encoded: \(cause)"
+    }
 }
 
 /// Reaches an optional that hides in an `Any`.

@@ -124,7 +124,7 @@ public final class DittoPresence: Sendable {
 
     /// Sets the metadata, which may have 4,096 bytes as JSON.
     public func setPeerMetadata(_ metadata: [String: Any?]) throws {
-        try client.call("presence.set", ["metadata": metadata])
+        try client.call("presence.set", ["metadata": EncodedValue(metadata: metadata)])
     }
 
     public func setPeerMetadataJSONData(_ json: Data) throws {

@@ -36,7 +36,7 @@ public final class DittoSmallPeerInfo: Sendable {
 
     /// Stores the metadata, which may have 128 KiB as JSON.
     public func setMetadata(_ metadata: [String: Any?]) throws {
-        try client.call("smallPeerInfo.set", ["metadata": metadata])
+        try client.call("smallPeerInfo.set", ["metadata": EncodedValue(metadata: metadata)])
     }
 
     public func setMetadataJSONString(_ json: String) throws {

@@ -92,20 +92,37 @@ public final class DittoObserver: Sendable {
     /// The backlog of events that each count.
     static let many = 1024
 
-    let watch: Watch
+    private let watch: Watch
+    /// Names the observer in the log.
+    private let subject: String
+    private let hasDelivered = Locked(false)
 
-    init(_ watch: Watch) { self.watch = watch }
+    init(_ watch: Watch, subject: String) { (self.watch, self.subject) = (watch, subject) }
 
     /// A failure is logged, and leaves the observer stopped.
     convenience init<Event: Decodable & Sendable>(
         _ client: Client, _ method: String, on queue: DispatchQueue, backlog: Int,
         handler: @escaping @Sendable (Event) -> Void
     ) {
-        self.init(Watch(client))
-        logFailure(of: "The watch \(method)") { try watch.start(method, on: queue, backlog: backlog, handler: handler) }
+        self.init(Watch(client), subject: method)
+        logFailure(of: "The watch \(method)") {
+            try watch.start(method, on: queue, backlog: backlog) { [hasDelivered] (event: Event) in
+                hasDelivered.replace(with: true)
+                handler(event)
+            }
+        }
     }
 
-    deinit { stop() }
+    deinit {
+        if !hasDelivered.value, watch.isActive {
+            DittoLogger.log(
+                .warning,
+                "The observer of \"\(subject)\" was released before its first result. Retain it while you need it")
+        }
+        stop()
+    }
+
+    func onDelivery() { hasDelivered.replace(with: true) }
 
     /// Whether it has ended, for any reason.
     public var isStopped: Bool { !watch.isActive }

@@ -70,9 +70,9 @@ public enum DittoAttachmentFetchEvent: Sendable {
 /// Waits for an attachment's data, however long the device is offline, and also if the app does not retain it.
 public final class DittoAttachmentFetcher: Hashable, Sendable {
     fileprivate let watch: Watch
-    fileprivate let isStopped = Locked(false)
+    let isStopped = Locked(false)
 
-    fileprivate init(_ client: Client) { watch = Watch(client) }
+    init(_ client: Client) { watch = Watch(client) }
 
     /// Ends the fetch. A later one resumes it.
     public func stop() {
@@ -84,7 +84,7 @@ public final class DittoAttachmentFetcher: Hashable, Sendable {
     public func hash(into hasher: inout Hasher) { hasher.combine(watch) }
 
     /// `receive` runs on the client's thread.
-    fileprivate func start(
+    func start(
         _ token: Any, receive: @escaping @Sendable (Result<DittoAttachmentFetchEvent, DittoError>) -> Void
     ) throws {
         struct Report: Decodable {
@@ -145,12 +145,7 @@ extension DittoStore {
     /// Waits for an attachment's data, until the task is cancelled.
     public func fetchAttachment(token: DittoAttachmentToken) async throws -> DittoAttachment {
         defer { withExtendedLifetime(self) {} }
-        let fetcher = DittoAttachmentFetcher(client)
-        defer { fetcher.stop() }
-        let (stream, events) = AsyncThrowingStream.makeStream(
-            of: DittoAttachmentFetchEvent.self, bufferingPolicy: .bufferingNewest(1))
-        try fetcher.start(token) { events.yield(with: $0.mapError { $0 }) }
-        for try await event in stream {
+        for try await event in FetchAttachmentPublisher(client, token: token, queue: .main).values {
             switch event {
             case .progress: continue
             case .completed(let attachment): return attachment

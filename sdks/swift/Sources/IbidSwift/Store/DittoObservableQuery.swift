@@ -25,17 +25,21 @@ public final class DittoObservableQuery<Item: Decodable & Sendable> {
                     DispatchQueue.main.async { [weak self] in self?.show(update) }
                 }
             }
-            observer = DittoObserver(started.watch)
+            observer = DittoObserver(started.watch, subject: query)
         } catch {
             (self.error, isLoading) = (error, false)
         }
     }
 
     /// Ends the query, and keeps the items.
-    public func cancel() { observer = nil }
+    public func cancel() {
+        observer?.stop()
+        observer = nil
+    }
 
     private func show(_ update: Update) {
-        guard observer != nil else { return }
+        guard let observer else { return }
+        observer.onDelivery()
         if let newItems = update.items { items = newItems }
         error = update.error
         if isLoading { isLoading = false }

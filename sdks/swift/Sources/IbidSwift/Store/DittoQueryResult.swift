@@ -28,7 +28,12 @@ public struct DittoQueryResult: Sendable {
     }
 
     /// Decodes each item.
-    public func decode<T: Decodable>(_ type: T.Type = T.self) throws -> [T] { try items.map { try $0.decode(type) } }
+    public func decode<T: Decodable>(_ type: T.Type = T.self) throws -> [T] { try decode(type, using: .shared) }
+
+    /// Decodes each item in another coding than the shared one.
+    public func decode<T: Decodable>(_ type: T.Type = T.self, using coding: DittoCoding) throws -> [T] {
+        try items.map { try $0.decode(type, using: coding) }
+    }
 }
 
 /// A row of a result, which is decoded on demand.
@@ -59,8 +64,11 @@ public final class DittoQueryResultItem: @unchecked Sendable {
     public func dematerialize() { Self.lock.withLock { _ in materialized = nil } }
 
     /// Decodes the row without a detour through JSON, or throws a `DecodingError`.
-    public func decode<T: Decodable>(_ type: T.Type = T.self) throws -> T {
-        try ValueDecoder(value: CBORReader.decode(row.bytes)).decode(type)
+    public func decode<T: Decodable>(_ type: T.Type = T.self) throws -> T { try decode(type, using: .shared) }
+
+    /// Decodes the row in another coding than the shared one.
+    public func decode<T: Decodable>(_ type: T.Type = T.self, using coding: DittoCoding) throws -> T {
+        try ValueDecoder(value: CBORReader.decode(row.bytes), coding: coding).decode(type)
     }
 
     public func cborData() -> Data { Data(row.bytes) }
@@ -100,6 +108,9 @@ public struct DittoDocumentID: Hashable, Sendable, CustomStringConvertible {
 
     /// The id if it is a string.
     public var string: String? { value as? String }
+
+    /// The id if it is a string, and otherwise empty.
+    public var stringValue: String { string ?? "" }
 
     /// The id if it is a string, and otherwise its JSON.
     public var description: String { string ?? encoded.json }

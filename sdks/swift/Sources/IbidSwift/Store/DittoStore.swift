@@ -23,8 +23,9 @@ extension DittoQueryExecuting {
 /// The documents and attachments on this device.
 public final class DittoStore: DittoQueryExecuting {
     let client: Client
+    let parts: Ditto.Parts
 
-    init(_ client: Client) { self.client = client }
+    init(_ client: Client, parts: Ditto.Parts) { (self.client, self.parts) = (client, parts) }
 
     deinit { client.close() }
 
@@ -43,7 +44,7 @@ public final class DittoStore: DittoQueryExecuting {
 
 /// Encodes the request of a statement, with at most one further field. A read by id is fast enough for that to matter.
 func encodeStatement(_ query: String, _ arguments: Fields?, with field: (name: String, value: Any)?) throws -> [UInt8] {
-    var writer = CBORWriter()
+    var writer = CBORWriter(coding: nil)
     writer.beginMap(count: field == nil ? 2 : 3)
     writer.append(text: "query")
     writer.append(text: query)
@@ -63,10 +64,10 @@ struct Query: Sendable {
 
     init(_ text: String, _ arguments: Fields?) throws {
         self.text = text
-        encodedArguments = EncodedValue(bytes: try CBORWriter.encode(arguments, code: "query/arguments-invalid"))
+        encodedArguments = try EncodedValue(argument: arguments)
     }
 
     var arguments: Fields? { encodedArguments.value as? Fields }
 
-    var fields: Fields { ["query": text, "args": arguments] }
+    var fields: Fields { ["query": text, "args": encodedArguments] }
 }

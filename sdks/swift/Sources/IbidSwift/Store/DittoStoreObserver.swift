@@ -136,20 +136,27 @@ public struct DittoQueryResults: AsyncSequence, Sendable {
     let store: DittoStore
     let query: Result<Query, any Error>
 
+    fileprivate typealias Stream = AsyncThrowingStream<(DittoQueryResult, DittoSignalNext), any Error>
+
+    /// Asks the library for a result only in `next()`, so no result grows old while it waits.
     public struct AsyncIterator: AsyncIteratorProtocol {
-        fileprivate var results: AsyncThrowingStream<(DittoQueryResult, DittoSignalNext), any Error>.Iterator
-        fileprivate let store: DittoStore
+        fileprivate let sequence: DittoQueryResults
+        /// Nil until the first result is asked for.
+        fileprivate var results: Stream.Iterator?
         fileprivate var signalNext: DittoSignalNext?
 
         public mutating func next() async throws -> DittoQueryResult? {
+            if results == nil { results = sequence.start().makeAsyncIterator() }
             signalNext?()
-            let next = try await results.next()
+            let next = try await results?.next()
             signalNext = next?.1
             return next?.0
         }
     }
 
-    public func makeAsyncIterator() -> AsyncIterator {
+    public func makeAsyncIterator() -> AsyncIterator { AsyncIterator(sequence: self) }
+
+    private func start() -> Stream {
         // The library sends one result for each signal, so the stream never holds more.
         let (stream, results) = AsyncThrowingStream.makeStream(of: (DittoQueryResult, DittoSignalNext).self)
         do {
@@ -165,6 +172,6 @@ public struct DittoQueryResults: AsyncSequence, Sendable {
         } catch {
             results.finish(throwing: error)
         }
-        return AsyncIterator(results: stream.makeAsyncIterator(), store: store)
+        return stream
     }
 }

@@ -69,9 +69,13 @@ public final class DittoTransaction: DittoQueryExecuting {
 extension DittoStore {
     /// Runs a transaction, and ends it as the scope says. An error of the scope rolls it back.
     ///
+    /// If the task is cancelled before the commit begins, the transaction stops waiting or is rolled back, and throws
+    /// `CancellationError`. A commit that has begun reports its outcome.
+    ///
     /// One read-write transaction runs at a time, and all other writes wait for it. So if the scope awaits a write
     /// through the store, or another read-write transaction, that fails after 3 seconds with `query/execution`.
     @discardableResult
+    @_disfavoredOverload  // Otherwise a scope with several statements would have to return an action.
     public func transaction(
         hint: String? = nil, isReadOnly: Bool = false, isolation: isolated (any Actor)? = #isolation,
         with scope: (DittoTransaction) async throws -> DittoTransactionCompletionAction
@@ -79,7 +83,7 @@ extension DittoStore {
         try await transact(hint, isReadOnly, scope) { $0 == .commit }
     }
 
-    /// Runs a transaction, which commits unless the scope throws, and returns the scope's value.
+    /// Runs a transaction, which commits unless the scope throws or the task is cancelled, and returns the scope's value.
     @discardableResult
     public func transaction<T>(
         hint: String? = nil, isReadOnly: Bool = false, isolation: isolated (any Actor)? = #isolation,
@@ -96,18 +100,48 @@ extension DittoStore {
         isolation: isolated (any Actor)? = #isolation, commits: (T) -> Bool
     ) async throws -> T {
         let options: Fields = ["hint": hint, "isReadOnly": isReadOnly, "isNested": isInTransaction]
-        let number: Int = try await client.send("transaction.begin", options).decode()
+        let number = try await begin(request: CBORWriter.encode(options))
         let transaction = DittoTransaction(client, number: number, hint: hint, isReadOnly: isReadOnly)
         defer { transaction.writtenArguments.replace(with: []) }
         let enclosing = DittoTransaction.enclosing.filter(\.isRunning) + (isReadOnly ? [] : [transaction])
         do {
+            try Task.checkCancellation()
             let value = try await DittoTransaction.$enclosing.withValue(enclosing) { try await scope(transaction) }
-            if commits(value) { try await transaction.commit() } else { transaction.rollBack() }
+            if commits(value) {
+                try Task.checkCancellation()
+                try await transaction.commit()
+            } else {
+                transaction.rollBack()
+            }
             withExtendedLifetime(self) {}
             return value
         } catch {
             transaction.rollBack()
             throw error
         }
+    }
+
+    /// Waits for the number of a new transaction, until the task is cancelled.
+    ///
+    /// The request itself is not cancelled, because its reply may be in flight already, and nobody would then release the
+    /// write lock. So a reply that comes too late is rolled back.
+    private func begin(request: [UInt8], isolation: isolated (any Actor)? = #isolation) async throws -> Int {
+        let waiting = Locked<CheckedContinuation<Int, any Error>?>(nil)
+        let giveUp: @Sendable () -> Void = { waiting.replace(with: nil)?.resume(throwing: CancellationError()) }
+        return try await withTaskCancellationHandler(
+            operation: {
+                try await withCheckedThrowingContinuation { continuation in
+                    waiting.replace(with: continuation)
+                    guard !Task.isCancelled else { return giveUp() }
+                    client.start("transaction.begin", request: request) { [client] reply in
+                        let number = Result { try reply.get().decode(Int.self) }
+                        if let caller = waiting.replace(with: nil) {
+                            caller.resume(with: number)
+                        } else if case .success(let unwanted) = number {
+                            client.post("transaction.rollback", ["transaction": UInt64(unwanted)])
+                        }
+                    }
+                }
+            }, onCancel: giveUp)
     }
 }

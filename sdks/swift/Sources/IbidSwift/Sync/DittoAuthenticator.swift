@@ -23,8 +23,13 @@ public typealias DittoAuthenticationExpirationHandler = @Sendable (Ditto, TimeIn
 
 /// Logs in at the database's server. A login outlasts a restart of the app.
 public final class DittoAuthenticator: Sendable {
+    /// Its references are weak, since the database would otherwise never close by itself.
     private struct Owner {
-        weak var ditto: Ditto?
+        weak var opened: Ditto?
+        weak var store: DittoStore?
+
+        /// A new `Ditto` if the app has kept only the store, and nil once the database is closing.
+        var ditto: Ditto? { opened ?? store.map(Ditto.init(store:)) }
     }
 
     private struct Question: Decodable {
@@ -44,7 +49,7 @@ public final class DittoAuthenticator: Sendable {
 
     init(_ client: Client) { self.client = client }
 
-    func belong(to ditto: Ditto) { owner.replace(with: Owner(ditto: ditto)) }
+    func belong(to ditto: Ditto) { owner.replace(with: Owner(opened: ditto, store: ditto.store)) }
 
     public var status: DittoAuthenticationStatus {
         client.get("auth.status") ?? DittoAuthenticationStatus(isAuthenticated: false, userID: nil)
@@ -60,10 +65,8 @@ public final class DittoAuthenticator: Sendable {
                 try watch.start("auth.handler") { (event: Result<Question, DittoError>) in
                     guard let asked = logFailure(of: "The watch auth.handler", in: { try event.get() }) else { return }
                     Task {
+                        guard let ditto = owner.value.ditto else { return }
                         do {
-                            guard let ditto = owner.value.ditto else {
-                                throw DittoError(code: "validation/invalid", message: "The app has released its Ditto")
-                            }
                             try await handler(ditto, asked.leftMs / 1000)
                         } catch {
                             logFailure(of: "The expiration handler", error)

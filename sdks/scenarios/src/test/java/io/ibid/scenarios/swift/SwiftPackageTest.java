@@ -39,6 +39,9 @@ final class SwiftPackageTest {
             func currentToken() -> String { "ann" }
             """;
 
+    private static final String TEST_TARGET =
+            "package.targets.append(.testTarget(name: \"NotesTests\", dependencies: [\"IbidSwift\"]))\n";
+
     private final SwiftSdk swift = new SwiftSdk();
 
     @TempDir
@@ -69,13 +72,15 @@ final class SwiftPackageTest {
     }
 
     @Test
-    void the_guide_installs_runs_and_compiles() throws Exception {
+    void the_guide_installs_runs_tests_and_ships() throws Exception {
         List<String> blocks = GUIDE.blocks("swift");
         Path sources = Files.createDirectories(app.resolve("Sources/Notes"));
         Files.writeString(sources.resolve("main.swift"), server.withPort(blocks.get(0)));
-        Files.writeString(app.resolve("Package.swift"), blocks.get(1));
+        Files.writeString(app.resolve("Package.swift"), blocks.get(1) + TEST_TARGET);
+        Path tests = Files.createDirectories(app.resolve("Tests/NotesTests"));
+        Files.writeString(tests.resolve("NotesTests.swift"), blocks.getLast());
         StringBuilder snippets = new StringBuilder(SNIPPETS_HEAD);
-        for (int n = 2; n < blocks.size(); n++) {
+        for (int n = 2; n < blocks.size() - 1; n++) {
             snippets.append("@MainActor func snippet" + n + "(ditto: Ditto) async throws {\n" + blocks.get(n) + "}\n");
         }
         snippets.append("func host(ditto: Ditto, radio: some DittoRadio, discovery: some DittoDiscovery, folder: URL)")
@@ -86,10 +91,15 @@ final class SwiftPackageTest {
         List<String> starts = GUIDE.starts();
         server.assertSync(List.of(shell(AS_TERMINAL + starts.get(0)), shell(AS_TERMINAL + starts.get(1))));
 
-        Path shipped = Files.createDirectory(folder.resolve("shipped"));
-        Files.copy(app.resolve(".build/debug/Notes"), shipped.resolve("Notes"));
-        Files.move(app.resolve("IbidSwift/Native/lib/libibid.so"), shipped.resolve("libibid.so"));
-        server.assertSync(List.of(shell("cd ../shipped; " + AS_TERMINAL + "./Notes ann")));
+        assertThat(shell("swift test").output()).contains("Executed 1 test, with 0 failures");
+
+        shell(GUIDE.script("dist")).output();
+        Path shipped = Files.move(app.resolve("dist"), folder.resolve("shipped"));
+        Command.of("rm", "-r", app).output();
+        assertThat(shell("ldd Notes").in(shipped).output())
+                .contains(shipped.toRealPath().toString())
+                .doesNotContain("swift", "Foundation", "not found");
+        server.assertSync(List.of(shell(AS_TERMINAL + "./Notes ann").in(shipped)));
     }
 
     @Test
