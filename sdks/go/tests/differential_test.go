@@ -167,8 +167,9 @@ type negative int
 func (n negative) IsZero() bool { return n < 0 }
 
 type options struct {
-	Renamed  int `json:"other"`
-	Skipped  int `json:"-"`
+	Renamed int `json:"other"`
+	Skipped int `json:"-"`
+	//lint:ignore SA5008 this is how encoding/json names a field "-"
 	Dash     int `json:"-,"`
 	hidden   int
 	Text     string            `json:",omitempty"`
