@@ -62,6 +62,7 @@
     <mock-oauth2>6.0.2</mock-oauth2>
     <networknt>2.0.8</networknt>
     <nimbus>10.6</nimbus>
+    <android-json>0.0.20131108.vaadin1</android-json>
     <bytebuddy>1.18.3</bytebuddy>
     <dbus-java>5.2.2</dbus-java>
     <errorprone>2.49.0</errorprone>
@@ -70,11 +71,13 @@
     <micrometer>1.18.0</micrometer>
     <mime4j>0.8.15</mime4j>
     <prometheus>1.10.0</prometheus>
+    <gson>2.13.2</gson>
     <gummy-bears>0.15.0</gummy-bears>
     <helidon>4.5.0</helidon>
     <httpcore>4.4.16</httpcore>
     <httpmime>4.5.14</httpmime>
     <jackson>2.20.1</jackson>
+    <jackson3>3.1.8</jackson3>
     <jackson.android-record>2.19.4</jackson.android-record>
     <jackson.annotations>2.22</jackson.annotations>
     <jakarta.annotation>3.0.0</jakarta.annotation>
