@@ -190,7 +190,7 @@ run_part() {
 # --- Which sources are checked --------------------------------------------------------------------------------------
 
 # All sources of this commit have passed the formatter and Error Prone. Any later commit that has passed the suite may replace it.
-checked_commit=19c058597c5ec23d746ab6a062ea53ff89a740c4
+checked_commit=5d1d12025d34c3ee6b72c9a80c5982533483c6e6
 
 # Prints the files that differ from the checked commit. Fails if the clone lacks that commit.
 changed_files() {
