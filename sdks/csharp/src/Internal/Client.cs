@@ -142,7 +142,7 @@ internal sealed class Client : IDisposable
         catch (Exception lack) when (lack is OutOfMemoryException or ThreadStartException)
         {
             lease.Dispose();
-            throw Errors.Of("internal", "The process cannot start a thread. Raise its limit of threads, or try again", lack);
+            throw Errors.Of("store/backend", "The process cannot start a thread. Raise its limit of threads, or try again", lack);
         }
         return lease;
     }
