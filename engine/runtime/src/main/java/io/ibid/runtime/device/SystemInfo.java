@@ -34,14 +34,15 @@ public final class SystemInfo implements SystemCollection {
     private final Supplier<List<String>> listening;
     private volatile @Nullable Sample latest;
     private volatile boolean hidesErrors;
-    private volatile String language;
+
+    /** Null if the machine knows the language. */
+    private volatile @Nullable String language;
 
     /** @param listening returns the addresses of the open ports */
     public SystemInfo(Database database, Machine machine, Supplier<List<String>> listening) {
         this.database = database;
         this.machine = machine;
         this.listening = listening;
-        this.language = machine.language();
         Clock clock = database.clock(); // the listener outlives the database, and must not keep it
         Logs.reportErrorsTo((logger, message) -> RecentErrors.INSTANCE.add(clock.wallMs(), logger, message));
     }
@@ -79,7 +80,8 @@ public final class SystemInfo implements SystemCollection {
         Rows rows = new Rows(Instant.ofEpochMilli(database.clock().wallMs()).toString());
         rows.add("core", "ditto_sdk_version", Value.of(Release.VERSION));
         rows.add("core", "ditto_sdk_commit", Value.of(machine.commit()));
-        rows.add("core", "ditto_sdk_language", Value.of(language));
+        String named = language;
+        rows.add("core", "ditto_sdk_language", Value.of(named == null ? machine.language() : named));
         rows.add("core", "ditto_sdk_platform", Value.of(machine.platform()));
         for (Settings.Setting setting : database.parameters().notStandard()) {
             rows.add("core", "non_default_system_parameter[" + setting.name() + "]", setting.value());

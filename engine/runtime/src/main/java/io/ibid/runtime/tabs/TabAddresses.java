@@ -10,7 +10,6 @@ import io.ibid.runtime.sync.SetterOrder;
 import io.ibid.runtime.sync.SyncLifecycle;
 import io.ibid.runtime.sync.TransportConfig;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +25,7 @@ public final class TabAddresses {
     private final SyncLifecycle lifecycle;
     private final SyncCalls sync;
     private final Map<String, Dialled> dialledByClient = new LinkedHashMap<>();
-    private final Map<String, String> problemByClient = new HashMap<>();
+    private final Map<String, String> problemByClient = new LinkedHashMap<>();
 
     /** All fields of the last configuration. */
     private Value.Struct last = Value.Struct.EMPTY;

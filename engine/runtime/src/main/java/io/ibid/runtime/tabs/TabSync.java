@@ -8,7 +8,6 @@ import io.ibid.runtime.calls.Calls;
 import io.ibid.runtime.login.LoginOutcome;
 import io.ibid.runtime.sync.SetterOrder;
 import io.ibid.runtime.sync.SyncLifecycle;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +22,7 @@ public final class TabSync {
     private final Timers timers;
 
     /** The start of each client that syncs. */
-    private final Map<String, Call> starts = new HashMap<>();
+    private final Map<String, Call> starts = new LinkedHashMap<>();
 
     /** The watch {@code page.logouts} of each client. */
     private final Map<String, Call> watches = new LinkedHashMap<>();
