@@ -44,6 +44,11 @@ final class ConstantPool {
         return last + Short.BYTES + reader.readUnsignedShort(last);
     }
 
+    /** Returns the offset in the class file at which the pool ends. */
+    int end() {
+        return reader.header;
+    }
+
     /** Returns the same class with its constants grouped by kind, and sorted. ASM numbers them as they are added. */
     byte[] sortedClass() {
         ClassWriter writer = new ClassWriter(0);

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.List;
 import java.util.zip.Deflater;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
@@ -41,33 +42,71 @@ public final class Repack {
                 try (InputStream in = zip.getInputStream(original)) {
                     byte[] content = in.readAllBytes();
                     // An entry whose sizes are known in advance needs no data descriptor.
-                    ZipEntry measured = new ZipEntry(original);
-                    trial.add(measured, content);
                     ZipEntry entry = new ZipEntry(original);
-                    entry.setCompressedSize(measured.getCompressedSize());
-                    archive.add(entry, content);
+                    Layout smallest = Layout.WHOLE;
+                    long smallestBytes = Long.MAX_VALUE;
+                    for (Layout layout : Layout.candidates(original.getName(), content)) {
+                        long bytes = trial.measure(content, layout);
+                        if (bytes < smallestBytes) {
+                            smallest = layout;
+                            smallestBytes = bytes;
+                        }
+                    }
+                    entry.setCompressedSize(smallestBytes);
+                    archive.add(entry, content, smallest);
                 }
             }
         }
         return packed.toByteArray();
     }
 
+    /** The offsets at which the blocks of an entry end, and the strategy of the deflater. */
+    private record Layout(List<Integer> blockEnds, int strategy) {
+        static final Layout WHOLE = new Layout(List.of(), Deflater.DEFAULT_STRATEGY);
+
+        /** The names in a class file, its other constants and its code have different frequent bytes. */
+        static List<Layout> candidates(String name, byte[] content) {
+            if (!name.endsWith(".class")) {
+                return List.of(WHOLE);
+            }
+            ConstantPool pool = new ConstantPool(content);
+            List<Integer> two = List.of(pool.endOfText());
+            List<Integer> three = List.of(pool.endOfText(), pool.end());
+            return List.of(
+                    WHOLE,
+                    new Layout(two, Deflater.DEFAULT_STRATEGY),
+                    new Layout(two, Deflater.FILTERED),
+                    new Layout(three, Deflater.DEFAULT_STRATEGY),
+                    new Layout(three, Deflater.FILTERED));
+        }
+    }
+
     private static final class Archive extends ZipOutputStream {
+        private int trials;
+
         Archive(OutputStream out) {
             super(out);
             setLevel(Deflater.BEST_COMPRESSION);
         }
 
-        /** The names in a class file and its code have different frequent bytes, so each part gets its own block. */
-        void add(ZipEntry entry, byte[] content) throws IOException {
+        /** Adds the content under a new name, and returns its compressed size. */
+        long measure(byte[] content, Layout layout) throws IOException {
+            ZipEntry entry = new ZipEntry(Integer.toString(trials++));
+            add(entry, content, layout);
+            return entry.getCompressedSize();
+        }
+
+        void add(ZipEntry entry, byte[] content, Layout layout) throws IOException {
             entry.setMethod(DEFLATED);
             putNextEntry(entry);
-            int text = entry.getName().endsWith(".class") ? new ConstantPool(content).endOfText() : 0;
-            if (text > 0) {
-                write(content, 0, text);
+            def.setStrategy(layout.strategy());
+            int start = 0;
+            for (int end : layout.blockEnds()) {
+                write(content, start, end - start);
                 endBlock();
+                start = end;
             }
-            write(content, text, content.length - text);
+            write(content, start, content.length - start);
             closeEntry();
         }
 
