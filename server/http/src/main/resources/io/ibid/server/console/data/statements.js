@@ -108,7 +108,7 @@ export const selectBackwards = (selection, cursor, limit) => selectFrom(selectRo
 /** Returns the statement and arguments that list, for each of the first rows, its fields with text at any depth, and those with a map. */
 export function selectTextFields(selection, limit) {
   const name = quote(selection.collection);
-  const namesWith = (test) => `ARRAY \`~name\` FOR \`~name\`:\`~value\` IN ${name} WHEN ANY \`~inner\` WITHIN [\`~value\`] SATISFIES ${test}(\`~inner\`) END END`;
-  const select = `SELECT ${namesWith('is_string')} AS \`~texts\`, ${namesWith('is_object')} AS \`~maps\` FROM ${name}`;
+  const namesWith = (type) => `ARRAY \`~name\` FOR \`~name\`:\`~value\` IN ${name} WHEN ANY \`~inner\` WITHIN [\`~value\`] SATISFIES type(\`~inner\`) = '${type}' END END`;
+  const select = `SELECT ${namesWith('string')} AS \`~texts\`, ${namesWith('object')} AS \`~maps\` FROM ${name}`;
   return selectFrom(select, selection, null, selection.isDescending, limit);
 }
