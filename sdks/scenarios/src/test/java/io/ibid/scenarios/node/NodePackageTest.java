@@ -46,7 +46,6 @@ final class NodePackageTest {
                 "long/copies",
                 "long/device",
                 "long/links",
-                "long/misconfiguration",
                 "long/runners",
                 "long/shop",
                 "long/storage",
