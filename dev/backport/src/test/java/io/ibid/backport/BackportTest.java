@@ -104,6 +104,22 @@ class BackportTest {
     }
 
     @Test
+    void only_the_private_methods_of_internal_classes_lose_their_signatures() throws Exception {
+        String source =
+                "class Lists { void shared(java.util.List<Long> a) {} private void own(java.util.List<Byte> a) {} }";
+        compile("io.ibid", source);
+        compile("io.ibid.core", source);
+        assertThat(Backport.run(false, folder, List.of())).isEmpty();
+        assertThat(folder.resolve("io/ibid/Lists.class"))
+                .content(StandardCharsets.ISO_8859_1)
+                .contains("lang/Long", "lang/Byte");
+        assertThat(folder.resolve("io/ibid/core/Lists.class"))
+                .content(StandardCharsets.ISO_8859_1)
+                .contains("lang/Long")
+                .doesNotContain("lang/Byte");
+    }
+
+    @Test
     void the_gate_finds_calls_inside_an_aar_unless_they_are_accepted() throws Exception {
         compile("class Planted { Object one = java.util.HexFormat.of(); Object two = java.math.BigInteger.TWO; }");
         List<Path> aar = List.of(zip("library.aar", zip("classes.jar", folder.resolve("app"))));
@@ -130,7 +146,11 @@ class BackportTest {
     }
 
     private void compile(String source) throws IOException {
-        Path file = Files.writeString(folder.resolve("Source.java"), "package app; " + source);
+        compile("app", source);
+    }
+
+    private void compile(String packageName, String source) throws IOException {
+        Path file = Files.writeString(folder.resolve("Source.java"), "package " + packageName + "; " + source);
         assertThat(ToolProvider.findFirst("javac")
                         .orElseThrow()
                         .run(System.out, System.err, "--release", "21", "-d", folder.toString(), file.toString()))
