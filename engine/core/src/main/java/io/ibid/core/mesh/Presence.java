@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Devices see each other only over links among themselves, because the devices of one server need not form one mesh.
  * A server relays nothing and has no record. Its graph holds what its devices {@link ServerReport report}.
  *
- * <p>Loop only, except for {@link #graph}, {@link #history} and {@link #details}.
+ * <p>Loop only, except for {@link #graph}, {@link #history}, {@link #lastDescriptionOf} and {@link #details}.
  */
 public final class Presence implements SideChannel {
     private final PeerKey own;
@@ -60,6 +60,7 @@ public final class Presence implements SideChannel {
 
     private volatile PresenceGraph graph = new PresenceGraph(false, List.of(), List.of());
     private volatile GraphHistory history;
+    private volatile Departures departures = Departures.NONE;
     private @Nullable PeerDescription description;
     private volatile PeerDetails details = PeerDetails.INITIAL;
     private boolean isMultihop = true;
@@ -110,6 +111,11 @@ public final class Presence implements SideChannel {
      */
     public GraphHistory history() {
         return history.at(clock.monotonicMs());
+    }
+
+    /** Returns the description with which a peer has left the graph, or null if none is kept. Any thread. */
+    public @Nullable PeerDescription lastDescriptionOf(PeerKey peer) {
+        return departures.descriptionOf(peer);
     }
 
     /** Calls back when the graph or the description may have changed. */
@@ -374,6 +380,7 @@ public final class Presence implements SideChannel {
         PresenceGraph whole = new PresenceGraph(!servers.isEmpty(), connections(), roster.members(clock.monotonicMs()));
         PresenceGraph next = isMultihop ? whole : whole.neighboursOf(own);
         history = history.after(graph, next, clock.monotonicMs());
+        departures = departures.after(graph, next);
         graph = next;
         scheduleExpiry();
         reportToServers();

@@ -46,6 +46,7 @@ final class MeshDocument {
         private boolean isServer;
         private boolean hasServer;
         private @Nullable PeerDescription description;
+        private @Nullable PeerDescription lastDescription;
         private @Nullable PeerDetails details;
         private @Nullable Grant login;
         private Value sync = Value.NULL;
@@ -101,6 +102,11 @@ final class MeshDocument {
         for (RemoteQueries.ConnectedPeer peer : database.remoteQueries().connectedPeers()) {
             if (!peer.grant().userId().isEmpty()) {
                 mesh.node(peer.key().toString()).login = peer.grant();
+            }
+        }
+        for (Node node : mesh.nodes.values()) {
+            if (node.neighbours.isEmpty()) {
+                node.lastDescription = database.presence().lastDescriptionOf(PeerKey.parse(node.key));
             }
         }
         return mesh;
@@ -239,7 +245,10 @@ final class MeshDocument {
     }
 
     private static PeerDescription description(Node node, Value.Struct report) {
-        return node.description == null ? reported(report) : node.description;
+        if (node.description != null) {
+            return node.description;
+        }
+        return report.isEmpty() && node.lastDescription != null ? node.lastDescription : reported(report);
     }
 
     private static PeerDescription reported(Value.Struct report) {

@@ -43,6 +43,25 @@ class DevicesHandlerTest {
     }
 
     @Test
+    void an_offline_device_without_a_report_keeps_its_name(@TempDir Path folder) {
+        try (OpenDatabase device = OpenDatabase.open(DatabaseOptions.peer(null, "demo"));
+                RealServer server = new RealServer(folder)) {
+            device.mesh().introduce(JvmMachine.described("the till", "{}"));
+            device.sync().start(List.of(), server.database.sync().listening());
+            Wait.until(() -> server.call("GET", "/api/v5/mesh", null).body().contains("the till"));
+            device.sync().stop();
+            Wait.until(() -> server.call("GET", "/api/v5/mesh", null).body().contains("\"offline\""));
+            // The report is written after a second, which a slow machine may have taken.
+            assertThat(server.execute("DELETE FROM __small_peer_info WHERE true")
+                            .statusCode())
+                    .isEqualTo(200);
+
+            assertThat(server.execute(REPORTS).body()).doesNotContain("the till");
+            assertThat(server.call("GET", "/api/v5/mesh", null).body()).contains("the till");
+        }
+    }
+
+    @Test
     void a_forgotten_device_stays_forgotten_after_a_restart_and_syncs_again_when_it_returns(@TempDir Path folder) {
         try (OpenDatabase device = OpenDatabase.open(DatabaseOptions.peer(null, "demo"))) {
             String path = "/api/v5/mesh/" + device.peerKey();
