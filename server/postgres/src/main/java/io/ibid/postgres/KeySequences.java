@@ -42,7 +42,7 @@ final class KeySequences {
     /** Does nothing if the backend has come near the key meanwhile. */
     private static final String JUMP = """
             SELECT setval(s, k) FROM (VALUES (?::oid::regclass, ?::bigint, ?::numeric)) v (s, k, step)
-            WHERE (k::numeric - pg_sequence_last_value(s)) / step > %d""".formatted(DRAWN_MAX / 2);
+            WHERE (k::numeric - pg_sequence_last_value(s)) / step > %s""".formatted(DRAWN_MAX / 2);
 
     /**
      * @param end the last value that the sequence can give

@@ -63,7 +63,7 @@ final class Ledger {
 
     private static final String INSERT = """
             INSERT INTO ibid.ledger AS old (connector, expires, key, hlc, epoch, total)
-            SELECT ?, CASE WHEN ? THEN current_date + %d END, *
+            SELECT ?, CASE WHEN ? THEN current_date + %s END, *
             FROM unnest(CAST(? AS uuid[]), CAST(? AS bigint[]), CAST(? AS bigint[]), CAST(? AS bigint[]))
             """.formatted(KEPT_DAYS);
 
