@@ -1,5 +1,9 @@
 #include "support.h"
 
+#include <atomic>
+#include <csignal>
+#include <thread>
+
 TEST_CASE("the heap's limit cannot change once the library runs") {
     CHECK_FALSE(Ditto::get_version().empty());
     CHECK_FAILS("validation/invalid", Ditto::set_heap_limit(77U << 20U));
@@ -130,4 +134,29 @@ TEST_CASE("the disk usage lists the folder") {
     const auto observer =
         ditto->get_disk_usage().observe([sizes](const auto &usage) { sizes.put(usage.size_in_bytes); });
     CHECK(sizes.take() > 0);
+}
+
+TEST_CASE("signals that interrupt the caller's system calls fail no call") {
+    struct sigaction without_restart = {};
+    without_restart.sa_handler = [](int) {};
+    REQUIRE(sigaction(SIGALRM, &without_restart, nullptr) == 0);
+    std::atomic<bool> is_done(false);
+    std::thread timer([&is_done, caller = pthread_self()] {
+        while (!is_done) {
+            pthread_kill(caller, SIGALRM);
+            std::this_thread::sleep_for(std::chrono::microseconds(200));
+        }
+    });
+    const DittoConfig config = new_config();
+    const std::string outcome = code_of([&config] {
+        for (std::size_t count = 1; count <= 3; count++) {
+            const auto ditto = open_database(config);
+            insert_car(ditto->get_store(), {{"_id", count}});
+            CHECK(ditto->get_store().execute("SELECT * FROM cars").item_count() == count);
+            ditto->close();
+        }
+    });
+    is_done = true;
+    timer.join();
+    CHECK(outcome == "no error");
 }

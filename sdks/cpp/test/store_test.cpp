@@ -91,6 +91,12 @@ TEST_CASE("values can be read through std::any") {
     CHECK(std::any_cast<std::int64_t>(parts.at("count")) == 4);
     CHECK(std::any_cast<double>(std::any_cast<std::vector<std::any>>(parts.at("sizes")).at(0)) == 1.5);
     CHECK_FALSE(parts.at("note").has_value());
+
+    CHECK(std::any_cast<int>(Json(3.0)) == 3);
+    CHECK(std::any_cast<std::int64_t>(Json(INT64_MAX)) == INT64_MAX);
+    for (const Json &misfit : {Json(1.5), Json(-1), Json(256), Json(1e300)}) {
+        CHECK_FAILS("validation/type-mismatch", std::any_cast<std::uint8_t>(misfit));
+    }
 }
 
 TEST_CASE("a write in a transaction has its commit id after the commit") {

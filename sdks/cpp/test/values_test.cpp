@@ -3,7 +3,13 @@
 #include "support.h"
 
 #include <cmath>
+#include <locale>
 #include <optional>
+
+#ifdef IBID_LONG_TESTS
+#include <rapidjson/document.h>
+#include <rapidjson/writer.h>
+#endif
 
 namespace shop {
 
@@ -130,7 +136,38 @@ TEST_CASE("values are stored as nlohmann::json writes them") { check_values<Json
 
 #ifdef IBID_LONG_TESTS
 TEST_CASE("values are stored as nlohmann::ordered_json writes them") { check_values<nlohmann::ordered_json>(); }
+
+TEST_CASE("a tree of RapidJSON is stored as that library writes it, and reads back from a row's JSON") {
+    const auto ditto = open_database();
+    for (const char *json : {"null", "2.0", "-9223372036854775808", "9007199254740993", "0.30000000000000004", "1e300",
+                             R"("\u0000\u00e9\ud83d\ude00")", R"({"z": [12, 19.99, true], "a": {}, "b": []})"}) {
+        rapidjson::Document given;
+        given.Parse<rapidjson::kParseFullPrecisionFlag>(json);
+        rapidjson::StringBuffer text;
+        rapidjson::Writer<rapidjson::StringBuffer> writer(text);
+        given.Accept(writer);
+        const Json field = stored(*ditto, Json::parse(text.GetString()), json);
+
+        const QueryResult result = ditto->get_store().execute("SELECT :v AS v", {{"v", field}});
+        rapidjson::Document row;
+        row.Parse<rapidjson::kParseFullPrecisionFlag>(result.get_item(0).json_string().c_str());
+        const rapidjson::Value &read = row["v"];
+        const rapidjson::Value &expected = given;
+        CHECK_MESSAGE((read.operator==(expected) && read.IsDouble() == expected.IsDouble()), json);
+    }
+}
 #endif
+
+TEST_CASE("values do not depend on the global locale") {
+    struct German : std::numpunct<char> {
+        char do_decimal_point() const override { return ','; }
+        char do_thousands_sep() const override { return '.'; }
+        std::string do_grouping() const override { return "\3"; }
+    };
+    const std::locale former = std::locale::global(std::locale(std::locale::classic(), new German));
+    check_values<Json>();
+    std::locale::global(former);
+}
 
 TEST_CASE("a value that cannot be stored is rejected with its path") {
     const auto ditto = open_database();

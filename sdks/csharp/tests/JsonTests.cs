@@ -1,5 +1,6 @@
 using System.Collections;
 using System.Collections.Immutable;
+using System.Globalization;
 using System.Numerics;
 using System.Text.Json;
 using System.Text.Json.Nodes;
@@ -108,7 +109,7 @@ internal sealed class JsonTests : Fixture
             await Rejects(value, "IncludeFields");
         }
         await Rejects(new Secret(1), "not public");
-        await Rejects(new List<IMarker> { new Part("a") }, "JsonDerivedType");
+        await Rejects(new Box<List<IMarker>>([new Part("a")]), "JsonDerivedType");
         await Rejects(new System.Collections.Specialized.NameValueCollection { ["a"] = "b" }, "without its values");
         await Rejects(new int[1, 1], "not supported");
         await Rejects("a\ud83d", "D83D");
@@ -117,13 +118,52 @@ internal sealed class JsonTests : Fixture
 
         var log = new Inbox<string>();
         DittoLogger.CustomLogCallback = (_, line) => log.Add(line);
-        await Compare(new List<Part> { new Wheel("front", 32) });
+        await Compare(new Box<List<Part>>([new Wheel("front", 32)]));
         await log.Next(line => line.Contains(nameof(Wheel)) && line.Contains("JsonDerivedType"));
         DittoLogger.CustomLogCallback = null;
 
         DittoJson.Options = new() { IncludeFields = true };
         await Compare((1, "a"));
         await Compare(new Vector2(1.5f, 2));
+    }
+
+    public async Task Json_of_a_bare_collection_keeps_the_members_of_derived_items()
+    {
+        const string Whole = """{"Name":"front","Spokes":32}""";
+        List<Part> parts = [new Wheel("front", 32)];
+        object[] collections = [parts, parts.ToArray(), parts.ToHashSet(), parts.Where(_ => true), parts.ToList<IMarker>()];
+        foreach (object collection in collections)
+        {
+            Equal($"[{Whole}]", await Stored(collection));
+        }
+        Equal($"[[{Whole}]]", await Stored(parts.GroupBy(part => part.Name)));
+        Equal($$"""{"front":{{Whole}}}""", await Stored(parts.ToDictionary(part => part.Name)));
+    }
+
+    public async Task Json_with_two_keys_of_one_text_is_rejected()
+    {
+        await Rejects(new Hashtable { [1] = "a", ["1"] = "b" }, "two keys");
+        await Throws<DittoException>(() => Task.Run(() => Database.SmallPeerInfo.Metadata = new() { ["a"] = new Hashtable { [1] = 1, ["1"] = 2 } }), "two keys");
+        DittoJson.Options = new() { DictionaryKeyPolicy = JsonNamingPolicy.CamelCase };
+        await Rejects(new Document { ["Name"] = "a", ["name"] = "b" }, "two keys");
+    }
+
+    public async Task Json_does_not_depend_on_the_culture()
+    {
+        var culture = (CultureInfo)CultureInfo.InvariantCulture.Clone();
+        (culture.NumberFormat.NumberDecimalSeparator, culture.NumberFormat.NegativeSign, culture.DateTimeFormat.TimeSeparator) = (",", "\u2212", ".");
+        CultureInfo.CurrentCulture = culture;
+        await CompareAll(new());
+        Equal(-10, await Read<int>(-10.0));
+        Equal("[-1.5]", await Stored(new JArray(new JRaw(-1.5))));
+    }
+
+    public async Task Json_keeps_the_earliest_time_and_the_millisecond_of_the_latest()
+    {
+        await Compare(DateTime.MinValue, "\"0001-01-01T00:00:00.000\"");
+        await Compare(DateTimeOffset.MinValue, "\"0001-01-01T00:00:00.000Z\"");
+        await Compare(DateTime.MaxValue, "\"9999-12-31T23:59:59.999\"");
+        Equal(DateTime.MinValue, await Read<DateTime>(DateTime.MinValue));
     }
 
     public async Task Json_that_a_converter_writes_for_itself_has_the_values()

@@ -181,6 +181,23 @@ final Tests storeTests = {
     await later;
     expect((await ditto.store.execute(allCars)).items.single.value, {'_id': 'a', 'sold': true});
   },
+  'a stream that begins in a transaction gets the committed result, and outlasts the rollback': () async {
+    final ditto = await open();
+    late final StreamIterator<QueryResult> results;
+    await expectFailure('query/invalid', () {
+      return ditto.store.transaction<void>((transaction) async {
+        await transaction.execute("INSERT INTO cars DOCUMENTS ({'_id': 'uncommitted'})");
+        results = StreamIterator(ditto.store.registerObserver(allCars).changes);
+        await results.moveNext();
+        await transaction.execute('SELEKT');
+      });
+    });
+    expect(idsOf(results.current), <Object>[]);
+    await ditto.insert('a');
+    await results.moveNext();
+    expect(idsOf(results.current), ['a']);
+    await results.cancel();
+  },
   'a rollback reaches the library although the queue is full': () async {
     final queue = Queue.forDatabase()
       ..call('database.open', {'callsVersion': 1, 'databaseID': 'shop', 'directory': pathOf('till')});

@@ -135,6 +135,12 @@ final Tests valueTests = {
     final bytes = await ditto.store.execute('SELECT :b AS b FROM system:dual', arguments: {'b': Uint8List(1)});
     expect(bytes.items.single.value['b'] is Uint8List, true);
   },
+  'two keys of an identity map with the same text are refused': () async {
+    final ditto = await open();
+    final car = Map<String, int>.identity()..['ab'] = 1;
+    car[String.fromCharCodes('ab'.codeUnits)] = 2;
+    await expectFailure('query/arguments-invalid', () => ditto.store.execute(allCars, arguments: {'car': car}));
+  },
   'any other value that jsonEncode rejects is refused with its path, and so is a broken string': () async {
     final ditto = await open();
     final cycle = <String, Object>{};

@@ -200,3 +200,25 @@ func TestTrimmingTheMemoryKeepsTheDocuments(t *testing.T) {
 	check(ditto.TrimMemory())
 	wantCars(t, store, "a")
 }
+
+func TestARelativeFileLiesInThePresentWorkingDirectory(t *testing.T) {
+	store := open(t).Store()
+	t.Chdir(t.TempDir())
+	check(os.Mkdir("photos", 0o700))
+	check(os.WriteFile("photos/given", []byte("pixels"), 0o600))
+	check(must(store.NewAttachment("photos/given", nil)).CopyToPath("photos/copy"))
+	wantEqual(t, string(must(os.ReadFile("photos/copy"))), "pixels")
+}
+
+func TestARelativeFolderNamesOneDatabaseInEveryWorkingDirectory(t *testing.T) {
+	config := newConfig(t).WithPersistenceDirectory(must(filepath.Rel(must(os.Getwd()), t.TempDir())))
+	db := must(ditto.Open(config))
+	deeper := filepath.Join(t.TempDir(), must(os.Getwd()))
+	check(os.MkdirAll(deeper, 0o700))
+	t.Chdir(deeper)
+	must(insert(db.Store(), car("a")))
+	check(db.Close())
+	db = must(ditto.Open(config))
+	wantCars(t, db.Store(), "a")
+	check(db.Close())
+}

@@ -2,6 +2,7 @@ package tests
 
 import (
 	"context"
+	"runtime"
 	"runtime/pprof"
 	"testing"
 
@@ -18,6 +19,21 @@ func TestAPanicRollsBack(t *testing.T) {
 		}))
 	}()
 	must(insert(store, car("b")))
+	wantCars(t, store, "b")
+}
+
+func TestAGoroutineThatExitsRollsBack(t *testing.T) {
+	store, exited := open(t).Store(), make(chan struct{})
+	go func() {
+		defer close(exited)
+		must(store.Transaction(nil, func(tx *ditto.Transaction) (ditto.TransactionCompletionAction, error) {
+			must(insert(tx, car("a")))
+			runtime.Goexit() // as t.Fatal does
+			return commit, nil
+		}))
+	}()
+	receive(t, exited)
+	check(receive(t, inBackground(func() error { return errorOf(insert(store, car("b"))) })))
 	wantCars(t, store, "b")
 }
 

@@ -104,6 +104,9 @@ export function wholeJsonOf(root: unknown): string | undefined {
       throw new TypeError(`"${path}" would lose the content of its ${given.constructor?.name ?? kind}`);
     }
     const value = kind === 'Map' ? Object.fromEntries(given) : given;
+    if (kind === 'Map' && Object.keys(value).length < given.size) {
+      throw new TypeError(`"${path}" has two keys with the same text`);
+    }
     paths.set(value, path);
     return value;
   });

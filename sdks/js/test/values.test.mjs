@@ -121,6 +121,22 @@ test('these differences from JSON.stringify are deliberate', async () => {
   assert.deepEqual(ditto.smallPeerInfo.metadata, { map: { a: 1, 2: {} } });
 });
 
+test('a view stores only its own bytes, as they are at the call, and a detached one is rejected', async () => {
+  const whole = Uint8Array.of(1, 2, 3, 4);
+  await assertStored(whole.subarray(1, 3), Uint8Array.of(2, 3));
+  const pending = rows('SELECT :whole AS bytes', { whole });
+  whole.fill(0);
+  assert.deepEqual(await pending, [{ bytes: Uint8Array.of(1, 2, 3, 4) }]);
+
+  whole.buffer.transfer();
+  for (const gone of [whole, whole.buffer]) {
+    await assert.rejects(rows('SELECT :gone AS bytes', { gone }), {
+      code: 'query/arguments-invalid',
+      message: /:gone/,
+    });
+  }
+});
+
 test('a value that would lose its content is rejected with its path', async () => {
   const emptied = [
     new Set([1]),
@@ -134,10 +150,10 @@ test('a value that would lose its content is rejected with its path', async () =
     new DataView(new ArrayBuffer(1)),
     [1].values(),
     new Map([[{}, 1]]),
+    new Map().set(1, 'a').set('1', 'b'),
     runInNewContext('new Set([1])'),
   ];
   const others = [
-    new Map().set(1, 'a').set('1', 'b'),
     new Proxy(new Date(0), {}),
     { toJSON: () => assert.fail('not loaded') },
     JSON.rawJSON('9223372036854775808'),

@@ -6,8 +6,11 @@
 
 #if __cplusplus >= 201703L && !defined(IBID_NO_STD_ANY)
 
+#include "ibid/error.h"
+
 #include <any>
 #include <cstdint>
+#include <limits>
 #include <map>
 #include <nlohmann/json.hpp>
 #include <string>
@@ -50,7 +53,17 @@ template <> struct nlohmann::adl_serializer<std::any> {
 namespace std {
 template <class T, class Json, enable_if_t<is_same_v<Json, nlohmann::json>, int> = 0>
 decay_t<T> any_cast(const Json &value) {
-    return value.template get<decay_t<T>>();
+    using Target = decay_t<T>;
+    if constexpr (is_integral_v<Target> && !is_same_v<Target, bool>) {
+        // nlohmann would cut off a fraction, and wrap a number that is too large.
+        const auto number = value.template get<long double>();
+        const bool is_in_range = number >= numeric_limits<Target>::min() && number <= numeric_limits<Target>::max();
+        if (!is_in_range || value.template get<Target>() != number) {
+            throw ditto::DittoError(value.dump() + " does not fit into the integer type of this any_cast",
+                                    "validation/type-mismatch");
+        }
+    }
+    return value.template get<Target>();
 }
 } // namespace std
 /// @endcond

@@ -185,7 +185,7 @@ internal sealed class CborWriter
         {
             case "Object": WriteMap(NewtonsoftTokens.FieldsOf(token), null, depth); break;
             case "Array": WriteList(NewtonsoftTokens.ItemsOf(token), depth); break;
-            case "Raw": WriteJson(JsonElement.Parse($"{NewtonsoftTokens.ValueOf(token) ?? "null"}"), null, depth); break;
+            case "Raw": WriteJson(JsonElement.Parse(FormattableString.Invariant($"{NewtonsoftTokens.ValueOf(token) ?? "null"}")), null, depth); break;
             case "Property" or "Constructor" or "Comment": throw new NotSupportedException($"Newtonsoft's {NewtonsoftTokens.KindOf(token)} is no JSON value");
             default: Write(NewtonsoftTokens.ValueOf(token), depth); break;
         }

@@ -40,7 +40,8 @@ internal sealed class JsonMapping(JsonSerializerOptions? custom)
         collection.GetType(),
         static (type, self) => !self.IsPlainCollection(type)
             && self.AnyValue.Options.TryGetTypeInfo(type, out var info)
-            && info.ElementType != typeof(KeyValuePair<string, object>),
+            && info.ElementType != typeof(KeyValuePair<string, object>)
+            && !MayDropDerivedMembers(info),
         this);
 
     public SerializedValue Serialize(object value)
@@ -65,6 +66,13 @@ internal sealed class JsonMapping(JsonSerializerOptions? custom)
     private static JsonTypeInfo InfoOf(Type type, JsonSerializerOptions options) => options.TryGetTypeInfo(type, out var info)
         ? info
         : throw new NotSupportedException($"DittoJson.Options does not know the type {type}. Set it to the options of a JsonSerializerContext that does");
+
+    /// <summary>Returns whether the serializer may write only the base type's part of a collection's items, which stay whole if written one by one.</summary>
+    private static bool MayDropDerivedMembers(JsonTypeInfo collection) =>
+        collection is { ElementType: { IsValueType: false } itemType, PolymorphismOptions: null }
+        && (collection.KeyType is null || (collection.KeyType == typeof(string) && typeof(IDictionary).IsAssignableFrom(collection.Type)))
+        && collection.Options.TryGetTypeInfo(itemType, out var item)
+        && item is { Kind: not JsonTypeInfoKind.None, PolymorphismOptions: null };
 
     private static JsonSerializerOptions Complete(JsonSerializerOptions options)
     {

@@ -27,7 +27,7 @@ impl Store {
     /// result. If the query fails later, that is logged, and it runs again after the next change.
     ///
     /// Keep the observer: dropping its last `Arc` cancels it. A drop before the first result is logged, since the
-    /// compiler does not warn of an unused `Arc`.
+    /// compiler warns of an unused `Arc` only with `#![warn(unused_results)]`.
     pub fn register_observer(
         &self,
         query: impl IntoQuery,

@@ -98,6 +98,24 @@ fn keys_are_spelled_as_by_serde_json() {
 }
 
 #[test]
+fn a_flattened_map_may_repeat_a_field_only_with_its_value() {
+    let bench = Bench::open();
+    let named = |name| Flat { name: "a".into(), rest: BTreeMap::from([("name", name)]) };
+    bench.stores::<Value>(&named("a"), r#"{"name":"a"}"#);
+    bench.rejects(&named("b"), ".name", "two keys");
+    assert!(bench.ditto.presence().set_peer_metadata(&named("b")).unwrap_err().to_string().contains("two keys"));
+}
+
+#[test]
+fn bytes_and_times_are_read_into_flattened_fields() {
+    let bench = Bench::open();
+    let bytes = Flat { name: "a".into(), rest: BTreeMap::from([("v".to_owned(), Value::Bytes(vec![0, 255]))]) };
+    let row = bench.first(("SELECT :name AS name, :v AS v FROM system:dual", &bytes)).unwrap();
+    assert_eq!(bytes, row.deserialize_value().unwrap());
+    bench.same(Flat { name: "a".into(), rest: BTreeMap::from([("at".to_owned(), Timestamp::now())]) });
+}
+
+#[test]
 fn raw_json_is_stored_as_its_value_or_rejected() {
     let bench = Bench::open();
     let read: Box<RawValue> =

@@ -125,6 +125,22 @@ final class DifferentialTests: DatabaseTestCase {
         try await check(Scaled(number: 3))
     }
 
+    func testTwoKeysWithOneTextAreRefused() async throws {
+        struct Row: Encodable {
+            var userID: Int?
+            var userId: Int?
+        }
+        let ditto = try await open()
+        let check = Comparison(ditto: ditto) { encoder, _ in encoder.keyEncodingStrategy = .convertToSnakeCase }
+        for row in [Row(userID: 1), Row(userId: 1)] {
+            try await check.stores(row, as: .object(["user_id": .integer(1)]))
+        }
+        let error = await failure {
+            try await ditto.store.execute(query: "SELECT :row AS v", arguments: ["row": Row(userID: 1, userId: 2)])
+        }
+        expect(error?.code, "query/arguments-invalid")
+    }
+
     func testAStrategySparesTheLibraryAndReadsEarlierValues() async throws {
         struct Row: Codable {
             let photo: DittoAttachmentToken

@@ -18,6 +18,9 @@ final class ValueEncoder: Encoder {
     private var elements: [ValueEncoder] = []
     /// The type of the set or dictionary that this encoder holds, if it holds one.
     private var collection: (any UnorderedCollection.Type)?
+    /// Whether this field has replaced that of another key with the same name.
+    private var hasCollided = false
+    private var isNull: Bool { if case .single(.none) = shape { true } else { false } }
 
     private init(codingPath: [any CodingKey], coding: DittoCoding, omitsNil: Bool) {
         (self.codingPath, self.coding, self.omitsNil) = (codingPath, coding, omitsNil)
@@ -30,6 +33,7 @@ final class ValueEncoder: Encoder {
     }
 
     private func value() throws -> Any? {
+        if hasCollided { throw Unencodable(Unencodable("two keys have the same text"), at: codingPath) }
         switch shape {
         case .map: return try fields.mapValues { try $0.value() }
         case .array where fields.isEmpty:
@@ -66,7 +70,10 @@ final class ValueEncoder: Encoder {
     private func newField(_ key: any CodingKey) -> ValueEncoder {
         let name = name(of: key)
         let field = ValueEncoder(codingPath: codingPath + [key], coding: coding, omitsNil: omitsNil || name == "_id")
-        fields[name] = field
+        if let former = fields.updateValue(field, forKey: name) {
+            let isOtherKey = collection != nil || former.codingPath.last?.stringValue != key.stringValue
+            field.hasCollided = !former.isNull && (former.hasCollided || isOtherKey)
+        }
         return field
     }
 

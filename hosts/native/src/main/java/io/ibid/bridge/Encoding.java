@@ -1,5 +1,6 @@
 package io.ibid.bridge;
 
+import io.ibid.bridge.calls.AppCbor;
 import io.ibid.core.query.data.ResultRow;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
@@ -22,7 +23,7 @@ enum Encoding {
 
         @Override
         Value decode(byte[] bytes, ParseBudget budget) {
-            return Cbor.decodeAny(bytes, budget);
+            return AppCbor.decode(bytes, budget, "");
         }
 
         @Override

@@ -1,7 +1,7 @@
 package io.ibid.bridge;
 
+import io.ibid.bridge.calls.AppCbor;
 import io.ibid.core.query.Statement;
-import io.ibid.core.value.Cbor;
 import io.ibid.core.value.MalformedException;
 import io.ibid.core.value.ParseBudget;
 import io.ibid.core.value.Value;
@@ -26,7 +26,7 @@ record Request(String method, Value.Struct arguments, Encoding encoding, long he
         try {
             Value.Struct arguments = asObject(bytes.length == 0 ? Value.NULL : encoding.decode(bytes, budget));
             if (arguments.get("args") instanceof Value.Binary cbor) {
-                arguments = arguments.with("args", asObject(Cbor.decodeAny(cbor.bytes(), budget)));
+                arguments = arguments.with("args", asObject(AppCbor.decode(cbor.bytes(), budget, ".args")));
             }
             return new Request(method, arguments, encoding, budget.usedBytes());
         } catch (MalformedException e) {

@@ -1,5 +1,8 @@
 package io.ibid.core.value;
 
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Converts values to and from CBOR. {@link #encode} returns the canonical bytes of a value: the deterministic encoding
  * of RFC 8949, section 4.2 (shortest heads and floats, definite lengths, keys in the order of their encoded bytes),
@@ -70,8 +73,14 @@ public final class Cbor {
 
     /** Like {@link #decodeAny(byte[])}, for untrusted bytes. */
     public static Value decodeAny(byte[] bytes, ParseBudget budget) {
+        return decodeAny(bytes, budget, null);
+    }
+
+    /** @param onCollision hears of each object in which a name has two different values, and of that name */
+    public static Value decodeAny(
+            byte[] bytes, ParseBudget budget, @Nullable BiConsumer<Value.Struct, String> onCollision) {
         ByteReader in = new ByteReader(bytes);
-        Value value = new CborReader(in, false, budget).value(0);
+        Value value = new CborReader(in, false, budget).value(onCollision);
         in.expectEnd();
         return value;
     }

@@ -3,6 +3,8 @@ package io.ibid.core.value;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 
 /** Reads CBOR, either the deterministic form only or any well-formed one. */
 public final class CborReader {
@@ -19,6 +21,8 @@ public final class CborReader {
     private final ByteReader in;
     private final boolean canonical;
     private final ParseBudget budget;
+    /** Hears of each object in which a name has two different values. */
+    private @Nullable BiConsumer<Value.Struct, String> onCollision;
 
     CborReader(ByteReader in, boolean canonical, ParseBudget budget) {
         this.budget = budget;
@@ -53,6 +57,11 @@ public final class CborReader {
                 default -> in.skip(info < 24 ? 0 : 1 << (info - 24));
             }
         }
+    }
+
+    Value value(@Nullable BiConsumer<Value.Struct, String> onCollision) {
+        this.onCollision = onCollision;
+        return value(0);
     }
 
     Value value(int depth) {
@@ -328,7 +337,12 @@ public final class CborReader {
         if (indefinite) {
             in.skip(1);
         }
-        return fields.build();
+        String colliding = fields.collidingName();
+        Value.Struct struct = fields.build();
+        if (colliding != null && onCollision != null) {
+            onCollision.accept(struct, colliding);
+        }
+        return struct;
     }
 
     private void indefinite() {

@@ -229,7 +229,7 @@ public sealed interface Value {
             /** Returns the struct of the fields so far. The builder stays usable. */
             public Struct build() {
                 if (!sorted) {
-                    sort();
+                    sort(false);
                 }
                 if (size == names.length && size > 0) {
                     handedOver = true; // avoids a copy when the builder is exactly full, as a decoder's is
@@ -238,7 +238,14 @@ public sealed interface Value {
                 return size == 0 ? EMPTY : new Struct(Arrays.copyOf(names, size), Arrays.copyOf(values, size));
             }
 
-            private void sort() {
+            /** Returns a name that was put twice with different values, or null. Call it once, before building. */
+            @Nullable
+            String collidingName() {
+                return sorted ? null : sort(true);
+            }
+
+            private @Nullable String sort(boolean findsCollision) {
+                String colliding = null;
                 Integer[] order = new Integer[size];
                 Arrays.setAll(order, i -> i);
                 Arrays.sort(order, (a, b) -> ValueOrder.compareKeys(names[a], names[b])); // stable
@@ -252,6 +259,8 @@ public sealed interface Value {
                     if (!replaced && !(value instanceof Missing)) {
                         sortedNames[kept] = name;
                         sortedValues[kept++] = value;
+                    } else if (replaced && findsCollision && !value.equals(values[order[i + 1]])) {
+                        colliding = name;
                     }
                 }
                 names = sortedNames;
@@ -259,6 +268,7 @@ public sealed interface Value {
                 handedOver = false;
                 size = kept;
                 sorted = true;
+                return colliding;
             }
         }
     }

@@ -10,6 +10,7 @@ import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.Cbor;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.MalformedException;
+import io.ibid.core.value.ParseBudget;
 import io.ibid.core.value.Value;
 import io.ibid.peer.logging.ChangedValues;
 import io.ibid.runtime.calls.Call;
@@ -35,7 +36,7 @@ final class ValueCalls {
 
     private static Value decode(byte[] cbor) {
         try {
-            return Cbor.decodeAny(cbor);
+            return AppCbor.decode(cbor, ParseBudget.unlimited(), "");
         } catch (MalformedException e) {
             throw new IbidException(ErrorCode.INVALID_CBOR, String.valueOf(e.getMessage()), e);
         }

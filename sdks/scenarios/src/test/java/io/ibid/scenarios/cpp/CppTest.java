@@ -23,8 +23,12 @@ final class CppTest extends ScenarioSuite {
     @Test
     void the_tests_of_the_sdk_pass_as_cpp20_under_the_sanitizers(@TempDir Path folder) throws Exception {
         Programs.requireFile("/usr/include/doctest/doctest.h");
+        boolean isLong = Boolean.getBoolean("ibid.long");
+        if (isLong) {
+            Programs.requireFile("/usr/include/rapidjson/document.h");
+        }
         Path tests = folder.resolve("tests");
-        String scope = Boolean.getBoolean("ibid.long") ? "-DIBID_LONG_TESTS" : "-UIBID_LONG_TESTS";
+        String scope = isLong ? "-DIBID_LONG_TESTS" : "-UIBID_LONG_TESTS";
         CppSdk.compile(
                 new CppSdk().unpacked(), "-std=c++20", scope, sdk.sources().resolve("test/all.cpp"), "-o", tests);
 
