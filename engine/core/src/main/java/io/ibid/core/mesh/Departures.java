@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The descriptions of the peers that have last left the graph, without their metadata. They name an offline peer that
- * has stored no small peer info, such as a program that ends within a second. Immutable.
+ * has stored no small peer info here, as in a mesh without a server. Immutable.
  */
 final class Departures {
     static final Departures NONE = new Departures(new LinkedHashMap<>());

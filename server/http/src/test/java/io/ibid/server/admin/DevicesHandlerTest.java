@@ -2,6 +2,7 @@ package io.ibid.server.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.core.value.Json;
 import io.ibid.core.value.Nesting;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.JvmMachine;
@@ -43,21 +44,19 @@ class DevicesHandlerTest {
     }
 
     @Test
-    void an_offline_device_without_a_report_keeps_its_name(@TempDir Path folder) {
-        try (OpenDatabase device = OpenDatabase.open(DatabaseOptions.peer(null, "demo"));
-                RealServer server = new RealServer(folder)) {
-            device.mesh().introduce(JvmMachine.described("the till", "{}"));
-            device.sync().start(List.of(), server.database.sync().listening());
-            Wait.until(() -> server.call("GET", "/api/v5/mesh", null).body().contains("the till"));
-            device.sync().stop();
-            Wait.until(() -> server.call("GET", "/api/v5/mesh", null).body().contains("\"offline\""));
-            // The report is written after a second, which a slow machine may have taken.
-            assertThat(server.execute("DELETE FROM __small_peer_info WHERE true")
-                            .statusCode())
-                    .isEqualTo(200);
+    void an_offline_device_without_a_report_keeps_its_name() {
+        try (OpenDatabase till = OpenDatabase.open(DatabaseOptions.peer(null, "demo"));
+                OpenDatabase hub = OpenDatabase.open(DatabaseOptions.peer(null, "demo"))) {
+            till.mesh().introduce(JvmMachine.described("the till", "{}"));
+            hub.mesh().introduce(JvmMachine.described("the hub", "{}"));
+            hub.sync().start(List.of("127.0.0.1:0"), List.of());
+            till.sync().start(List.of(), hub.sync().listening());
+            Wait.until(() -> Json.write(hub.mesh().document(false)).contains("the till"));
 
-            assertThat(server.execute(REPORTS).body()).doesNotContain("the till");
-            assertThat(server.call("GET", "/api/v5/mesh", null).body()).contains("the till");
+            till.sync().stop();
+
+            Wait.until(() -> Json.write(hub.mesh().document(false)).contains("\"offline\""));
+            assertThat(Json.write(hub.mesh().document(false))).contains("the till");
         }
     }
 

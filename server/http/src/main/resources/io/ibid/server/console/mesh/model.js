@@ -44,13 +44,19 @@ const rank = (node) => (node.status === 'self' ? 0 : node.role === 'server' ? 1 
 
 export const shortKey = (peerKey) => `${peerKey.slice(0, 10)}…`;
 
+/** A program that leaves within a second has not reported its name, but its login is known. */
+function ownName({ deviceName, role, status, userID, peerKey }) {
+  if (deviceName) return deviceName;
+  if (role === 'server') return 'Server';
+  return status === 'offline' && userID ? `Device of ${userID}` : shortKey(peerKey);
+}
+
 /** @returns {Map<string, Node>} */
 export function nodesOf(response, demo) {
   const nodes = new Map(response.nodes.map((node) => [node.peerKey, node]));
   for (const { peerKey, name } of demo?.peers ?? []) {
     nodes.set(peerKey, { peerKey, role: 'device', status: 'offline', ...nodes.get(peerKey), deviceName: name });
   }
-  const ownName = (node) => node.deviceName || (node.role === 'server' ? 'Server' : shortKey(node.peerKey));
   const named = [...Map.groupBy(nodes.values(), ownName)].flatMap(([name, namesakes]) =>
     namesakes.map((node) => {
       const keyStart = namesakes.length > 1 ? node.peerKey.slice(0, KEY_START_LENGTH) : undefined;
