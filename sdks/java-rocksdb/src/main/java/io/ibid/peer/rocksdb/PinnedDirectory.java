@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PinnedDirectory implements AutoCloseable {
     private static final Path DESCRIPTORS = Path.of("/proc/self/fd");
-    private static final Pattern PINNED = Pattern.compile(DESCRIPTORS + "/[0-9]+");
+    private static final Pattern PINNED = Pattern.compile(Pattern.quote(DESCRIPTORS.toString()) + "/[0-9]+");
 
     /** The stores that this process has open. RocksDB detects them by their paths, but pinned paths always differ. */
     private static final Set<Object> OPEN = ConcurrentHashMap.newKeySet();
