@@ -6,6 +6,10 @@
 # The parts of --long: a name, a pattern for the path of a test's source, and a description. A test belongs to the first part that
 # matches, and the last part matches all.
 long_parts='
+windows     /windows/                         the commands, the Java SDK and the native SDKs for Windows, under Wine
+arm         /arm/                             the native image for Linux on arm64, under qemu
+linked      /linked/                          the native library on a linked Java runtime, as a Mac or Alpine gets it
+targets     /MixedTargetsTest                 apps for Windows, Arm and the JVM from the files of a release, with kills
 web         ^hosts/wasm/|/scenarios/js/       the npm package in Chromium, Firefox and Node, and the Wasm against the JVM
 storms      /FreshStormsTest                  5,000 simulated storms from a random seed, which is printed
 seeds       /SimulationRunTest                10,000 simulation runs with fixed seeds
@@ -43,12 +47,12 @@ long_coverage='
 ^engine/core/                                       core
 ^engine/runtime/                                    web native peer
 ^hosts/jvm/.*/(transport|discovery)/                links fuzz
-^hosts/jvm/.*/(disk|folder|encryption|engine)/      disk sweep kills processes
+^hosts/jvm/.*/(disk|folder|encryption|engine)/      disk sweep kills processes windows
 ^hosts/jvm/|^sdks/java/                             peer rocksdb
 ^hosts/wasm/|^sdks/js/                              web
-^hosts/native/                                      native languages swift
+^hosts/native/                                      native languages swift windows arm linked
 ^hosts/bluez/|^hosts/jvm/.*/radio/                  radio
-^sdks/(cpp|csharp|dart|go|rust)/                    native languages
+^sdks/(cpp|csharp|dart|go|rust)/                    native languages windows
 ^sdks/node/|^sdks/js/src/|^hosts/wasm/.*/disk/      native
 ^sdks/swift/                                        swift languages
 ^sdks/(android|kotlin)                              android
@@ -58,6 +62,7 @@ long_coverage='
 ^server/cluster/                                    cluster
 ^server/postgres/                                   postgres
 ^dev/bench/                                         bench
+^dev/targets/                                       windows arm targets swift
 ^dev/distribution/|(^|/)pom[.]xml$                  archives'
 
 # Reads the paths of changed files, and prints the parts of --long that cover them, in the order of the parts.
@@ -148,29 +153,52 @@ run_on_rocksdb() {
   await_mavens
 }
 
-# Builds the native image from the jars of this build, and runs all tests of the named parts on it.
-run_on_image() {
-  local target=$root/hosts/native/target native=$work/native part jar
-  [ -n "$(for part; do test_sources | in_part "$part"; done)" ] || return 0
+# Builds the variant $1 of the native library, image or linked, from the jars of this build into the folder $2. $3 may name a platform.
+build_library() {
+  local target=$root/hosts/native/target jar
   jar=$(ls "$target"/ibid-native-*.jar)
   jar=${jar##*/ibid-native-}
-  if ! MAVEN=$maven "$root/hosts/native/image/archive.sh" "${jar%.jar}" "$target/ibid-native-$jar:$(cat "$target/classpath")" "$native" 9>&-; then
-    broken=1
-    return
-  fi
+  MAVEN=$maven "$root/hosts/native/$1/archive.sh" "${jar%.jar}" "$target/ibid-native-$jar:$(cat "$target/classpath")" "${@:2}" 9>&- && return
+  broken=1
+  return 1
+}
+
+# Runs all tests of the named parts on the native image.
+run_on_image() {
+  local native=$work/native part
+  [ -n "$(for part; do test_sources | in_part "$part"; done)" ] && build_library image "$native" || return 0
   for part; do
     MAVEN=$maven start_tests "$part" default-test 0 -Dibid.native="$native" -Dsurefire.reportNameSuffix=image < <(test_sources | in_part "$part")
     await_mavens
   done
 }
 
-# Sets up Swift if the long tests of this run need it. Without it they are skipped, or fail in continuous integration.
-prepare_swift() {
-  local toolchain=$root/sdks/swift/toolchain.sh
-  case $part in '' | swift | languages | native) ;; *) return 0 ;; esac
-  [ -n "$(test_sources ${path:+"$path"} | in_part swift)" ] && ! "$toolchain" check || return 0
-  echo "Installing Swift into a chroot, which takes some minutes and 3 GB." >&2
-  "$toolchain" install >"$home/swift.log" 2>&1 9>&- || echo "warning: installing Swift has failed; see $home/swift.log" >&2
+# Runs the part $1, which is windows, arm or linked, on its own build of the native library.
+run_on_target() {
+  local native=$work/native-$1
+  [ -n "$(test_sources | in_part "$1")" ] || return 0
+  case $1 in
+    windows) build_library linked "$native" windows-x64 ;;
+    arm) build_library image "$native" linux-arm64 ;;
+    linked) build_library linked "$native" linux-x64 ;;
+  esac || return 0
+  start_tests "$1" default-test 0 "-Dibid.native.$1=$native" < <(test_sources | in_part "$1")
+  await_mavens
+}
+
+# Sets up the tool $1 with its script $2, if this run has one of the parts $3. Without the tool their tests are skipped, or fail.
+prepare_tool() {
+  local script=$root/$2 tool_log=$home/install-$1.log
+  [[ -z $part || " $3 " = *" $part "* ]] || return 0
+  [ -n "$(test_sources ${path:+"$path"} | in_part "${3%% *}")" ] && ! "$script" check || return 0
+  echo "Installing the tools for $1, which takes some minutes and up to 3 GB." >&2
+  "$script" install >"$tool_log" 2>&1 9>&- || echo "warning: installing the tools for $1 has failed; see $tool_log" >&2
+}
+
+prepare_tools() {
+  prepare_tool Swift sdks/swift/toolchain.sh 'swift languages native'
+  prepare_tool Windows dev/targets/windows.sh 'windows targets'
+  prepare_tool Arm dev/targets/arm64.sh 'arm targets'
 }
 
 # Runs the scaled classes of the part $1 whole, and of its other classes only the tests that are tagged `long`.
@@ -331,6 +359,7 @@ print_missing_programs() {
       node-22.12) echo "Tests were skipped for lack of Node 22.12.0. Install it, and set IBID_OLDEST_NODE to the program" ;;
       dotnet) echo "Tests were skipped for lack of .NET 10. Install its SDK, and put dotnet on the PATH" ;;
       swift) echo "Tests were skipped for lack of Swift 6. Install it, or debootstrap and then: sudo sdks/swift/toolchain.sh install" ;;
+      wine) echo "Tests were skipped for lack of Wine. Install debootstrap and micromamba, and then: sudo dev/targets/chroot.sh install wine" ;;
       postgres) echo "Tests were skipped for lack of PostgreSQL. On Debian: sudo apt-get install postgresql. Or set IBID_POSTGRES_BIN" ;;
       dart) echo "Tests were skipped for lack of Dart 3.12. Install its SDK, and put dart on the PATH; .ci/run installs it from conda-forge" ;;
       go) echo "Tests were skipped for lack of Go 1.24 or newer. Put it on the PATH: micromamba install --channel conda-forge go-nocgo" ;;
@@ -459,7 +488,7 @@ run_tests() {
   trap 'stop_mavens; clear_line; drop_lock; exit 130' INT TERM HUP
   rm -rf "$work" "$root"/*/"$reports" "$root"/*/*/"$reports"
   mkdir "$work" && : >"$log" || fail "cannot write to $home"
-  [ -z "$long" ] || prepare_swift
+  [ -z "$long" ] || prepare_tools
   [ -n "$long" ] || [[ -n $quick && -z $path ]] || check_only_changed_sources
   start_maven build 0 -T2 -DskipTests ${checks[@]+"${checks[@]}"} ${modules:+-pl "$modules" -am} verify
   [ -n "$part$path" ] || start_core_tests $!
@@ -472,6 +501,8 @@ run_tests() {
     run_on_rocksdb
   elif [[ $part =~ ^(native|languages|swift)$ ]]; then
     run_on_image "$part"
+  elif [[ $part =~ ^(windows|arm|linked)$ ]]; then
+    run_on_target "$part"
   elif [ "$part" = postgres ]; then
     # The short tests run too, because this may be another PostgreSQL than that of the default suite.
     start_tests postgres default-test 0 < <(test_sources | in_part postgres)
@@ -484,7 +515,7 @@ run_tests() {
     await_mavens
   else
     run_suite
-    [ -z "$long" ] || { run_on_rocksdb; run_on_image native languages swift; }
+    [ -z "$long" ] || { run_on_rocksdb; run_on_image native languages swift; run_on_target linked; run_on_target windows; run_on_target arm; }
   fi
   report
   local code=$?

@@ -124,6 +124,19 @@ class SuiteScriptTest {
     }
 
     @Test
+    void the_part_of_a_target_installs_its_tools_and_builds_its_library() throws Exception {
+        write("hosts/native/src/test/java/windows/DllTest.java", "");
+        write("hosts/native/target/ibid-native-1.2.jar", "");
+        write("hosts/native/target/classpath", "core.jar");
+        for (String script : List.of("dev/targets/windows.sh", "hosts/native/linked/archive.sh")) {
+            Path file = write(script, "#!/bin/sh\n[ $1 != check ] && echo $1 $4 >>" + root + "/asked");
+            assertThat(file.toFile().setExecutable(true)).isTrue();
+        }
+        test("--long", "windows");
+        assertThat(asked()).containsExactly("install", "1.2 windows-x64", "default-test all windows/DllTest.java");
+    }
+
+    @Test
     void a_build_reports_its_progress_without_a_terminal() throws Exception {
         write("slow", "");
         assertThat(command("engine/core")
