@@ -106,7 +106,7 @@ public final class Ditto implements DittoResource {
         String name = "ibid-" + database.databaseId();
         this.config = config;
         this.database = database;
-        this.stages = new Stages(name, () -> Closed.error(database.databaseId()));
+        this.stages = new Stages(name, () -> Closed.error(database.databaseId()), DittoException::of);
         this.watches = new Watches(stages, database.engine().loop());
         this.stagedStore = new DittoStore(database, stages);
         MainThread.runOff(database.engine().device()::open);

@@ -37,8 +37,12 @@ public final class DittoQueryResult implements AutoCloseable {
 
     /** Reads all rows of an execution, which the caller can then close. */
     static DittoQueryResult of(Execution execution) {
+        return of(execution, execution.rest());
+    }
+
+    static DittoQueryResult of(Execution execution, List<ResultRow> rows) {
         Long commitId = execution.kind().isMutation() ? Long.valueOf(execution.commitId()) : null;
-        return new DittoQueryResult(items(execution.rest()), execution.mutatedIds(), () -> commitId);
+        return new DittoQueryResult(items(rows), execution.mutatedIds(), () -> commitId);
     }
 
     /**

@@ -1,7 +1,9 @@
 package io.ibid;
 
 import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.HeapWait;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.query.data.ResultRow;
 import io.ibid.core.query.plan.StatementKind;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.value.DocumentId;
@@ -33,6 +35,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs the statements of a store, either in the order of their submission or immediately. Thread-safe. */
 final class StoreStatements {
+    /** Bounded, because the rows of RETURNING may never fit into the heap. */
+    private static final int RESULT_ATTEMPTS = 3;
+
     private final OpenDatabase database;
     private final Stages stages;
     private final StatementQueue queue;
@@ -179,9 +184,20 @@ final class StoreStatements {
     }
 
     private DittoQueryResult result(String query, Execution execution) {
-        DittoQueryResult result = DittoQueryResult.of(execution);
-        warnings.log(query, execution.warnings());
-        return result;
+        List<ResultRow> rows = execution.rest();
+        // A write has taken effect, so a full heap must not fail its statement.
+        for (int attempt = 1; ; attempt++) {
+            try {
+                DittoQueryResult result = DittoQueryResult.of(execution, rows);
+                warnings.log(query, execution.warnings());
+                return result;
+            } catch (OutOfMemoryError full) {
+                if (!execution.kind().isMutation() || attempt == RESULT_ATTEMPTS) {
+                    throw full;
+                }
+                HeapWait.after(full);
+            }
+        }
     }
 
     /** Runs the statement with the properties of a record or bean as its arguments. */

@@ -180,7 +180,7 @@ class SdkThresholdTest {
     private void aWriteBeyondThePipelineWaits() throws InterruptedException {
         try (Tuning.Scope scope =
                         production.with(SdkThreshold.PIPELINED_WRITES, 1).install();
-                Stages stages = new Stages("test", IllegalStateException::new)) {
+                Stages stages = new Stages("test", IllegalStateException::new, error -> error)) {
             BlockingQueue<Runnable> begun = new LinkedBlockingQueue<>();
             Work<Integer> write =
                     stages.statements().inTurn(Access.WRITE, ended -> begun.add(() -> ended.accept(1, null)));
@@ -212,7 +212,7 @@ class SdkThresholdTest {
         for (long slowNs : new long[] {0, Long.MAX_VALUE}) {
             try (Tuning.Scope scope =
                             production.with(SLOW_CONTINUATION_NS, slowNs).install();
-                    Stages stages = new Stages("test", IllegalStateException::new)) {
+                    Stages stages = new Stages("test", IllegalStateException::new, error -> error)) {
                 CompletableFuture<Integer> released = new CompletableFuture<>();
                 CompletableFuture<Integer> first = stages.submit(Work.blocking(() -> 1), result -> released.join());
                 CompletableFuture<Boolean> overtook = stages.submit(Work.blocking(() -> 2), result -> !first.isDone());
@@ -227,7 +227,7 @@ class SdkThresholdTest {
 
     private void moreContinuationsThanThreadsMayWaitForLaterStages() {
         try (Tuning.Scope scope = production.with(SdkThreshold.STAGE_THREADS, 2).install();
-                Stages stages = new Stages("test", IllegalStateException::new)) {
+                Stages stages = new Stages("test", IllegalStateException::new, error -> error)) {
             CompletableFuture<Integer> last = new CompletableFuture<>();
             List<CompletableFuture<Integer>> waiting = IntStream.range(0, 6)
                     .mapToObj(i -> stages.<Integer, Integer>submit(Work.blocking(() -> i), result -> last.join()))

@@ -240,13 +240,12 @@ public final class Engine {
     }
 
     /**
-     * Handles a failure that a task of the loop has thrown. Unless a read has failed, the state of the loop is
-     * unknown, so the database rejects all further writes. Loop only.
+     * Handles a failure that a task of the loop has thrown. Unless a read has failed or the heap was full, the state
+     * of the loop is unknown, so the database rejects all further writes. Loop only.
      */
     public void onTaskFailed(Throwable cause) {
         if (!database.readFailures().recoverFrom(cause)) {
-            String reason = cause instanceof OutOfMemoryError ? "A lack of memory" : "A broken invariant";
-            LOG.error("{} stops the database {}", reason, database.databaseId(), cause);
+            LOG.error("A broken invariant stops the database {}", database.databaseId(), cause);
             database.writer().makeReadOnly(cause);
         }
     }

@@ -298,6 +298,20 @@ final class CallQueue {
         disconnectFrom(loop, cause);
     }
 
+    /**
+     * Returns a task that runs {@link #failCallsOn} if a request that is open now still has no response. Later statements
+     * would wait for that request for ever.
+     */
+    synchronized Runnable expiryOfRequests(CallLoop loop, Throwable cause) {
+        List<OpenCall> open =
+                calls.values().stream().filter(call -> loop.equals(call.loop())).toList();
+        return () -> {
+            if (open.stream().anyMatch(OpenCall::awaitsResponse)) {
+                failCallsOn(loop, cause);
+            }
+        };
+    }
+
     // ---- routing
 
     private void route(OpenCall call, Request request) {

@@ -112,6 +112,10 @@ final class OpenCall {
         return loop;
     }
 
+    boolean awaitsResponse() {
+        return !hasEnded.get() && (!Methods.isWatch(method) || !returned.isDone());
+    }
+
     /** Passes the call to its handler, unless it has ended on its way. Loop only. */
     void start(Calls calls, Request request) {
         try {

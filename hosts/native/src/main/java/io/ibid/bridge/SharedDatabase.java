@@ -28,6 +28,8 @@ import org.slf4j.Logger;
 
 /** An open database with the queues that are attached to it. It closes when the last of them leaves. Thread-safe. */
 final class SharedDatabase {
+    private static final long LOST_RESPONSE_MS = 10_000;
+
     private static final Logger LOG = Logs.of(SharedDatabase.class);
 
     /** Most rows fit into a buffer of this size. */
@@ -57,7 +59,7 @@ final class SharedDatabase {
         this.database = host.database();
         this.onClosed = onClosed;
         queues.add(opener);
-        database.whenTaskFails(this::onTaskFailed);
+        database.engine().database().readFailures().whenHeapWasFull(this::onTaskAborted);
     }
 
     /** Returns the reply to {@code database.open}. */
@@ -74,11 +76,10 @@ final class SharedDatabase {
         return database.directory();
     }
 
-    /** Fails the calls on this loop after a task ran out of memory, because that task may have owed a response. */
-    private void onTaskFailed(Throwable cause) {
-        if (cause instanceof OutOfMemoryError) {
-            allQueues.forEach(queue -> queue.failCallsOn(host, cause));
-        }
+    /** The aborted task may have owed a response, so the requests that are open now get a deadline. */
+    private void onTaskAborted(Throwable cause) {
+        allQueues.forEach(
+                queue -> database.engine().env().timers().after(LOST_RESPONSE_MS, queue.expiryOfRequests(host, cause)));
     }
 
     // ---- statements on the caller's thread

@@ -101,6 +101,31 @@ class ThreadShortageTest {
     }
 
     @Test
+    void concurrentTransactionsAllEndAfterTheShortage() {
+        try (Ditto till = open("till")) {
+            CompletableFuture<?>[] transactions = new CompletableFuture<?>[DOCUMENTS];
+            try (RefusedThreads shortage = RefusedThreads.begin()) {
+                AtomicInteger begun = new AtomicInteger();
+                for (int i = 0; i < DOCUMENTS; i++) {
+                    transactions[i] = till.getStore()
+                            .transaction(transaction -> {
+                                begun.incrementAndGet();
+                                transaction
+                                        .execute("INSERT INTO cars DOCUMENTS ({'n': 1})")
+                                        .toCompletableFuture()
+                                        .join();
+                                return CompletableFuture.completedFuture(DittoTransaction.Result.commit(0));
+                            })
+                            .toCompletableFuture();
+                }
+                Wait.until(() -> begun.get() > 0);
+            }
+            assertThat(CompletableFuture.allOf(transactions)).succeedsWithin(Wait.LIMIT);
+            assertThat(count(till)).isEqualTo(DOCUMENTS);
+        }
+    }
+
+    @Test
     void callsWriteAndClose() {
         Library library = new Library(Limits.ofHeap(256 << 20));
         JsonClient till = new JsonClient(library);

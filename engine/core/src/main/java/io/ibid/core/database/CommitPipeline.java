@@ -1,6 +1,8 @@
 package io.ibid.core.database;
 
 import io.ibid.core.env.Offload;
+import io.ibid.core.error.HeapWait;
+import io.ibid.core.storage.HeapFullException;
 import io.ibid.core.storage.Storage;
 import io.ibid.core.storage.file.DamagedFileException;
 import io.ibid.core.store.Commit;
@@ -58,16 +60,28 @@ final class CommitPipeline {
         record Failed(Throwable cause) implements Phase {}
     }
 
+    private static final int FSYNC_ATTEMPTS = 3;
+
     private final Storage storage;
     private final Offload fsyncs;
     private final Publisher publisher;
+    private final Consumer<OutOfMemoryError> onFullHeap;
     private final Consumer<Throwable> onFailure;
     private Phase phase = Phase.IDLE;
     /** The entries for the next fsync. Empty unless an fsync is in flight, or the last one has failed. */
     private List<Entry> nextGroup = new ArrayList<>();
 
-    /** @param onFailure called when an fsync fails, after which it is unknown what the disk holds */
-    CommitPipeline(Storage storage, Offload fsyncs, Publisher publisher, Consumer<Throwable> onFailure) {
+    /**
+     * @param onFullHeap called when a full heap has aborted the callback of a write
+     * @param onFailure called when an fsync fails, after which it is unknown what the disk holds
+     */
+    CommitPipeline(
+            Storage storage,
+            Offload fsyncs,
+            Publisher publisher,
+            Consumer<OutOfMemoryError> onFullHeap,
+            Consumer<Throwable> onFailure) {
+        this.onFullHeap = onFullHeap;
         this.storage = storage;
         this.fsyncs = fsyncs;
         this.publisher = publisher;
@@ -77,12 +91,26 @@ final class CommitPipeline {
     /** Adds a written commit, and calls {@code done} once it is durable and published. */
     void written(Commit commit, Consumer<Decided> done) {
         publisher.written(commit);
-        enqueue(new Entry(commit, null, new Decided.Committed(commit), done));
+        while (true) {
+            try {
+                enqueue(new Entry(commit, null, new Decided.Committed(commit), done));
+                break;
+            } catch (OutOfMemoryError full) {
+                HeapWait.after(full);
+            }
+        }
     }
 
     /** Adds a state that has changed without a commit. The pipeline closes the snapshot. */
     void changed(Published state, Consumer<Decided> done) {
-        enqueue(new Entry(null, state, new Decided.NothingToDo(state.commitId()), done));
+        while (true) {
+            try {
+                enqueue(new Entry(null, state, new Decided.NothingToDo(state.commitId()), done));
+                break;
+            } catch (OutOfMemoryError full) {
+                HeapWait.after(full);
+            }
+        }
     }
 
     /**
@@ -90,14 +118,22 @@ final class CommitPipeline {
      * durable.
      */
     void after(long headCommit, boolean wroteBatch, Consumer<Decided> done) {
-        Entry entry = new Entry(null, null, new Decided.NothingToDo(headCommit), done);
-        if (phase instanceof Phase.Idle && nextGroup.isEmpty() && !wroteBatch) {
-            done.accept(entry.decided);
-        } else {
-            enqueue(entry);
+        while (true) {
+            try {
+                Entry entry = new Entry(null, null, new Decided.NothingToDo(headCommit), done);
+                if (phase instanceof Phase.Idle && nextGroup.isEmpty() && !wroteBatch) {
+                    report(done, entry.decided);
+                } else {
+                    enqueue(entry);
+                }
+                break;
+            } catch (OutOfMemoryError full) {
+                HeapWait.after(full);
+            }
         }
     }
 
+    /** Has no effect if the heap is full. */
     private void enqueue(Entry entry) {
         if (phase instanceof Phase.Failed(Throwable cause)) {
             finish(entry, new Decided.Failed(cause));
@@ -110,9 +146,32 @@ final class CommitPipeline {
     }
 
     private void startFsync() {
-        phase = new Phase.Fsyncing(nextGroup);
-        nextGroup = new ArrayList<>();
-        fsyncs.run(storage::sync, this::onFsynced);
+        List<Entry> group = nextGroup;
+        while (true) {
+            try {
+                phase = new Phase.Fsyncing(group);
+                nextGroup = new ArrayList<>();
+                fsyncs.run(this::fsync, this::onFsynced);
+                break;
+            } catch (OutOfMemoryError full) {
+                HeapWait.after(full);
+            }
+        }
+    }
+
+    /** Runs off the loop. A full heap says nothing about the disk, so it need not leave the writes unconfirmed. */
+    private void fsync() {
+        for (int attempt = 1; attempt < FSYNC_ATTEMPTS; attempt++) {
+            try {
+                storage.sync();
+                return;
+            } catch (OutOfMemoryError full) {
+                HeapWait.after(full);
+            } catch (HeapFullException full) {
+                HeapWait.after(full.error());
+            }
+        }
+        storage.sync();
     }
 
     private void onFsynced(@Nullable Throwable failure) {
@@ -137,7 +196,8 @@ final class CommitPipeline {
         } else {
             startFsync();
         }
-        for (Entry entry : group) {
+        for (int i = 0; i < group.size(); i++) { // an iterator would need memory
+            Entry entry = group.get(i);
             if (entry.commit != null) {
                 publisher.publish(entry.commit);
             }
@@ -149,11 +209,26 @@ final class CommitPipeline {
     }
 
     private void keepUnconfirmed(List<Entry> group, Throwable failure) {
-        group.addAll(nextGroup);
-        nextGroup = new ArrayList<>(group.stream().map(Entry::withoutOwner).toList());
+        while (true) {
+            try {
+                group.addAll(nextGroup);
+                break;
+            } catch (OutOfMemoryError full) {
+                HeapWait.after(full);
+            }
+        }
         phase = Phase.IDLE;
-        Decided unconfirmed = new Decided.Failed(ReadOnlyMode.unconfirmed(failure));
-        group.forEach(entry -> entry.done.accept(unconfirmed));
+        while (true) {
+            try {
+                nextGroup =
+                        new ArrayList<>(group.stream().map(Entry::withoutOwner).toList());
+                Decided unconfirmed = new Decided.Failed(ReadOnlyMode.unconfirmed(failure));
+                group.forEach(entry -> report(entry.done, unconfirmed));
+                break;
+            } catch (OutOfMemoryError full) {
+                HeapWait.after(full);
+            }
+        }
     }
 
     /**
@@ -186,9 +261,18 @@ final class CommitPipeline {
         group.forEach(entry -> finish(entry, new Decided.Failed(cause)));
     }
 
-    private static void finish(Entry entry, Decided decided) {
+    /** Calls the owner of a write. A full heap in that call does not keep later writes from their outcomes. */
+    void report(Consumer<Decided> done, Decided decided) {
         try {
-            entry.done.accept(decided);
+            done.accept(decided);
+        } catch (OutOfMemoryError full) {
+            onFullHeap.accept(full);
+        }
+    }
+
+    private void finish(Entry entry, Decided decided) {
+        try {
+            report(entry.done, decided);
         } finally {
             if (entry.commit != null) {
                 entry.commit.close();

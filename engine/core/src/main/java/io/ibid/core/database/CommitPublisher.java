@@ -1,5 +1,6 @@
 package io.ibid.core.database;
 
+import io.ibid.core.error.HeapWait;
 import io.ibid.core.store.Commit;
 import io.ibid.core.store.Store;
 import io.ibid.core.store.read.Published;
@@ -38,20 +39,45 @@ sealed class CommitPublisher implements CommitPipeline.Publisher permits Prematu
     @Override
     public void publish(Commit commit) {
         store.publish(commit);
-        notifyListener(observers, commit);
-        listeners.forEach(listener -> notifyListener(listener, commit));
+        try {
+            readFailures.guard(observers, commit);
+        } catch (OutOfMemoryError full) {
+            readFailures.recoverFromFullHeap(full); // the observers load their results again
+        }
+        for (int i = 0; i < listeners.size(); i++) { // an iterator would need memory
+            notifyListener(listeners.get(i), commit);
+        }
         notifyListener(sessions, commit);
-        stateListeners.forEach(Runnable::run);
+        notifyStateListeners();
     }
 
+    /** No listener may miss a commit, so one that a full heap has aborted gets the commit again. */
     private void notifyListener(Consumer<Commit> listener, Commit commit) {
-        readFailures.guard(() -> listener.accept(commit));
+        while (true) {
+            try {
+                readFailures.guard(listener, commit);
+                return;
+            } catch (OutOfMemoryError full) {
+                readFailures.recoverFromFullHeap(full);
+            }
+        }
+    }
+
+    private void notifyStateListeners() {
+        while (true) {
+            try {
+                stateListeners.forEach(Runnable::run);
+                break;
+            } catch (OutOfMemoryError full) {
+                HeapWait.after(full);
+            }
+        }
     }
 
     @Override
     public void publish(Published state) {
         store.show(state);
-        stateListeners.forEach(Runnable::run);
+        notifyStateListeners();
     }
 
     /** Returns the snapshot from which remote peers are served. The caller closes it. Thread-safe. */

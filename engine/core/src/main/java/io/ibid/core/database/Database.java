@@ -101,6 +101,10 @@ public final class Database {
         this.readFailures = new ReadFailures(
                 env.timers(),
                 failure -> sync().onStoreFailure(failure),
+                () -> {
+                    sync().abortSessions();
+                    liveQueries.restart();
+                },
                 () -> attachments().resumeWork());
         Consumer<Commit> sessions = commit -> sync().onCommit(commit);
         this.publisher = PrematurePublisher.isEnabled()
@@ -305,7 +309,7 @@ public final class Database {
 
     /**
      * Loop. Calls the listener with each later commit, in order, once it is published. The commit is open only during
-     * the call.
+     * the call, which is repeated if a full heap aborts it.
      */
     public void listen(Consumer<Commit> listener) {
         publisher.listen(listener);

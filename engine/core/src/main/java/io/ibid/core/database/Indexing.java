@@ -2,6 +2,7 @@ package io.ibid.core.database;
 
 import io.ibid.core.env.Logs;
 import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.HeapWait;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.index.Index;
 import io.ibid.core.query.data.IndexShape;
@@ -113,8 +114,16 @@ public final class Indexing {
             done.accept(closed());
             return;
         }
-        writer.submit(
-                decision, decided -> done.accept(decided instanceof Decided.Failed(Throwable cause) ? cause : null));
+        while (true) {
+            try {
+                writer.submit(
+                        decision,
+                        decided -> done.accept(decided instanceof Decided.Failed(Throwable cause) ? cause : null));
+                break;
+            } catch (OutOfMemoryError full) {
+                HeapWait.after(full);
+            }
+        }
     }
 
     /** Rejects new full-text and array indexes while the condition holds. Any thread. */

@@ -3,6 +3,7 @@ package io.ibid.core.database;
 import io.ibid.core.env.Logs;
 import io.ibid.core.env.Timers;
 import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.HeapWait;
 import io.ibid.core.error.IbidException;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -10,7 +11,8 @@ import org.slf4j.Logger;
 /**
  * Keeps a failed read of the store from stopping the database. Such a failure may abort any task of the loop, and
  * breaks no invariant of the stored data. The task may have left a session or a transfer without its next step, so all
- * sessions end, and the periodic work starts again after a pause. Loop only.
+ * sessions end, and the periodic work starts again after a pause. The same holds for a full heap, after which the
+ * observers also load their results again. Loop only.
  */
 public final class ReadFailures {
     private static final long RETRY_MS = 2_000;
@@ -19,10 +21,14 @@ public final class ReadFailures {
 
     private final Timers timers;
     private final Consumer<IbidException> endSessions;
+    private final Runnable resetState;
     private final Runnable resumeWork;
+    private volatile Consumer<Throwable> fullHeapListener = cause -> {};
     private boolean isResumptionScheduled;
 
-    ReadFailures(Timers timers, Consumer<IbidException> endSessions, Runnable resumeWork) {
+    /** @param resetState discards the state of sessions and observers, which may be half changed. Idempotent */
+    ReadFailures(Timers timers, Consumer<IbidException> endSessions, Runnable resetState, Runnable resumeWork) {
+        this.resetState = resetState;
         this.timers = timers;
         this.endSessions = endSessions;
         this.resumeWork = resumeWork;
@@ -30,8 +36,13 @@ public final class ReadFailures {
 
     /** Runs a task whose failed read must not keep the caller from its next task. Other failures are thrown. */
     public void guard(Runnable task) {
+        guard(Runnable::run, task);
+    }
+
+    /** As {@link #guard(Runnable)}, without a lambda that would need memory. */
+    <T> void guard(Consumer<T> task, T argument) {
         try {
-            task.run();
+            task.accept(argument);
         } catch (IbidException failure) {
             if (!recoverFrom(failure)) {
                 throw failure;
@@ -40,10 +51,14 @@ public final class ReadFailures {
     }
 
     /**
-     * Handles an exception from a task of the loop. Returns false if it is no failed read, or if a session cannot be
-     * ended; the host must then stop the database.
+     * Handles an exception from a task of the loop. Returns false if it is neither a failed read nor a full heap, or if
+     * a session cannot be ended; the host must then stop the database.
      */
     public boolean recoverFrom(Throwable thrown) {
+        if (thrown instanceof OutOfMemoryError full) {
+            recoverFromFullHeap(full);
+            return true;
+        }
         if (!(thrown instanceof IbidException failure)
                 || (failure.code() != ErrorCode.STORE_BACKEND && failure.code() != ErrorCode.STORE_CORRUPT)) {
             return false;
@@ -52,11 +67,7 @@ public final class ReadFailures {
             LOG.warn(
                     "Reading the store failed, so sync reconnects and background work is retried: {}",
                     failure.getMessage());
-            isResumptionScheduled = true;
-            timers.after(RETRY_MS, () -> {
-                isResumptionScheduled = false;
-                resumeWork.run();
-            });
+            scheduleResumption();
         }
         try {
             endSessions.accept(failure);
@@ -65,5 +76,36 @@ public final class ReadFailures {
             failure.addSuppressed(unended);
             return false;
         }
+    }
+
+    /** Sets the listener that the loop calls after a full heap has aborted a task. Any thread. */
+    public void whenHeapWasFull(Consumer<Throwable> listener) {
+        fullHeapListener = listener;
+    }
+
+    /** Waits for memory, and then rebuilds from the store what the aborted task may have changed. */
+    void recoverFromFullHeap(OutOfMemoryError cause) {
+        HeapWait.after(cause);
+        while (true) {
+            try {
+                resetState.run();
+                fullHeapListener.accept(cause);
+                if (!isResumptionScheduled) {
+                    LOG.warn("The heap was full, so sync reconnects and observers run again", cause);
+                    scheduleResumption();
+                }
+                break;
+            } catch (OutOfMemoryError full) {
+                HeapWait.after(full);
+            }
+        }
+    }
+
+    private void scheduleResumption() {
+        timers.after(RETRY_MS, () -> {
+            isResumptionScheduled = false;
+            resumeWork.run();
+        });
+        isResumptionScheduled = true;
     }
 }

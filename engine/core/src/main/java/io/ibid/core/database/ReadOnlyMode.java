@@ -2,6 +2,7 @@ package io.ibid.core.database;
 
 import io.ibid.core.env.Logs;
 import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.HeapWait;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.storage.PermanentStorageException;
 import java.util.concurrent.atomic.AtomicReference;
@@ -19,9 +20,10 @@ final class ReadOnlyMode {
     private final AtomicReference<@Nullable Throwable> cause = new AtomicReference<>();
 
     static boolean mayRecoverFrom(Throwable failure) {
-        return failure instanceof IbidException e
-                && e.code() == ErrorCode.STORE_BACKEND
-                && !(e instanceof PermanentStorageException);
+        return failure instanceof OutOfMemoryError
+                || (failure instanceof IbidException e
+                        && e.code() == ErrorCode.STORE_BACKEND
+                        && !(e instanceof PermanentStorageException));
     }
 
     /** Returns the error for a write that the store has accepted, but could not make durable. */
@@ -57,6 +59,17 @@ final class ReadOnlyMode {
 
     /** Enters the mode because of a failure. A permanent cause is never replaced. */
     void enter(Throwable failure) {
+        while (true) {
+            try {
+                replaceCause(failure);
+                break;
+            } catch (OutOfMemoryError full) {
+                HeapWait.after(full);
+            }
+        }
+    }
+
+    private void replaceCause(Throwable failure) {
         Throwable before = cause.getAndUpdate(known -> known == null || mayRecoverFrom(known) ? failure : known);
         if (mayRecoverFrom(failure)) {
             if (before == null) {
@@ -71,8 +84,15 @@ final class ReadOnlyMode {
 
     /** Ends a temporary cause, after the storage has recovered. */
     void leave() {
-        if (cause.updateAndGet(known -> known == null || mayRecoverFrom(known) ? null : known) == null) {
-            LOG.info("The storage has recovered, and the database accepts writes again");
+        while (true) {
+            try {
+                if (cause.updateAndGet(known -> known == null || mayRecoverFrom(known) ? null : known) == null) {
+                    LOG.info("The storage has recovered, and the database accepts writes again");
+                }
+                break;
+            } catch (OutOfMemoryError full) {
+                HeapWait.after(full);
+            }
         }
     }
 

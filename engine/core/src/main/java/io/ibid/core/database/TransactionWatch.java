@@ -3,6 +3,7 @@ package io.ibid.core.database;
 import io.ibid.core.env.Clock;
 import io.ibid.core.env.Logs;
 import io.ibid.core.env.Timers;
+import io.ibid.core.error.HeapWait;
 import io.ibid.core.settings.Catalogue;
 import io.ibid.core.settings.ParameterValues;
 import io.ibid.core.settings.Parameters;
@@ -62,7 +63,14 @@ public final class TransactionWatch {
 
     private void arm() {
         if (!armed.get() && armed.compareAndSet(false, true)) {
-            timers.after(intervalMs(), this::check);
+            while (true) {
+                try {
+                    timers.after(intervalMs(), this::check);
+                    break;
+                } catch (OutOfMemoryError full) {
+                    HeapWait.after(full);
+                }
+            }
         }
     }
 

@@ -20,7 +20,8 @@ public interface Write {
 
     /**
      * Called when this write holds the lock and its decision has not run. Its owner must then call
-     * {@link WritePath#serve}. Runs on any thread, and must not block.
+     * {@link WritePath#serve}. Runs on any thread, and must not block. It is called again after an
+     * {@link OutOfMemoryError}, so it must then have had no effect.
      */
     void granted();
 

@@ -1,6 +1,7 @@
 package io.ibid.core.database;
 
 import io.ibid.core.env.Clock;
+import io.ibid.core.error.HeapWait;
 import io.ibid.core.threshold.StoreThreshold;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -106,12 +107,27 @@ final class WriteLock {
     }
 
     private void grant() {
-        Claim next = waiting.poll();
+        Claim next;
+        while (true) {
+            try {
+                next = waiting.poll();
+                break;
+            } catch (OutOfMemoryError full) {
+                HeapWait.after(full);
+            }
+        }
         if (next != null) {
             combined = 0;
             heldSinceMs = clock.monotonicMs();
             holder = next;
-            next.write.granted();
+            while (true) {
+                try {
+                    next.write.granted();
+                    break;
+                } catch (OutOfMemoryError full) {
+                    HeapWait.after(full);
+                }
+            }
         } else if (!closed) {
             throw new AssertionError("a write was counted that is not in the queue");
         }

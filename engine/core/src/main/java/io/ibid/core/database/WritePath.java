@@ -5,7 +5,9 @@ import io.ibid.core.env.Logs;
 import io.ibid.core.env.Offload;
 import io.ibid.core.env.Timers;
 import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.HeapWait;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.storage.HeapFullException;
 import io.ibid.core.storage.PermanentStorageException;
 import io.ibid.core.storage.Storage;
 import io.ibid.core.storage.file.DamagedFileException;
@@ -46,7 +48,7 @@ public final class WritePath implements Writer {
     public interface Handoff {
 
         /**
-         * Called by the lock holder after each write.
+         * Called by the lock holder after each write, and again if the call throws an {@link OutOfMemoryError}.
          *
          * @param complete must run on the loop, in the order of these calls and before the writes of the next holder
          * @param isOnly whether this is the holder's only write, so that only its owner is about to wait for the fsync
@@ -116,10 +118,11 @@ public final class WritePath implements Writer {
         this.reserve = new DiskReserve(config.identity().databaseId(), env.clock());
         this.lock = new WriteLock(env.clock());
         this.watch = new TransactionWatch(lock, env.clock(), env.timers(), config.parameters());
-        this.pipeline = new CommitPipeline(env.durable(), env.syncs(), publisher, failure -> {
-            readOnly.enter(failure);
-            scheduleProbe();
-        });
+        this.pipeline = new CommitPipeline(
+                env.durable(), env.syncs(), publisher, readFailures::recoverFromFullHeap, failure -> {
+                    readOnly.enter(failure);
+                    scheduleProbe();
+                });
     }
 
     @Override
@@ -181,13 +184,35 @@ public final class WritePath implements Writer {
             // Finishing a write moves the head, against which a caller may have decided its transaction already.
             if (readOnly.isTemporary() && (write instanceof BackgroundWrite || !store.hasUnfinishedWrite())) {
                 if (!(write instanceof BackgroundWrite) && !readOnly.admitsRemovals()) {
-                    reserve.releaseIfReached(); // a failed storage rejects even a removal until it has space
+                    while (true) {
+                        try {
+                            reserve.releaseIfReached(); // a failed storage rejects even a removal until it has space
+                            break;
+                        } catch (OutOfMemoryError full) {
+                            HeapWait.after(full);
+                        }
+                    }
                 }
                 tryToRecover(handoff);
             }
             Outcome outcome = perform(write);
-            next = lock.take();
-            handoff.performed(() -> complete(outcome, write::done), write == granted && next == null);
+            while (true) {
+                try {
+                    next = lock.take();
+                    break;
+                } catch (OutOfMemoryError full) {
+                    HeapWait.after(full);
+                }
+            }
+            while (true) {
+                try {
+                    Consumer<Decided> done = write::done;
+                    handoff.performed(() -> complete(outcome, done), write == granted && next == null);
+                    break;
+                } catch (OutOfMemoryError full) {
+                    HeapWait.after(full);
+                }
+            }
         }
     }
 
@@ -221,7 +246,15 @@ public final class WritePath implements Writer {
             isWriting = false;
         }
         readOnly.leave();
-        handoff.performed(() -> complete(outcome, this::onRecovered), false);
+        while (true) {
+            try {
+                Consumer<Decided> done = this::onRecovered;
+                handoff.performed(() -> complete(outcome, done), false);
+                break;
+            } catch (OutOfMemoryError full) {
+                HeapWait.after(full);
+            }
+        }
     }
 
     private void onRecovered(Decided decided) {
@@ -234,23 +267,39 @@ public final class WritePath implements Writer {
     private void scheduleProbe() {
         if (!isProbing && readOnly.isTemporary()) {
             isProbing = true;
-            timers.after(PROBE_INTERVAL_MS, () -> {
-                isProbing = false;
+            while (true) {
+                try {
+                    timers.after(PROBE_INTERVAL_MS, this::probe);
+                    break;
+                } catch (OutOfMemoryError full) {
+                    HeapWait.after(full);
+                }
+            }
+        }
+    }
+
+    private void probe() {
+        isProbing = false;
+        while (true) {
+            try {
                 if (readOnly.admitsRemovals()) {
                     fullDiskListener.run();
                 }
                 submit(head -> Change.NOTHING, decided -> scheduleProbe());
-            });
+                break;
+            } catch (OutOfMemoryError full) {
+                HeapWait.after(full);
+            }
         }
     }
 
     /** Decides and writes one change, without waiting for the disk. Requires the write lock. */
     private Outcome perform(Write write) {
-        IbidException rejection = readOnly.rejection();
-        if (rejection != null) {
-            return failed(rejection);
-        }
         try {
+            IbidException rejection = readOnly.rejection();
+            if (rejection != null) {
+                return failed(rejection);
+            }
             return switch (write.decision().decide(store.head())) {
                 case Need need -> new Outcome.Rejected(new Decided.Needed(need));
                 case Change change -> write(admitted(change, write));
@@ -284,15 +333,7 @@ public final class WritePath implements Writer {
             beginWriting();
             @Nullable Commit commit = store.write(change);
             lastCommit = store.head().commitId();
-            if (change instanceof Change.Indexing
-                    || change instanceof Change.Feeds
-                    || change instanceof Change.Renewal
-                    || change instanceof Change.LocalEntries) {
-                return new Outcome.NewState(store.written().acquire());
-            }
-            return commit == null
-                    ? new Outcome.NoCommit(store.head().commitId(), !change.equals(Change.NOTHING))
-                    : committed(commit);
+            return commit == null ? withoutCommit(change) : committed(commit);
         } catch (RuntimeException | Error e) {
             if (isStopped) {
                 return failed(closedDuringWrite(e));
@@ -302,9 +343,31 @@ public final class WritePath implements Writer {
                 lastCommit = store.head().commitId() + 1;
             }
             boolean mayBeFinished = ReadOnlyMode.mayRecoverFrom(e) || e instanceof DamagedFileException;
-            return failed(store.hasUnfinishedWrite() && mayBeFinished ? ReadOnlyMode.unconfirmed(e) : e);
+            while (true) {
+                try {
+                    return failed(store.hasUnfinishedWrite() && mayBeFinished ? ReadOnlyMode.unconfirmed(e) : e);
+                } catch (OutOfMemoryError full) {
+                    HeapWait.after(full);
+                }
+            }
         } finally {
             isWriting = false;
+        }
+    }
+
+    private Outcome withoutCommit(Change change) {
+        while (true) {
+            try {
+                if (change instanceof Change.Indexing
+                        || change instanceof Change.Feeds
+                        || change instanceof Change.Renewal
+                        || change instanceof Change.LocalEntries) {
+                    return new Outcome.NewState(store.written().acquire());
+                }
+                return new Outcome.NoCommit(store.head().commitId(), !change.equals(Change.NOTHING));
+            } catch (OutOfMemoryError full) {
+                HeapWait.after(full);
+            }
         }
     }
 
@@ -320,12 +383,25 @@ public final class WritePath implements Writer {
     }
 
     private Outcome committed(Commit commit) {
-        writeListener.accept(commit);
-        return new Outcome.Committed(commit);
+        while (true) {
+            try {
+                writeListener.accept(commit);
+                return new Outcome.Committed(commit);
+            } catch (OutOfMemoryError full) {
+                HeapWait.after(full);
+            }
+        }
     }
 
     private static Outcome failed(Throwable cause) {
-        return new Outcome.Rejected(new Decided.Failed(cause));
+        while (true) {
+            try {
+                return new Outcome.Rejected(new Decided.Failed(
+                        cause instanceof OutOfMemoryError lack ? new HeapFullException(lack) : cause));
+            } catch (OutOfMemoryError full) {
+                HeapWait.after(full);
+            }
+        }
     }
 
     /** Calls {@code done} once the outcome is durable and published. Runs on the loop, in the order of the writes. */
@@ -342,7 +418,7 @@ public final class WritePath implements Writer {
             case Outcome.NewState(Published state) -> pipeline.changed(state, done);
             case Outcome.Rejected(Decided decided) -> {
                 scheduleProbe();
-                done.accept(decided);
+                pipeline.report(done, decided);
             }
         }
     }
@@ -525,7 +601,9 @@ public final class WritePath implements Writer {
             path.offload.run(
                     () -> path.serve(this, (complete, isOnly) -> completions.add(complete)),
                     failure -> {
-                        completions.forEach(Runnable::run);
+                        for (int i = 0; i < completions.size(); i++) { // an iterator would need memory
+                            completions.get(i).run();
+                        }
                         if (completions.isEmpty() && failure != null) {
                             done(new Decided.Failed(failure));
                         }
@@ -535,7 +613,7 @@ public final class WritePath implements Writer {
 
         @Override
         public void done(Decided decided) {
-            path.readFailures.guard(() -> onDone.accept(decided));
+            path.readFailures.guard(onDone, decided);
         }
     }
 }

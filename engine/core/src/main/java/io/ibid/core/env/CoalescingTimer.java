@@ -14,11 +14,12 @@ public final class CoalescingTimer {
     /** Runs the task after the delay, unless a run is already pending. The task may schedule itself again. */
     public void schedule(long delayMs) {
         if (!isPending) {
-            isPending = true;
+
             timers.after(delayMs, () -> {
                 isPending = false;
                 task.run();
             });
+            isPending = true;
         }
     }
 

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 /** All live queries of one database. Loop only. */
 public final class LiveQueries {
     private final TreeMap<String, CollectionWatchers> watchersByCollection = new TreeMap<>();
+    private final Set<LiveQuery> all = new LinkedHashSet<>();
     private final Set<LiveQuery> ofSystemCollections = new LinkedHashSet<>();
     private final Deque<CommitExamination> examinations = new ArrayDeque<>();
     private final MemoryAccount memory;
@@ -61,20 +62,43 @@ public final class LiveQueries {
     /** Registers an observer. Its listener is notified as soon as the first result is available. */
     public LiveQuery observe(LiveSelect select, LiveQuery.Listener listener) {
         LiveQuery query = new LiveQuery(this, select, listener);
+        try {
+            add(query);
+        } catch (OutOfMemoryError full) {
+            query.close();
+            throw full;
+        }
+        return query;
+    }
+
+    private void add(LiveQuery query) {
+        all.add(query);
         query.watchers().forEach((collection, ofQuery) -> {
             CollectionWatchers watchers =
                     watchersByCollection.computeIfAbsent(collection, unused -> new CollectionWatchers());
             ofQuery.forEach(watchers::add);
         });
-        if (!select.statement().systemCollections().isEmpty()) {
+        if (!query.select().statement().systemCollections().isEmpty()) {
             ofSystemCollections.add(query);
             scheduleSystemRefresh();
         }
         query.start();
-        return query;
+    }
+
+    /** Discards all cached results and loads them again, because any may have seen a part of a commit. Idempotent. */
+    public void restart() {
+        examinations.forEach(CommitExamination::close);
+        examinations.clear();
+        affected.clear();
+        loads.abandonAll();
+        all.forEach(LiveQuery::restart);
+        if (!ofSystemCollections.isEmpty()) {
+            scheduleSystemRefresh();
+        }
     }
 
     void remove(LiveQuery query) {
+        all.remove(query);
         query.watchers().forEach((collection, ofQuery) -> {
             CollectionWatchers watchers = watchersByCollection.get(collection);
             if (watchers != null) {
@@ -116,6 +140,10 @@ public final class LiveQueries {
             watchers.forEachUntestable(watcher -> watcher.skip(Long.MAX_VALUE));
             watchers.forEachTestable(watcher -> watcher.skip(Long.MAX_VALUE));
         }
+        notifyUnlessExamining();
+    }
+
+    void notifyUnlessExamining() {
         if (examinations.isEmpty()) {
             notifyAffected();
         }

@@ -155,6 +155,21 @@ public final class LiveQuery {
         }
     }
 
+    void restart() {
+        if (!closed) {
+            stopCaching();
+            parked = false;
+            affected = false;
+            start();
+        }
+    }
+
+    /** Delivers the newest result again, because a delivery has failed. */
+    public void redeliver() {
+        markAffected();
+        queries.notifyUnlessExamining();
+    }
+
     private void load() {
         mode = Mode.QUEUED;
         queries.requestLoad(this);

@@ -21,6 +21,9 @@ final class Loads {
     private final Supplier<Published> published;
     private int running;
 
+    /** A load of an earlier generation is abandoned. */
+    private int generation;
+
     Loads(LiveQueries queries, Offload offload, Supplier<Published> published) {
         this.queries = queries;
         this.offload = offload;
@@ -30,6 +33,11 @@ final class Loads {
     void request(LiveQuery query) {
         waiting.add(query);
         startNext();
+    }
+
+    void abandonAll() {
+        waiting.clear();
+        generation++;
     }
 
     private void startNext() {
@@ -47,7 +55,7 @@ final class Loads {
     private void start(LiveQuery query) {
         Published snapshot = published.get();
         query.beginLoad(snapshot.commitId());
-        running++;
+        int startedIn = generation;
         Window[] loaded = new Window[1];
         LoadLimits limits = new LoadLimits(query);
         offload.run(
@@ -56,9 +64,12 @@ final class Loads {
                     running--;
                     limits.releaseAll();
                     // After a failed load, the query runs for each delivery, which reports the cause.
-                    query.loaded(failure == null ? loaded[0] : null);
+                    if (startedIn == generation) {
+                        query.loaded(failure == null ? loaded[0] : null);
+                    }
                     startNext();
                 });
+        running++;
     }
 
     /**

@@ -1,7 +1,9 @@
 package io.ibid.core.storage;
 
 import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.HeapWait;
 import io.ibid.core.error.IbidException;
+import java.util.Objects;
 
 /**
  * An {@link OutOfMemoryError} that has interrupted a write at a point where the store is consistent. Like a full disk,
@@ -10,10 +12,25 @@ import io.ibid.core.error.IbidException;
 public final class HeapFullException extends IbidException {
     private static final long serialVersionUID = 1L;
 
+    /** Waits if even the exception does not fit, because a bare error would leave the write's effect open. */
+    public static HeapFullException of(OutOfMemoryError cause) {
+        while (true) {
+            try {
+                return new HeapFullException(cause);
+            } catch (OutOfMemoryError full) {
+                HeapWait.after(full);
+            }
+        }
+    }
+
     public HeapFullException(OutOfMemoryError cause) {
         super(
                 ErrorCode.STORE_BACKEND,
                 "cannot write to the store: the heap is full; write less at once, or raise the heap's limit",
                 cause);
+    }
+
+    public OutOfMemoryError error() {
+        return (OutOfMemoryError) Objects.requireNonNull(getCause());
     }
 }

@@ -59,12 +59,16 @@ public final class MemoryStorage implements Storage {
     public void write(Batch batch) {
         checkOpen();
         Node next = root;
-        for (Batch.Operation operation : batch.operations()) {
-            next = switch (operation) {
-                case Batch.Put put -> Tree.put(next, put.key(), put.value());
-                case Batch.Remove remove -> Tree.remove(next, remove.key());
-                case Batch.RemoveOnce remove -> removeOnce(next, remove.key());
-            };
+        try {
+            for (Batch.Operation operation : batch.operations()) {
+                next = switch (operation) {
+                    case Batch.Put put -> Tree.put(next, put.key(), put.value());
+                    case Batch.Remove remove -> Tree.remove(next, remove.key());
+                    case Batch.RemoveOnce remove -> removeOnce(next, remove.key());
+                };
+            }
+        } catch (OutOfMemoryError full) {
+            throw HeapFullException.of(full);
         }
         root = next;
     }

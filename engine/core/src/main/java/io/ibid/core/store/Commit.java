@@ -55,10 +55,11 @@ public final class Commit implements AutoCloseable {
         this.id = id;
         this.hlc = hlc;
         this.origin = origin;
+        this.collections = Collections.unmodifiableSortedSet(collections);
         this.before = before.pin();
         this.after = after.pin();
         this.touched = touched;
-        this.collections = Collections.unmodifiableSortedSet(collections);
+
         this.evicts = evicts;
         this.behindReleasedCopy = behindReleasedCopy;
         this.repairs = repairs;

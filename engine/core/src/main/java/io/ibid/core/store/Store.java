@@ -4,12 +4,15 @@ import io.ibid.core.crdt.HybridClock;
 import io.ibid.core.env.Clock;
 import io.ibid.core.env.Randomness;
 import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.HeapWait;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.memory.MemoryAccount;
 import io.ibid.core.memory.MemoryAccounts;
 import io.ibid.core.memory.MemoryUse;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.HeapFullException;
+import io.ibid.core.storage.PermanentStorageException;
+import io.ibid.core.storage.Snapshot;
 import io.ibid.core.storage.Storage;
 import io.ibid.core.storage.cache.CachedStorage;
 import io.ibid.core.store.change.Applied;
@@ -190,14 +193,29 @@ public final class Store implements AutoCloseable {
         ChangeWrite output = new ChangeWrite(storage, commitId, batchMemory, () -> areWritesCancelled);
         Applied applied = apply(change, before, commitId, output);
         if (!output.hasParts()) {
-            Recent recent = output.isOneBatch() ? before.recent().after(applied.batch()) : Recent.NONE;
+            Recent recent;
+            while (true) {
+                try {
+                    recent = output.isOneBatch() ? before.recent().after(applied.batch()) : Recent.NONE;
+                    break;
+                } catch (OutOfMemoryError full) {
+                    HeapWait.after(full);
+                }
+            }
             return advance(change, commitId, applied, recent);
         }
-        unfinished = () -> {
-            output.applyParts();
-            unfinished = null;
-            return advance(change, commitId, applied, Recent.NONE);
-        };
+        while (true) {
+            try {
+                unfinished = () -> {
+                    output.applyParts();
+                    unfinished = null;
+                    return advance(change, commitId, applied, Recent.NONE);
+                };
+                break;
+            } catch (OutOfMemoryError full) {
+                HeapWait.after(full);
+            }
+        }
         return unfinished.get();
     }
 
@@ -264,35 +282,60 @@ public final class Store implements AutoCloseable {
         last.close();
     }
 
-    /** Moves the head to the state after a change that the storage has accepted. */
+    /** Moves the head to the state after a change that the storage has accepted. Waits if the heap is full. */
     private @Nullable Commit advance(Change change, long commitId, Applied applied, Recent recent) {
         Published previous = head.newest();
         Image before = previous.image();
-        names.written();
-        Published newest = new Published(
-                new Image(
-                        storage.snapshot(),
-                        names,
-                        applied.head(),
-                        applied.identity(),
-                        before.version() + 1,
-                        names.collections.size(),
-                        applied.evictions(),
-                        recent,
-                        applied.indexes(),
-                        applied.feeds()),
-                systemRows);
-        head.moveTo(newest, change);
+        Snapshot snapshot = null;
+        Published newest;
+        while (true) {
+            try {
+                names.written();
+                snapshot = snapshot == null ? storage.snapshot() : snapshot;
+                newest = new Published(
+                        new Image(
+                                snapshot,
+                                names,
+                                applied.head(),
+                                applied.identity(),
+                                before.version() + 1,
+                                names.collections.size(),
+                                applied.evictions(),
+                                recent,
+                                applied.indexes(),
+                                applied.feeds()),
+                        systemRows);
+                head.moveTo(newest, change);
+                break;
+            } catch (OutOfMemoryError full) {
+                HeapWait.after(full);
+            }
+        }
         releaseWrite();
-        Commit commit = change.makesCommit() ? commit(change, commitId, applied, previous) : null;
+        Commit commit;
+        while (true) {
+            try {
+                commit = change.makesCommit() ? commit(change, commitId, applied, previous) : null;
+                break;
+            } catch (OutOfMemoryError full) {
+                HeapWait.after(full);
+            }
+        }
         previous.close();
         return commit;
     }
 
     private void releaseWrite() {
-        batchMemory.release();
-        if (spill != null) {
-            spill.clear();
+        while (true) {
+            try {
+                batchMemory.release();
+                if (spill != null) {
+                    spill.clear();
+                }
+                break;
+            } catch (OutOfMemoryError full) {
+                HeapWait.after(full);
+            }
         }
     }
 
@@ -311,14 +354,33 @@ public final class Store implements AutoCloseable {
             output.commit(applied.batch());
             return applied;
         } catch (RuntimeException | Error e) {
-            names.discardUnwritten();
-            head.onWriteRejected();
-            output.discard(e);
+            while (true) {
+                try {
+                    names.discardUnwritten();
+                    head.onWriteRejected();
+                    output.discard(e);
+                    break;
+                } catch (OutOfMemoryError full) {
+                    HeapWait.after(full);
+                }
+            }
             releaseWrite();
-            if (e instanceof OutOfMemoryError full && !output.mayBeCommitted()) {
-                throw new HeapFullException(full);
+            if (e instanceof OutOfMemoryError full) {
+                throw output.mayBeCommitted() ? inDoubt(full) : HeapFullException.of(full);
             }
             throw e;
+        }
+    }
+
+    /** Returns the error for a storage that cannot tell whether it has applied a batch. */
+    private static IbidException inDoubt(OutOfMemoryError cause) {
+        while (true) {
+            try {
+                return new PermanentStorageException(
+                        "the heap was full during a write, which may or may not be stored", cause);
+            } catch (OutOfMemoryError full) {
+                HeapWait.after(full);
+            }
         }
     }
 

@@ -321,6 +321,11 @@ public final class SyncEngine {
         sessions.all().forEach(session -> sessions.onStoreFailure(session, cause));
     }
 
+    /** Drops all sessions and dials, because a full heap may have left any of them half changed. Idempotent. */
+    public void abortSessions() {
+        sessions.abortAll("the heap was full");
+    }
+
     private void onSubscriptionsChanged() {
         if (!host.subscriptions().queries().isEmpty()) {
             host.deliveries().expectRemotePeer();

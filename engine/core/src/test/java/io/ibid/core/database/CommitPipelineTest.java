@@ -18,8 +18,8 @@ class CommitPipelineTest {
 
     private final List<Throwable> broken = new ArrayList<>();
     private final List<Decided> answers = new ArrayList<>();
-    private final CommitPipeline pipeline =
-            new CommitPipeline(new MemoryStorage(), (work, then) -> syncs.add(then), new Nowhere(), broken::add);
+    private final CommitPipeline pipeline = new CommitPipeline(
+            new MemoryStorage(), (work, then) -> syncs.add(then), new Nowhere(), broken::add, broken::add);
 
     private record Nowhere() implements CommitPipeline.Publisher {
         @Override

@@ -48,8 +48,13 @@ public record StatementWrite(
         offload.run(
                 () -> serve(settles),
                 failure -> {
-                    performed.run();
-                    settles.forEach(Runnable::run);
+                    try {
+                        performed.run();
+                    } finally { // the pipeline must get every commit
+                        for (int i = 0; i < settles.size(); i++) {
+                            settles.get(i).run();
+                        }
+                    }
                     if (settles.isEmpty() && failure != null) {
                         done(new Decided.Failed(failure));
                     }

@@ -1,6 +1,7 @@
 package io.ibid.runtime.observer;
 
 import io.ibid.core.env.Logs;
+import io.ibid.core.error.HeapWait;
 import io.ibid.core.live.LiveQuery;
 import io.ibid.core.live.LiveResult;
 import io.ibid.core.memory.MemoryAccount;
@@ -24,6 +25,7 @@ import org.slf4j.Logger;
  */
 public final class Observer implements AutoCloseable {
     private static final Logger LOG = Logs.of(Observer.class);
+    private static final long REDELIVERY_MS = 500;
 
     /** Receives the results of one observer. */
     @FunctionalInterface
@@ -56,6 +58,9 @@ public final class Observer implements AutoCloseable {
     /** Null until {@link #register}. Loop only. */
     private @Nullable LiveQuery registered;
 
+    /** Doubles with each failure in a row, because the result itself may be too large for the heap. */
+    private volatile long redeliveryMs = REDELIVERY_MS;
+
     private volatile boolean isClosed;
 
     Observer(Observers shared, LiveSelect select, ExecuteOptions how, Listener listener, Executor executor) {
@@ -72,15 +77,40 @@ public final class Observer implements AutoCloseable {
         if (isClosed) {
             return;
         }
-        registered = shared.runner.database().liveQueries().observe(select, new LiveQuery.Listener() {
+        while (true) {
+            try {
+                registered = observe();
+                break;
+            } catch (OutOfMemoryError full) {
+                HeapWait.after(full);
+            }
+        }
+    }
+
+    private LiveQuery observe() {
+        return shared.runner.database().liveQueries().observe(select, new LiveQuery.Listener() {
             @Override
             public void changed(LiveQuery query) {
-                executor.execute(() -> deliver(query));
+                while (true) {
+                    try {
+                        executor.execute(() -> deliver(query));
+                        break;
+                    } catch (OutOfMemoryError full) {
+                        HeapWait.after(full);
+                    }
+                }
             }
 
             @Override
             public void resume(LiveQuery query) {
-                shared.env.timers().after(0, query::resume);
+                while (true) {
+                    try {
+                        shared.env.timers().after(0, query::resume);
+                        break;
+                    } catch (OutOfMemoryError full) {
+                        HeapWait.after(full);
+                    }
+                }
             }
         });
     }
@@ -91,7 +121,20 @@ public final class Observer implements AutoCloseable {
         }
         LiveResult kept = query.begin();
         if (kept == null || kept.claim()) {
-            new Delivery(query, kept).attempt(true);
+            Delivery delivery;
+            while (true) {
+                try {
+                    delivery = new Delivery(query, kept);
+                    break;
+                } catch (OutOfMemoryError full) {
+                    HeapWait.after(full);
+                }
+            }
+            try {
+                delivery.attempt(true);
+            } catch (OutOfMemoryError full) { // even the report of a failure did not fit
+                delivery.endAfter(full);
+            }
         } else {
             // The previous delivery fetched this result while the loop was announcing it.
             query.ready();
@@ -202,11 +245,12 @@ public final class Observer implements AutoCloseable {
             try {
                 if (!isClosed) {
                     listener.changed(fetched.result(), this::end);
+                    redeliveryMs = REDELIVERY_MS;
                 }
             } catch (Throwable e) { // the application's code has failed, and the observer continues
                 LOG.error("An observer's listener failed", e);
                 shared.reportUnhandled.accept(e);
-                end();
+                endAfter(e);
             } finally {
                 results.release(fetched.reservedBytes());
             }
@@ -221,6 +265,23 @@ public final class Observer implements AutoCloseable {
             } catch (Throwable unhandled) {
                 LOG.error("An observer's query failed and will run again after the next change: {}", text, unhandled);
                 shared.reportUnhandled.accept(unhandled);
+            }
+            endAfter(failure);
+        }
+
+        /** A full heap may pass without a change of the data, so the delivery is then repeated. */
+        void endAfter(Throwable failure) {
+            if (failure instanceof OutOfMemoryError || failure.getCause() instanceof OutOfMemoryError) {
+                long delayMs = redeliveryMs;
+                redeliveryMs = 2 * delayMs;
+                while (true) {
+                    try {
+                        shared.env.timers().after(delayMs, query::redeliver);
+                        break;
+                    } catch (OutOfMemoryError full) {
+                        HeapWait.after(full);
+                    }
+                }
             }
             end();
         }

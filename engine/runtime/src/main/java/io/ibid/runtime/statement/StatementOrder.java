@@ -1,7 +1,7 @@
 package io.ibid.runtime.statement;
 
-import java.util.ArrayDeque;
 import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
@@ -27,7 +27,13 @@ public final class StatementOrder {
 
     private final Executor continuations;
     private final Consumer<StatementOrder> onIdle;
-    private Queue<Queued> waiting = new ArrayDeque<>();
+
+    // Allocated once, so that a full heap cannot keep a turn from ending.
+    private final Runnable finish = this::finish;
+    private final Runnable advance = this::advance;
+
+    private Queue<Queued> waiting = new ConcurrentLinkedQueue<>(); // a full heap corrupts an ArrayDeque that grows
+
     private int running;
 
     /** The access of the running work. */
@@ -59,7 +65,7 @@ public final class StatementOrder {
     /** Starts the waiting reads ahead of the writes. */
     public void releaseReads() {
         Queue<Queued> all = waiting;
-        waiting = new ArrayDeque<>();
+        waiting = new ConcurrentLinkedQueue<>();
         for (Queued queued : all) {
             if (queued.access() == Access.READ) {
                 queued.work().start(() -> {});
@@ -75,7 +81,7 @@ public final class StatementOrder {
             Queued next = waiting.remove();
             running++;
             access = next.access();
-            next.work().start(this::finish);
+            next.work().start(finish);
         }
         if (running == 0) {
             onIdle.accept(this);
@@ -91,7 +97,7 @@ public final class StatementOrder {
             throw new AssertionError("a statement has finished twice");
         }
         if (--running == 0) {
-            continuations.execute(this::advance);
+            continuations.execute(advance);
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.ibid.runtime.statement;
 
 import io.ibid.core.database.requests.Request;
+import io.ibid.core.error.HeapWait;
 import io.ibid.core.query.Statement;
 import io.ibid.core.query.data.Source;
 import io.ibid.core.query.execution.Procedures;
@@ -125,8 +126,15 @@ public final class StatementRun {
 
     /** Ends a run whose result is complete and durable. */
     public Execution finish(Result result, long commitId) {
-        finish();
-        return new Execution(result, commitId, request, () -> {});
+        // The write has taken effect, so a full heap must not fail the statement.
+        while (true) {
+            try {
+                finish();
+                return new Execution(result, commitId, request, () -> {});
+            } catch (OutOfMemoryError full) {
+                HeapWait.after(full);
+            }
+        }
     }
 
     public void fail(Throwable cause) {

@@ -1,5 +1,6 @@
 package io.ibid.peer.platform;
 
+import io.ibid.core.error.HeapWait;
 import io.ibid.core.platform.StaticOf;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -31,7 +32,16 @@ public final class ConcurrentBackports {
     @StaticOf(CompletableFuture.class)
     public static Executor delayedExecutor(long delay, TimeUnit unit, Executor executor) {
         return task -> {
-            var unused = SharedTimer.schedule(delay, unit, () -> executor.execute(task));
+            var unused = SharedTimer.schedule(delay, unit, () -> {
+                while (true) {
+                    try {
+                        executor.execute(task);
+                        break;
+                    } catch (OutOfMemoryError full) {
+                        HeapWait.after(full);
+                    }
+                }
+            });
         };
     }
 

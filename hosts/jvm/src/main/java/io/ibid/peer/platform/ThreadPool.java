@@ -1,6 +1,6 @@
 package io.ibid.peer.platform;
 
-import java.util.ArrayDeque;
+import io.ibid.core.error.HeapWait;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashSet;
@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingDeque;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
@@ -27,11 +28,11 @@ public final class ThreadPool implements Executor {
     private final int threadsMax;
     private final boolean isUrgent;
 
-    // Guarded by this. The queue is a linked one, because a full heap corrupts an ArrayDeque that grows.
+    // Guarded by this. The queues are linked ones, because a full heap corrupts an ArrayDeque that grows.
     private final Queue<Runnable> tasks = new LinkedBlockingQueue<>();
     private final Set<Thread> running = new HashSet<>();
     /** The most recently used worker is first, so that surplus ones time out. */
-    private final Deque<Worker> idle = new ArrayDeque<>();
+    private final Deque<Worker> idle = new LinkedBlockingDeque<>();
 
     private long idleNs;
     /** The threads that are starting, running or idle. A standby thread counts while it runs a task. */
@@ -107,7 +108,16 @@ public final class ThreadPool implements Executor {
         if (delayMs <= 0) {
             tryExecute(task);
         } else {
-            SharedTimer.run(delayMs, () -> tryExecute(task));
+            SharedTimer.run(delayMs, () -> {
+                while (true) {
+                    try {
+                        tryExecute(task);
+                        break;
+                    } catch (OutOfMemoryError full) {
+                        HeapWait.after(full);
+                    }
+                }
+            });
         }
     }
 
@@ -146,7 +156,14 @@ public final class ThreadPool implements Executor {
 
     private void work() {
         try {
-            FullHeap.outlast(new Worker()::runUntilIdle);
+            while (true) {
+                try {
+                    FullHeap.outlast(new Worker()::runUntilIdle);
+                    break;
+                } catch (OutOfMemoryError full) {
+                    HeapWait.after(full);
+                }
+            }
         } finally {
             leave();
         }
@@ -196,7 +213,14 @@ public final class ThreadPool implements Executor {
             threads--;
             notifyAll();
         }
-        startThreads(); // a task may have relied on this thread
+        while (true) {
+            try {
+                startThreads(); // a task may have relied on this thread
+                break;
+            } catch (OutOfMemoryError full) {
+                HeapWait.after(full);
+            }
+        }
     }
 
     /** Returns the number of tasks that have not begun. */

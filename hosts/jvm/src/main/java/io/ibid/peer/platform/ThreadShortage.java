@@ -1,6 +1,7 @@
 package io.ibid.peer.platform;
 
 import io.ibid.core.env.Logs;
+import io.ibid.core.error.HeapWait;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
@@ -50,6 +51,7 @@ final class ThreadShortage {
             } catch (OutOfMemoryError refusal) {
                 throw Threads.shortage(refusal);
             }
+            Headroom.install();
             isReserved = true;
         }
     }
@@ -94,6 +96,9 @@ final class ThreadShortage {
                 SharedTimer.run(RETRY_MS, ThreadShortage::retry);
                 isActive = true;
             } catch (OutOfMemoryError refusal) {
+                if (isReserved) {
+                    throw refusal; // the heap is full, and no retry would follow
+                }
                 return false;
             }
         }
@@ -104,10 +109,24 @@ final class ThreadShortage {
         List<ThreadPool> pools;
         synchronized (LOCK) {
             isActive = false;
-            pools = new ArrayList<>(AWAITING_RETRY);
+            while (true) {
+                try {
+                    pools = new ArrayList<>(AWAITING_RETRY);
+                    break;
+                } catch (OutOfMemoryError full) {
+                    HeapWait.after(full);
+                }
+            }
             AWAITING_RETRY.clear();
         }
-        pools.forEach(ThreadPool::startThreads);
+        while (true) {
+            try {
+                pools.forEach(ThreadPool::startThreads);
+                break;
+            } catch (OutOfMemoryError full) {
+                HeapWait.after(full);
+            }
+        }
     }
 
     private static void standBy() {

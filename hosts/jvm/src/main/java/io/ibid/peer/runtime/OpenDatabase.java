@@ -99,7 +99,6 @@ public final class OpenDatabase implements AutoCloseable {
     private final RemoteQueryClient remoteQueries;
     private final InFlight calls = new InFlight();
     private final CommitWatch commits = new CommitWatch(this::publishedCommit);
-    private volatile Consumer<Throwable> taskFailureListener = cause -> {};
 
     /**
      * Opens or creates a database.
@@ -268,11 +267,6 @@ public final class OpenDatabase implements AutoCloseable {
     /** Bounds the threads of the observers, each of which holds a result. No listener may then block. */
     public void limitObserverThreads(int count) {
         threads.observers().limit(count);
-    }
-
-    /** Sets the listener for the exceptions of the loop's tasks. It runs on the loop. */
-    public void whenTaskFails(Consumer<Throwable> listener) {
-        taskFailureListener = listener;
     }
 
     /** Returns the options with which this database was opened. */
@@ -637,11 +631,7 @@ public final class OpenDatabase implements AutoCloseable {
     }
 
     private void onTaskFailed(Throwable cause) {
-        try {
-            engine.onTaskFailed(cause);
-        } finally {
-            taskFailureListener.accept(cause);
-        }
+        engine.onTaskFailed(cause);
     }
 
     private void refuseNesting() {

@@ -7,6 +7,7 @@ import io.ibid.core.env.Link;
 import io.ibid.core.env.Links;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.HeapWait;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.route.TunnelSecurity;
 import io.ibid.core.value.Value;
@@ -385,8 +386,15 @@ public final class Transport implements Links, AutoCloseable {
             } catch (IOException | RuntimeException | OutOfMemoryError failed) {
                 // The dialer retries only after a reported failure.
                 CONNECT_TIMEOUT_MS.observe(failed instanceof SocketTimeoutException);
-                ConnectionFailure failure = NetworkErrors.classify(failed);
-                links.onLoop(() -> dialler.failed(failure));
+                while (true) {
+                    try {
+                        ConnectionFailure failure = NetworkErrors.classify(failed);
+                        links.onLoop(() -> dialler.failed(failure));
+                        break;
+                    } catch (OutOfMemoryError full) {
+                        HeapWait.after(full);
+                    }
+                }
             } finally {
                 endWork.run();
             }

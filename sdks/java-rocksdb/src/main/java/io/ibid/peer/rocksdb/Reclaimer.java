@@ -1,6 +1,7 @@
 package io.ibid.peer.rocksdb;
 
 import io.ibid.core.env.Logs;
+import io.ibid.core.error.HeapWait;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.threshold.DiskThreshold;
 import io.ibid.peer.disk.FreeSpace;
@@ -135,7 +136,14 @@ final class Reclaimer implements AutoCloseable {
     private void setTimer() {
         if (!isTimerSet.get() && isTimerSet.compareAndSet(false, true)) {
             long writtenBefore = writtenBytes.get();
-            thread.schedule(DiskThreshold.RECLAIM_DELAY_MS.startTimer(), () -> timerExpired(writtenBefore));
+            while (true) {
+                try {
+                    thread.schedule(DiskThreshold.RECLAIM_DELAY_MS.startTimer(), () -> timerExpired(writtenBefore));
+                    break;
+                } catch (OutOfMemoryError full) {
+                    HeapWait.after(full);
+                }
+            }
         }
     }
 

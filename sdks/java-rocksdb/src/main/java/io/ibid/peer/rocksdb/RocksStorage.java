@@ -5,6 +5,7 @@ import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.BulkWrite;
+import io.ibid.core.storage.HeapFullException;
 import io.ibid.core.storage.PermanentStorageException;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.storage.Storage;
@@ -202,12 +203,16 @@ public final class RocksStorage implements Storage {
 
     @Override
     public void write(Batch batch) {
-        byte[] form = BatchForm.of(batch);
-        change(() -> {
-            beforeWrite(form.length);
-            writes.write(form);
-            reclaimer.afterWrite();
-        });
+        try {
+            byte[] form = BatchForm.of(batch);
+            change(() -> {
+                beforeWrite(form.length);
+                writes.write(form);
+                reclaimer.afterWrite();
+            });
+        } catch (OutOfMemoryError full) {
+            throw HeapFullException.of(full);
+        }
     }
 
     private void beforeWrite(long bytes) throws IOException {
@@ -365,6 +370,9 @@ public final class RocksStorage implements Storage {
             hasFailed |= !(cause.getCause() instanceof FilesLostException);
             haltIfDisplaced();
             throw cause;
+        } catch (OutOfMemoryError full) { // no step throws this once RocksDB has a batch
+            hasFailed = true;
+            throw HeapFullException.of(full);
         } catch (RuntimeException | Error cause) {
             hasFailed = true;
             defect = cause;

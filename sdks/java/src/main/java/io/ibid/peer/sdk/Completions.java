@@ -2,10 +2,11 @@ package io.ibid.peer.sdk;
 
 import static io.ibid.runtime.threshold.SdkThreshold.SLOW_CONTINUATION_NS;
 
-import java.util.ArrayDeque;
+import io.ibid.core.error.HeapWait;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +20,7 @@ final class Completions {
 
     private final Executor threads;
     private final Executor soon;
-    private final Queue<Runnable> parts = new ArrayDeque<>();
+    private final Queue<Runnable> parts = new LinkedBlockingQueue<>();
     /** The run that currently takes continuations from the queue; null if there is none. */
     private @Nullable Run current;
 
@@ -31,22 +32,36 @@ final class Completions {
         this.soon = CompletableFuture.delayedExecutor(1, TimeUnit.MILLISECONDS, threads);
     }
 
-    /** Runs the continuation soon. It must not throw. */
+    /** Runs the continuation soon. It must not throw. If this method throws, the continuation does not run. */
     void add(Runnable part) {
         Run starting = null;
         boolean watches;
         synchronized (this) {
             parts.add(part);
             if (current == null || current.isHeldUp()) {
-                starting = current = new Run();
+                while (true) {
+                    try {
+                        starting = current = new Run();
+                        break;
+                    } catch (OutOfMemoryError full) {
+                        HeapWait.after(full);
+                    }
+                }
             }
             watches = watches(starting != null);
         }
         if (watches) {
-            soon.execute(this::check);
+            checkSoon();
         }
         if (starting != null) {
-            threads.execute(starting);
+            while (true) {
+                try {
+                    threads.execute(starting);
+                    break;
+                } catch (OutOfMemoryError full) {
+                    HeapWait.after(full);
+                }
+            }
         }
     }
 
@@ -68,16 +83,34 @@ final class Completions {
             isWatched = false;
             if (current != null && !parts.isEmpty()) {
                 if (current.isHeldUp()) {
-                    next = current = new Run();
+                    while (true) {
+                        try {
+                            next = current = new Run();
+                            break;
+                        } catch (OutOfMemoryError full) {
+                            HeapWait.after(full);
+                        }
+                    }
                 }
                 watches = watches(next != null);
             }
         }
         if (watches) {
-            soon.execute(this::check);
+            checkSoon();
         }
         if (next != null) {
             next.run();
+        }
+    }
+
+    private void checkSoon() {
+        while (true) {
+            try {
+                soon.execute(this::check);
+                break;
+            } catch (OutOfMemoryError full) {
+                HeapWait.after(full);
+            }
         }
     }
 

@@ -2,10 +2,11 @@ package io.ibid.peer.sdk;
 
 import static io.ibid.runtime.threshold.SdkThreshold.STAGE_THREADS;
 
-import java.util.ArrayDeque;
+import io.ibid.core.error.HeapWait;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +20,7 @@ final class StageThreads implements Executor {
 
     private final Executor threads;
     private final Executor later;
-    private final Queue<Runnable> waiting = new ArrayDeque<>();
+    private final Queue<Runnable> waiting = new LinkedBlockingQueue<>();
     private int running;
 
     /** By how much the limit has risen. */
@@ -41,7 +42,14 @@ final class StageThreads implements Executor {
     @Override
     public void execute(Runnable part) {
         if (admit(part)) {
-            threads.execute(() -> runFrom(part));
+            while (true) {
+                try {
+                    threads.execute(() -> runFrom(part));
+                    break;
+                } catch (OutOfMemoryError full) {
+                    HeapWait.after(full);
+                }
+            }
         }
     }
 
@@ -60,7 +68,14 @@ final class StageThreads implements Executor {
     private void watch() {
         isWatched = true;
         hasMoved = false;
-        later.execute(() -> runFrom(takeIfStalled()));
+        while (true) {
+            try {
+                later.execute(() -> runFrom(takeIfStalled()));
+                break;
+            } catch (OutOfMemoryError full) {
+                HeapWait.after(full);
+            }
+        }
     }
 
     private synchronized @Nullable Runnable takeIfStalled() {

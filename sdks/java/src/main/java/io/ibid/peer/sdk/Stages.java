@@ -2,6 +2,9 @@ package io.ibid.peer.sdk;
 
 import static io.ibid.runtime.threshold.SdkThreshold.IDLE_THREAD_MS;
 
+import io.ibid.core.error.HeapWait;
+import io.ibid.core.error.IbidException;
+import io.ibid.peer.platform.Headroom;
 import io.ibid.peer.platform.ThreadPool;
 import io.ibid.peer.platform.Uninterruptibly;
 import io.ibid.peer.runtime.thread.StatementThread;
@@ -9,7 +12,10 @@ import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the work behind the completion stages of one database, and lets its close wait for that work. The stages complete
@@ -19,6 +25,7 @@ import java.util.function.Supplier;
 public final class Stages implements AutoCloseable {
 
     private final Supplier<? extends Exception> closedError;
+    private final Function<IbidException, ? extends Exception> publicError;
     private final StatementQueue statements;
     private final ThreadPool pool;
     private final StageThreads callbacks;
@@ -29,8 +36,13 @@ public final class Stages implements AutoCloseable {
     /**
      * @param name the prefix of the threads' names
      * @param closedError supplies the failure of work that is submitted after {@link #refuseNew}
+     * @param publicError converts an error of the engine for the application
      */
-    public Stages(String name, Supplier<? extends Exception> closedError) {
+    public Stages(
+            String name,
+            Supplier<? extends Exception> closedError,
+            Function<IbidException, ? extends Exception> publicError) {
+        this.publicError = publicError;
         this.closedError = closedError;
         statements = new StatementQueue(name);
         pool = ThreadPool.urgent(StatementThread.factory(name + "-stage-"), Integer.MAX_VALUE, IDLE_THREAD_MS.value());
@@ -50,14 +62,26 @@ public final class Stages implements AutoCloseable {
     /** Begins the work on the calling thread, and passes its result to the continuation on a callback thread. */
     public <T, R> CompletableFuture<R> submit(Work<T> work, Continuation<? super T, ? extends R> then) {
         CompletableFuture<R> stage = new CompletableFuture<>();
+        if (!Headroom.admitsWork()) {
+            stage.completeExceptionally(publicError.apply(Headroom.rejection()));
+            return stage;
+        }
+        BiConsumer<@Nullable T, @Nullable Throwable> outcome = (result, failure) -> {
+            while (true) {
+                try {
+                    completions.add(
+                            failure != null
+                                    ? () -> fail(stage, failure)
+                                    : () -> complete(Objects.requireNonNull(result), then, stage));
+                    break;
+                } catch (OutOfMemoryError full) {
+                    HeapWait.after(full);
+                }
+            }
+            exit();
+        };
         if (enter(stage)) {
-            Work.start(work, (result, failure) -> {
-                completions.add(
-                        failure != null
-                                ? () -> stage.completeExceptionally(failure)
-                                : () -> complete(Objects.requireNonNull(result), then, stage));
-                exit();
-            });
+            Work.start(work, outcome);
         }
         return stage;
     }
@@ -74,7 +98,7 @@ public final class Stages implements AutoCloseable {
             try {
                 stage.complete(work.call());
             } catch (Throwable e) { // the failure completes the stage
-                stage.completeExceptionally(e);
+                fail(stage, e);
             }
         });
         return stage;
@@ -85,7 +109,18 @@ public final class Stages implements AutoCloseable {
         try {
             stage.complete(then.apply(result));
         } catch (Throwable e) { // the failure completes the stage
-            stage.completeExceptionally(e);
+            fail(stage, e);
+        }
+    }
+
+    private static void fail(CompletableFuture<?> stage, Throwable failure) {
+        while (true) {
+            try {
+                stage.completeExceptionally(failure);
+                break;
+            } catch (OutOfMemoryError full) {
+                HeapWait.after(full);
+            }
         }
     }
 

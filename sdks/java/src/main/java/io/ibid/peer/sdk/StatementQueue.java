@@ -3,6 +3,7 @@ package io.ibid.peer.sdk;
 import static io.ibid.runtime.threshold.SdkThreshold.IDLE_THREAD_MS;
 import static io.ibid.runtime.threshold.SdkThreshold.PIPELINED_WRITES;
 
+import io.ibid.core.error.HeapWait;
 import io.ibid.peer.platform.ThreadPool;
 import io.ibid.peer.platform.Uninterruptibly;
 import io.ibid.peer.runtime.thread.StatementThread;
@@ -11,7 +12,9 @@ import io.ibid.runtime.statement.StatementOrder.Access;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Starts the asynchronous statements of one database in their {@link StatementOrder}, on a single thread. That thread
@@ -37,22 +40,52 @@ public final class StatementQueue {
 
     /** As {@link #inTurn}, but the work gets an action that ends its turn early. */
     public <T> Work<T> inTurnUntil(Access access, Function<Runnable, Work<T>> work) {
-        return outcome -> submit(
-                access,
-                finished -> thread.execute(() -> {
-                    Runnable endTurn = beginTurn(finished);
-                    Work.start(work.apply(endTurn), (result, failure) -> {
-                        outcome.accept(result, failure);
-                        endTurn.run();
-                    });
-                }));
+        return outcome -> submit(access, finished -> {
+            while (true) {
+                try {
+                    thread.execute(() -> takeTurn(work, outcome, finished));
+                    break;
+                } catch (OutOfMemoryError full) {
+                    HeapWait.after(full);
+                }
+            }
+        });
+    }
+
+    private <T> void takeTurn(
+            Function<Runnable, Work<T>> work,
+            BiConsumer<? super @Nullable T, ? super @Nullable Throwable> outcome,
+            Runnable finished) {
+        while (true) {
+            try {
+                if (PIPELINED_WRITES.observe(!pipeline.tryAcquire())) {
+                    pipeline.acquireUninterruptibly();
+                }
+                break;
+            } catch (OutOfMemoryError full) {
+                HeapWait.after(full);
+            }
+        }
+        Work<T> prepared;
+        BiConsumer<@Nullable T, @Nullable Throwable> ended;
+        while (true) {
+            try {
+                Runnable endTurn = endOfTurn(finished);
+                prepared = work.apply(endTurn);
+                ended = (result, failure) -> {
+                    outcome.accept(result, failure);
+                    endTurn.run();
+                };
+                break;
+            } catch (OutOfMemoryError full) {
+                HeapWait.after(full);
+            }
+        }
+        Work.start(prepared, ended);
     }
 
     /** Returns the action that ends the turn, which may run several times and on any thread. */
-    private Runnable beginTurn(Runnable finished) {
-        if (PIPELINED_WRITES.observe(!pipeline.tryAcquire())) {
-            pipeline.acquireUninterruptibly();
-        }
+    private Runnable endOfTurn(Runnable finished) {
         AtomicBoolean hasEnded = new AtomicBoolean();
         return () -> {
             if (hasEnded.compareAndSet(false, true)) {

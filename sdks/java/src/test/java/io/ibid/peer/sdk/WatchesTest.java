@@ -18,7 +18,7 @@ class WatchesTest {
         AtomicInteger converted = new AtomicInteger(-1);
         Watched<Integer> watched = new Watched<>(Runnable::run, value::get);
         List<Integer> states = new CopyOnWriteArrayList<>();
-        try (Stages stages = new Stages("test", IllegalStateException::new);
+        try (Stages stages = new Stages("test", IllegalStateException::new, error -> error);
                 Watches watches = new Watches(stages, Runnable::run)) {
             watches.<Integer, Integer>watch(
                     watched::watch, now -> converted.updateAndGet(former -> now) / 3, states::add);
@@ -40,7 +40,7 @@ class WatchesTest {
         Watched<Integer> watched = new Watched<>(Runnable::run, value::get);
         List<String> states = new CopyOnWriteArrayList<>();
         CountDownLatch release = new CountDownLatch(1);
-        try (Stages stages = new Stages("test", IllegalStateException::new);
+        try (Stages stages = new Stages("test", IllegalStateException::new, error -> error);
                 Watches watches = new Watches(stages, Runnable::run)) {
             watches.<Integer, String>watch(watched::watch, Object::toString, state -> {
                 states.add(state);
@@ -62,7 +62,7 @@ class WatchesTest {
     @Test
     void a_stream_that_is_subscribed_after_the_close_completes() {
         List<String> events = new CopyOnWriteArrayList<>();
-        try (Stages stages = new Stages("test", IllegalStateException::new)) {
+        try (Stages stages = new Stages("test", IllegalStateException::new, error -> error)) {
             Watches watches = new Watches(stages, Runnable::run);
             Flow.Publisher<String> states =
                     watches.publisher(new Watched<>(Runnable::run, () -> "state")::watch, Object::toString);

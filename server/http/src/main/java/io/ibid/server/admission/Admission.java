@@ -3,6 +3,8 @@ package io.ibid.server.admission;
 import static io.ibid.server.threshold.ServerThreshold.DATABASES;
 import static io.ibid.server.threshold.ServerThreshold.HTTP_BODY_BUDGET_BYTES;
 
+import io.ibid.peer.platform.ThreadPool;
+import io.ibid.peer.platform.Threads;
 import io.ibid.server.database.Databases;
 import io.ibid.server.database.HostedDatabase;
 import io.ibid.server.database.PerDatabase;
@@ -11,8 +13,7 @@ import io.ibid.server.http.Limits;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** The admission control of one server. Thread-safe. */
@@ -26,8 +27,8 @@ public final class Admission implements AutoCloseable {
     final @Nullable RateLimiter keyRate;
 
     private final Map<Resource, FairShare> shares = new EnumMap<>(Resource.class);
-    private final ScheduledThreadPoolExecutor diskChecks = new ScheduledThreadPoolExecutor(
-            1, Thread.ofPlatform().name("ibid-disk-quota").daemon().factory(), new ThreadPoolExecutor.DiscardPolicy());
+    private final ThreadPool diskChecks =
+            ThreadPool.waiting(Threads.daemons("ibid-disk-quota"), 1, TimeUnit.MINUTES.toMillis(1));
     private final PerDatabase<DatabaseAdmission> databases;
 
     /**
@@ -47,7 +48,7 @@ public final class Admission implements AutoCloseable {
                     : Math.ceilDiv(capacity, DATABASES.range().production());
             shares.put(resource, new FairShare(resource.alpha, capacity, guaranteed));
         }
-        diskChecks.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+
         this.databases = databases.attach(database -> new DatabaseAdmission(database, diskChecks));
     }
 
@@ -96,6 +97,6 @@ public final class Admission implements AutoCloseable {
 
     @Override
     public void close() {
-        diskChecks.close();
+        diskChecks.shutdownAndWait();
     }
 }

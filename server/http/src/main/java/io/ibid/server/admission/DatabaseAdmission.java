@@ -5,10 +5,10 @@ import static io.ibid.server.threshold.ServerThreshold.DISK_QUOTA_CHECK_MS;
 import io.ibid.core.database.DiskQuota;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Value;
+import io.ibid.peer.platform.ThreadPool;
 import io.ibid.server.database.HostedDatabase;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
@@ -36,7 +36,7 @@ public final class DatabaseAdmission {
     final LongAdder rateRejections = new LongAdder();
 
     private final HostedDatabase database;
-    private final ScheduledExecutorService diskChecks;
+    private final ThreadPool diskChecks;
     private final Map<Resource, LongAdder> rejections = new ConcurrentHashMap<>();
     private final AtomicBoolean isCheckingDisk = new AtomicBoolean();
     private final ReentrantLock changes = new ReentrantLock();
@@ -48,7 +48,7 @@ public final class DatabaseAdmission {
             @Nullable RateLimiter requests,
             @Nullable RateLimiter keys) {}
 
-    DatabaseAdmission(HostedDatabase database, ScheduledExecutorService diskChecks) {
+    DatabaseAdmission(HostedDatabase database, ThreadPool diskChecks) {
         this.database = database;
         this.diskChecks = diskChecks;
         this.writeScheduler = new WriteScheduler(database.open()::isWriteLockContended);
@@ -95,9 +95,8 @@ public final class DatabaseAdmission {
         return rate == null ? null : new RateLimiter(rate, clientKind);
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // the task logs its own failures
     private void scheduleDiskCheck(long restMs) {
-        diskChecks.schedule(this::checkDisk, Math.max(restMs, DISK_QUOTA_CHECK_MS.startTimer()), TimeUnit.MILLISECONDS);
+        diskChecks.schedule(Math.max(restMs, DISK_QUOTA_CHECK_MS.startTimer()), this::checkDisk);
     }
 
     private void checkDisk() {

@@ -3,6 +3,8 @@ package io.ibid.server.api;
 import static io.ibid.server.threshold.ServerThreshold.HTTP_OBSERVE_HEARTBEAT_MS;
 
 import io.ibid.core.error.ErrorCode;
+import io.ibid.peer.platform.ThreadPool;
+import io.ibid.peer.platform.Threads;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.server.admission.Lease;
 import io.ibid.server.admission.Resource;
@@ -15,7 +17,6 @@ import io.ibid.server.http.Format;
 import io.ibid.server.http.QueryType;
 import io.ibid.server.routing.Exchange;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -43,6 +44,7 @@ public final class ObserveHandler implements AutoCloseable {
     private final Map<LiveResponses, BooleanSupplier> streams = new ConcurrentHashMap<>();
 
     private final AtomicBoolean isChecking = new AtomicBoolean();
+    private final ThreadPool checker = ThreadPool.urgent(Threads.daemons("http-stream-checks"), 1, 2 * CHECK_EVERY_MS);
     private volatile boolean stopping;
 
     public ObserveHandler(StatementRequests requests) {
@@ -79,8 +81,7 @@ public final class ObserveHandler implements AutoCloseable {
 
     private void scheduleCheck() {
         if (!streams.isEmpty() && isChecking.compareAndSet(false, true)) {
-            CompletableFuture.delayedExecutor(CHECK_EVERY_MS, TimeUnit.MILLISECONDS, Thread::startVirtualThread)
-                    .execute(this::wakeEndedStreams);
+            checker.schedule(CHECK_EVERY_MS, this::wakeEndedStreams);
         }
     }
 

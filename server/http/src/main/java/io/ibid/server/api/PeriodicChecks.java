@@ -1,5 +1,6 @@
 package io.ibid.server.api;
 
+import io.ibid.peer.platform.Threads;
 import io.ibid.server.http.ClientWatch;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -27,7 +28,7 @@ final class PeriodicChecks {
     private void startIfNeeded() {
         if (!hasThread.get() && !checks.isEmpty() && hasThread.compareAndSet(false, true)) {
             try {
-                Thread.ofVirtual().name("http-statement-checks").start(this::run);
+                Threads.start("http-statement-checks", this::run);
             } catch (OutOfMemoryError e) {
                 hasThread.set(false);
                 throw e;

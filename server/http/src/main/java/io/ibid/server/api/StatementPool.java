@@ -4,6 +4,7 @@ import static io.ibid.server.threshold.ServerThreshold.HTTP_SHUTDOWN_CANCEL_MS;
 import static io.ibid.server.threshold.ServerThreshold.HTTP_SHUTDOWN_DRAIN_MS;
 
 import io.ibid.core.threshold.Threshold;
+import io.ibid.peer.platform.ThreadPool;
 import io.ibid.peer.runtime.statement.WriteDelegate;
 import io.ibid.peer.runtime.thread.StatementThread;
 import io.ibid.server.admission.ClientShare;
@@ -18,8 +19,6 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -48,7 +47,7 @@ public final class StatementPool implements AutoCloseable {
                     Runtime.getRuntime().availableProcessors())
             - 1);
 
-    private final ExecutorService threads;
+    private final ThreadPool threads;
     private final PeriodicChecks checks = new PeriodicChecks();
 
     /** Each inline task holds one permit, so that {@link #close} can wait for them all. */
@@ -57,7 +56,8 @@ public final class StatementPool implements AutoCloseable {
     private volatile boolean closing;
 
     public StatementPool(String name) {
-        threads = Executors.newCachedThreadPool(StatementThread.factory(name + "-statement-"));
+        threads = ThreadPool.urgent(
+                StatementThread.factory(name + "-statement-"), Integer.MAX_VALUE, TimeUnit.MINUTES.toMillis(1));
     }
 
     /** A task's view of its request. */
@@ -294,7 +294,7 @@ public final class StatementPool implements AutoCloseable {
 
     private boolean outlasts(Threshold timeoutMs) throws InterruptedException {
         long endNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs.value());
-        boolean hasEnded = threads.awaitTermination(timeoutMs.value(), TimeUnit.MILLISECONDS)
+        boolean hasEnded = threads.awaitTermination(timeoutMs.value())
                 && inlineTasks.tryAcquire(Integer.MAX_VALUE, endNs - System.nanoTime(), TimeUnit.NANOSECONDS);
         if (hasEnded) {
             inlineTasks.release(Integer.MAX_VALUE);

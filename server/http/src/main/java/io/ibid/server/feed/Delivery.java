@@ -10,6 +10,7 @@ import io.ibid.core.store.image.FeedEvent;
 import io.ibid.core.store.image.FeedSet;
 import io.ibid.core.store.image.Outbox;
 import io.ibid.core.value.Value;
+import io.ibid.peer.platform.DaemonThread;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.feed.FeedStore;
 import io.ibid.server.http.Fields;
@@ -50,7 +51,7 @@ final class Delivery {
     private final FeedDefinition definition;
     private final SinkTypes types;
     private final Supplier<FeedHosts> allowedHosts;
-    private final Thread thread;
+    private final DaemonThread thread;
 
     /** A skip releases a permit, which ends the current backoff. */
     private final Semaphore skips = new Semaphore(0);
@@ -91,10 +92,7 @@ final class Delivery {
         this.delivered = outbox.first();
         this.stored = outbox.first();
         // A platform thread, because reading the store would pin a virtual one.
-        this.thread = Thread.ofPlatform()
-                .daemon()
-                .name("ibid-" + database.databaseId() + "-feed-" + definition.name())
-                .unstarted(this::run);
+        this.thread = new DaemonThread("ibid-" + database.databaseId() + "-feed-" + definition.name(), this::run);
     }
 
     void start() {
@@ -341,7 +339,8 @@ final class Delivery {
         deliveries.forEach(delivery -> delivery.thread.interrupt());
         long deadlineNs = System.nanoTime() + STOP_WAIT.toNanos();
         for (Delivery delivery : deliveries) {
-            delivery.thread.join(Duration.ofNanos(deadlineNs - System.nanoTime()));
+            delivery.thread.join(
+                    Duration.ofNanos(deadlineNs - System.nanoTime()).toMillis());
         }
     }
 }

@@ -2,6 +2,7 @@ package io.ibid.server.undo;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.value.Value;
+import io.ibid.peer.platform.Threads;
 import io.ibid.server.http.Failure;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
@@ -28,8 +29,9 @@ final class UndoWorker implements AutoCloseable {
                     .rejection();
         }
         FutureTask<Value.Struct> report = new FutureTask<>(run::run);
-        job = new Job(
-                run, report, Thread.ofPlatform().name("http-undo").daemon().start(report));
+        Thread thread = Threads.daemon("http-undo", report);
+        Threads.startOrThrow(thread);
+        job = new Job(run, report, thread);
         return report;
     }
 

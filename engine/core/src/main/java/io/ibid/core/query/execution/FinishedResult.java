@@ -1,5 +1,6 @@
 package io.ibid.core.query.execution;
 
+import io.ibid.core.error.HeapWait;
 import io.ibid.core.query.data.ResultRow;
 import io.ibid.core.query.data.Warning;
 import io.ibid.core.query.expression.Warnings;
@@ -38,8 +39,18 @@ final class FinishedResult implements Result {
 
     @Override
     public List<ResultRow> rest() {
-        List<ResultRow> rest = new ArrayList<>();
-        rows.forEachRemaining(rest::add);
+        List<ResultRow> rest;
+        while (true) {
+            try {
+                rest = new ArrayList<>();
+                break;
+            } catch (OutOfMemoryError full) {
+                HeapWait.after(full);
+            }
+        }
+        while (rows.hasNext()) {
+            rest.add(rows.next());
+        }
         return rest;
     }
 

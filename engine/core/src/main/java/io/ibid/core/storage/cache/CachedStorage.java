@@ -1,5 +1,6 @@
 package io.ibid.core.storage.cache;
 
+import io.ibid.core.error.HeapWait;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.memory.MemoryAccount;
 import io.ibid.core.storage.Batch;
@@ -44,7 +45,7 @@ public final class CachedStorage implements Storage {
         try {
             after = cache.begin(batch);
         } catch (OutOfMemoryError e) {
-            throw new HeapFullException(e);
+            throw HeapFullException.of(e);
         }
         storage.write(batch);
         cache.end(after);
@@ -76,7 +77,15 @@ public final class CachedStorage implements Storage {
 
         @Override
         public void commit() {
-            Pages after = cache.beginBulkWrite();
+            Pages after;
+            while (true) {
+                try {
+                    after = cache.beginBulkWrite();
+                    break;
+                } catch (OutOfMemoryError full) {
+                    HeapWait.after(full);
+                }
+            }
             bulk.commit();
             cache.end(after);
         }

@@ -1,5 +1,6 @@
 package io.ibid.core.storage.cache;
 
+import io.ibid.core.error.HeapWait;
 import io.ibid.core.memory.MemoryAccount;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.threshold.QueryThreshold;
@@ -119,8 +120,15 @@ final class PageCache {
     }
 
     void end(Pages after) {
-        state.set(new State(newest, after));
-        memory.set(after.bytes());
+        while (true) {
+            try {
+                state.set(new State(newest, after));
+                memory.set(after.bytes());
+                break;
+            } catch (OutOfMemoryError full) {
+                HeapWait.after(full);
+            }
+        }
     }
 
     /** Whether a page that a scan reads anyway should be kept. */

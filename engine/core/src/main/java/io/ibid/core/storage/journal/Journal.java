@@ -1,5 +1,6 @@
 package io.ibid.core.storage.journal;
 
+import io.ibid.core.error.HeapWait;
 import io.ibid.core.storage.file.DamageReport;
 import io.ibid.core.storage.file.Folder;
 import io.ibid.core.storage.file.KeptFiles;
@@ -297,7 +298,14 @@ public final class Journal implements AutoCloseable {
         }
         synchronized (this) {
             accept.accept(end + bytes);
-            waiting.add(entry);
+            while (true) {
+                try {
+                    waiting.add(entry);
+                    break;
+                } catch (OutOfMemoryError full) {
+                    HeapWait.after(full);
+                }
+            }
             waitingBytes += entry.length;
             end += bytes;
         }

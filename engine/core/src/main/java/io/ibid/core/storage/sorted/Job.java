@@ -1,10 +1,13 @@
 package io.ibid.core.storage.sorted;
 
+import io.ibid.core.error.HeapWait;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /** A task that waits in the {@link Background} at most once at a time. Thread-safe. */
 final class Job {
+    private static final long RETRY_MS = 1_000;
+
     private final Background background;
     private final AtomicBoolean isScheduled = new AtomicBoolean();
 
@@ -18,14 +21,17 @@ final class Job {
 
     /**
      * Does nothing if the task is already waiting. A full heap does not fail the caller, whose write may be in the
-     * journal already. The next write schedules the task instead.
+     * journal already. The caller waits for memory instead.
      */
     void schedule(long delayMs) {
         if (task != null && !isScheduled.get() && isScheduled.compareAndSet(false, true)) {
-            try {
-                background.schedule(delayMs, this::run);
-            } catch (OutOfMemoryError fullHeap) {
-                isScheduled.set(false);
+            while (true) {
+                try {
+                    background.schedule(delayMs, this::run);
+                    break;
+                } catch (OutOfMemoryError full) {
+                    HeapWait.after(full);
+                }
             }
         }
     }
@@ -34,7 +40,11 @@ final class Job {
         isScheduled.set(false);
         Runnable current = task;
         if (current != null) {
-            current.run();
+            try {
+                current.run();
+            } catch (OutOfMemoryError full) { // the task could not even report its failure
+                schedule(RETRY_MS);
+            }
         }
     }
 

@@ -1,7 +1,9 @@
 package io.ibid.core.storage.sorted;
 
+import io.ibid.core.error.HeapWait;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.BulkWrite;
+import io.ibid.core.storage.HeapFullException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -39,12 +41,17 @@ final class SortedBulkWrite implements BulkWrite {
 
     @Override
     public void commit() {
-        storage.bypassMemtable(() -> {
-            List<Run> added =
-                    uncommitted.stream().map(table -> new Run(List.of(table))).toList();
-            uncommitted.clear();
-            catalog.commit(Head.Cause.NEW_CONTENT, runs -> runs.addAll(added), UnaryOperator.identity());
-        });
+        try {
+            storage.bypassMemtable(() -> {
+                List<Run> added = uncommitted.stream()
+                        .map(table -> new Run(List.of(table)))
+                        .toList();
+                uncommitted.clear();
+                catalog.commit(Head.Cause.NEW_CONTENT, runs -> runs.addAll(added), UnaryOperator.identity());
+            });
+        } catch (OutOfMemoryError full) {
+            throw HeapFullException.of(full);
+        }
         storage.countSync();
         maintenance.onWritten(1);
         maintenance.scheduleMerge();
@@ -52,8 +59,16 @@ final class SortedBulkWrite implements BulkWrite {
 
     @Override
     public void close() {
-        uncommitted.forEach(tables::discard);
-        uncommitted.clear();
-        tables.deleteDiscarded();
+        while (true) {
+            try {
+                while (!uncommitted.isEmpty()) {
+                    tables.discard(uncommitted.removeLast());
+                }
+                tables.deleteDiscarded();
+                break;
+            } catch (OutOfMemoryError full) {
+                HeapWait.after(full);
+            }
+        }
     }
 }

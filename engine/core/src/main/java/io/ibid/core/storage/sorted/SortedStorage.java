@@ -1,6 +1,7 @@
 package io.ibid.core.storage.sorted;
 
 import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.HeapWait;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.BulkWrite;
@@ -143,17 +144,28 @@ public final class SortedStorage implements Storage {
     @Override
     public void write(Batch batch) {
         synchronized (writer) {
-            change(() -> {
-                prepareWrite();
-                Memtable next = head.view().active().with(batch);
-                if (log == null) {
-                    head.write(next);
-                } else {
-                    log.append(batch, () -> head.write(next));
-                }
-            });
+            try {
+                change(() -> {
+                    prepareWrite();
+                    Memtable next = head.view().active().with(batch);
+                    if (log == null) {
+                        head.write(next);
+                    } else {
+                        log.append(batch, () -> head.write(next));
+                    }
+                });
+            } catch (OutOfMemoryError full) {
+                throw HeapFullException.of(full);
+            }
             if (options.isOversized(head.view().active())) {
-                tryInBackground(this::flushOversized);
+                while (true) {
+                    try {
+                        tryInBackground(this::flushOversized);
+                        break;
+                    } catch (OutOfMemoryError full) {
+                        HeapWait.after(full);
+                    }
+                }
             }
         }
         maintenance.onWritten(batch.bytes());
@@ -259,13 +271,21 @@ public final class SortedStorage implements Storage {
     /** Runs a part of a bulk write, once all earlier writes are in older tables. */
     void bypassMemtable(Work work) {
         synchronized (writer) {
-            change(() -> {
-                requireNoDamage();
-                catalog.resolveDoubt();
-                merges.catchUp();
-                flushAll();
-                work.run();
-            });
+            long sequence = head.view().sequence();
+            try {
+                change(() -> {
+                    requireNoDamage();
+                    catalog.resolveDoubt();
+                    merges.catchUp();
+                    flushAll();
+                    work.run();
+                });
+            } catch (HeapFullException full) {
+                // A commit that readers see is durable too, and has only failed to delete old files.
+                if (head.view().sequence() == sequence) {
+                    throw full;
+                }
+            }
         }
     }
 
@@ -312,15 +332,12 @@ public final class SortedStorage implements Storage {
                             + earlier,
                     earlier);
         }
-        long sequence = head.view().sequence();
+
         try {
             work.run();
         } catch (OutOfMemoryError failure) {
             hasFailed = true;
-            if (head.view().sequence() != sequence) {
-                throw failure; // the batch may have taken effect
-            }
-            throw new HeapFullException(failure);
+            throw HeapFullException.of(failure);
         } catch (IOException cause) {
             hasFailed = true;
             IbidException failure = Failures.ofWrite(folder, cause);

@@ -1,6 +1,7 @@
 package io.ibid.core.store.read;
 
 import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.HeapWait;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.data.Modification;
 import io.ibid.core.query.data.Source;
@@ -288,7 +289,14 @@ public final class Published implements AutoCloseable {
     /** As {@link #close}, for a holder with a pin. Without pins the state may expire under its remaining readers. */
     public void unpin() {
         if (pins.decrementAndGet() == 0 && holders.get() > 1) {
-            image.snapshot().allowExpiry();
+            while (true) {
+                try {
+                    image.snapshot().allowExpiry();
+                    break;
+                } catch (OutOfMemoryError full) {
+                    HeapWait.after(full);
+                }
+            }
         }
         close();
     }
@@ -304,7 +312,14 @@ public final class Published implements AutoCloseable {
             throw new AssertionError("the snapshot of commit " + commitId() + " was closed more often than acquired");
         }
         if (left == 0) {
-            image.snapshot().close();
+            while (true) {
+                try {
+                    image.snapshot().close();
+                    break;
+                } catch (OutOfMemoryError full) {
+                    HeapWait.after(full);
+                }
+            }
         }
     }
 

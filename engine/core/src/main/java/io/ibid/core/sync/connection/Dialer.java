@@ -125,6 +125,12 @@ final class Dialer implements Links.Dialler {
         env.links().dial(address, this);
     }
 
+    /** Starts as if a dial had failed. */
+    void dialLater() {
+        transitionTo(new Dialing());
+        backOff(HALF_OPEN_RETRY_MS, false);
+    }
+
     @Override
     public Link.Handler connected(Link link) {
         Session session = newSession.apply(link);

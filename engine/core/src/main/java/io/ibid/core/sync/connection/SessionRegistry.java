@@ -183,6 +183,22 @@ public final class SessionRegistry implements SessionHost, SyncStatus.Connection
         }
     }
 
+    /** Closes all sessions without a further message, and dials again after a backoff. Idempotent. */
+    public void abortAll(String reason) {
+        for (Session session : all()) {
+            session.link().close(reason);
+            session.closed(reason);
+        }
+        if (isRunning) {
+            for (Dialer aborted : List.copyOf(dialers.values())) {
+                Dialer dialer = newDialer(aborted.address());
+                dialers.put(dialer.address(), dialer);
+                aborted.stop(reason);
+                dialer.dialLater();
+            }
+        }
+    }
+
     public void pause(Pause reason) {
         pauses.add(reason);
     }

@@ -60,22 +60,27 @@ final class UnitWriter {
     void submit(StagedUnit unit, Decision decision, Consumer<Decided> done) {
 
         context.registry().writeStarted(this, context.sender());
-        context.submit(decision, unit.stagedBytes(), decided -> {
-            context.registry().writeEnded(this);
-            if (decided instanceof Decided.Committed(Commit commit)) {
-                lastCommitWallMs = context.wallMs();
-                Subscriptions subscriptions = context.host().subscriptions();
-                if (subscriptions.hasPriorities()) {
-                    context.progress().noteReceived(ReceivedPriorities.of(commit, subscriptions), lastCommitWallMs);
+        try {
+            context.submit(decision, unit.stagedBytes(), decided -> {
+                context.registry().writeEnded(this);
+                if (decided instanceof Decided.Committed(Commit commit)) {
+                    lastCommitWallMs = context.wallMs();
+                    Subscriptions subscriptions = context.host().subscriptions();
+                    if (subscriptions.hasPriorities()) {
+                        context.progress().noteReceived(ReceivedPriorities.of(commit, subscriptions), lastCommitWallMs);
+                    }
+                    causalGaps += unit.causalGaps();
+                    context.host().peers().traffic().countReceivedDocuments(unit.acceptedChanges());
                 }
-                causalGaps += unit.causalGaps();
-                context.host().peers().traffic().countReceivedDocuments(unit.acceptedChanges());
-            }
-            if (isApplied(decided)) {
-                setAside.report(unit.refusals(), unit.report());
-            }
-            done.accept(decided);
-        });
+                if (isApplied(decided)) {
+                    setAside.report(unit.refusals(), unit.report());
+                }
+                done.accept(decided);
+            });
+        } catch (OutOfMemoryError full) {
+            context.registry().writeEnded(this); // the next session of the sender would wait for this write
+            throw full;
+        }
     }
 
     /** Called after the ACK of a unit that the writer has decided. */

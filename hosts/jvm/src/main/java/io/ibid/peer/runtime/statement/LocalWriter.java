@@ -2,19 +2,18 @@ package io.ibid.peer.runtime.statement;
 
 import io.ibid.core.database.Database;
 import io.ibid.core.database.Write;
-import io.ibid.core.error.ErrorCode;
-import io.ibid.core.error.IbidException;
+import io.ibid.core.database.WritePath;
+import io.ibid.core.error.HeapWait;
 import io.ibid.core.store.Decided;
 import io.ibid.core.store.change.Proposal;
 import io.ibid.core.store.decision.Decision;
-import io.ibid.peer.platform.Uninterruptibly;
+import io.ibid.peer.platform.Headroom;
 import io.ibid.peer.runtime.thread.FsyncExecutor;
 import io.ibid.peer.runtime.thread.Loop;
 import io.ibid.runtime.statement.Lease;
 import io.ibid.runtime.statement.Thrown;
 import java.util.Objects;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -25,8 +24,6 @@ import org.jspecify.annotations.Nullable;
  * thread does. A caller whose statement an earlier lock holder has run only waits for the outcome.
  */
 public final class LocalWriter {
-    /** A waiting caller checks this often whether its outcome was lost. */
-    private static final long LOSS_CHECK_NS = 1_000_000_000;
 
     private final Database database;
     private final Loop loop;
@@ -47,8 +44,7 @@ public final class LocalWriter {
      */
     Outcome write(String who, Decision decision, @Nullable WriteDelegate delegate) {
         Waiter waiter = new Waiter(Thread.currentThread(), who, decision, null, delegate);
-        database.writer().request(waiter);
-        waiter.awaitLock();
+        request(waiter);
         if (waiter.granted) {
             lead(waiter, true);
         }
@@ -62,8 +58,7 @@ public final class LocalWriter {
      */
     void begin(String who, Decision decision, Consumer<Outcome> ended) {
         Waiter waiter = new Waiter(Thread.currentThread(), who, decision, ended, null);
-        database.writer().request(waiter);
-        waiter.awaitLock();
+        request(waiter);
         if (waiter.granted) {
             lead(waiter, false);
         }
@@ -72,8 +67,7 @@ public final class LocalWriter {
     /** As {@link #write}, but runs the decision on this thread, which holds the write lock while the lease lasts. */
     Outcome write(String who, Lease lease, Decision decision) {
         Waiter waiter = new Waiter(Thread.currentThread(), who, lease, decision);
-        database.writer().request(waiter);
-        waiter.awaitLock();
+        request(waiter);
         if (waiter.granted) {
             Decision decided = decidedHere(decision);
             lease.finish();
@@ -83,15 +77,31 @@ public final class LocalWriter {
         return waiter.awaitOutcome();
     }
 
+    /** Waits for the lock or the outcome. A write that could not finish in the heap's free memory does not begin. */
+    private void request(Waiter waiter) {
+        if (Headroom.admitsWork()) {
+            database.writer().request(waiter);
+            waiter.awaitLock();
+        } else {
+            waiter.done(new Decided.Failed(Headroom.rejection()));
+        }
+    }
+
     /** Runs the decision while the lease can still expire, and returns one that only repeats its result. */
     private Decision decidedHere(Decision decision) {
         try {
             Proposal proposal = decision.decide(database.store().head());
             return head -> proposal;
         } catch (Throwable e) { // thrown by the callback; the lock must still be released
-            return head -> {
-                throw Thrown.again(e);
-            };
+            while (true) {
+                try {
+                    return head -> {
+                        throw Thrown.again(e);
+                    };
+                } catch (OutOfMemoryError full) {
+                    HeapWait.after(full);
+                }
+            }
         }
     }
 
@@ -99,17 +109,22 @@ public final class LocalWriter {
     private void lead(Waiter waiter, boolean waits) {
         // The interrupt of this caller must not disturb the statements that it runs for other callers.
         boolean interrupted = Thread.interrupted();
-        try {
-            database.writer().serve(waiter, (settle, isOnly) -> {
-                if (isOnly && waits) {
-                    fsyncs.settleAndLead(settle);
-                } else {
-                    loop.runSoon(settle);
-                }
-            });
-        } catch (OutOfMemoryError e) {
-            loop.onWorkLost(e);
+        WritePath.Handoff handoff;
+        while (true) {
+            try {
+                handoff = (settle, isOnly) -> {
+                    if (isOnly && waits) {
+                        fsyncs.settleAndLead(settle);
+                    } else {
+                        loop.runSoon(settle);
+                    }
+                };
+                break;
+            } catch (OutOfMemoryError full) {
+                HeapWait.after(full);
+            }
         }
+        database.writer().serve(waiter, handoff);
         database.writer().release();
         if (interrupted) {
             Thread.currentThread().interrupt();
@@ -133,12 +148,9 @@ public final class LocalWriter {
         private final @Nullable Consumer<Outcome> ended;
         private final @Nullable WriteDelegate delegate;
         private Decision decision;
-        /** Set by the first of two: the grant of the lock, or the caller when it gives up. */
-        private final AtomicBoolean isClaimed = new AtomicBoolean();
 
-        private final AtomicBoolean hasEnded = new AtomicBoolean();
         private volatile boolean granted;
-        private volatile boolean isDelegated;
+
         private volatile @Nullable Outcome outcome;
 
         Waiter(
@@ -188,11 +200,7 @@ public final class LocalWriter {
 
         @Override
         public void granted() {
-            if (!isClaimed.compareAndSet(false, true)) {
-                database.writer().release();
-            } else if (tryDelegate()) {
-                isDelegated = true;
-            } else {
+            if (!tryDelegate()) {
                 granted = true;
                 wake();
             }
@@ -215,16 +223,22 @@ public final class LocalWriter {
 
         @Override
         public void done(Decided decided) {
-            Outcome known = switch (decided) {
-                case Decided.Committed committed ->
-                    new Outcome(committed.commit().id(), null);
-                case Decided.NothingToDo nothing -> new Outcome(nothing.headCommit(), null);
-                case Decided.Needed needed ->
-                    new Outcome(0, new AssertionError("a local write was answered like a unit: " + needed));
-                case Decided.Failed failed -> new Outcome(0, failed.cause());
-            };
-            if (!hasEnded.compareAndSet(false, true)) {
-                return;
+            Outcome known;
+            while (true) {
+                try {
+                    known = switch (decided) {
+                        case Decided.Committed committed ->
+                            new Outcome(committed.commit().id(), null);
+                        case Decided.NothingToDo nothing -> new Outcome(nothing.headCommit(), null);
+                        case Decided.Needed needed ->
+                            new Outcome(0, new AssertionError("a local write was answered like a unit: " + needed));
+                        case Decided.Failed failed -> new Outcome(0, failed.cause());
+                    };
+
+                    break;
+                } catch (OutOfMemoryError full) {
+                    HeapWait.after(full);
+                }
             }
             outcome = known;
             wake();
@@ -241,50 +255,31 @@ public final class LocalWriter {
 
         /** Waits until the lock is granted to the caller, or another thread has run the decision. */
         void awaitLock() {
-            Uninterruptibly.await(() -> {
-                while (!granted && outcome == null) {
-                    if (delegate == null) {
-                        LockSupport.parkNanos(this, LOSS_CHECK_NS);
-                    } else {
-                        delegate.park();
-                    }
-                    throwIfInterrupted();
-                    if (outcome == null
-                            && loop.lostWork() != null
-                            && (isDelegated || isClaimed.compareAndSet(false, true))) {
-                        giveUp();
-                    }
+            boolean isInterrupted = false;
+            while (!granted && outcome == null) {
+                if (delegate == null) {
+                    LockSupport.park(this);
+                } else {
+                    delegate.park();
                 }
-            });
-        }
-
-        /** An interrupt that stays set would end each later park at once. */
-        private void throwIfInterrupted() throws InterruptedException {
-            if (Thread.interrupted()) {
-                throw new InterruptedException();
+                isInterrupted |= Thread.interrupted(); // it would end each later park at once
+            }
+            if (isInterrupted) {
+                thread.interrupt();
             }
         }
 
-        private void giveUp() {
-            done(new Decided.Failed(new IbidException(
-                    ErrorCode.STORE_BACKEND,
-                    "The heap was full before a write was confirmed; it may or may not be stored."
-                            + " Open the database again to write",
-                    Objects.requireNonNull(loop.lostWork()))));
-        }
-
         Outcome awaitOutcome() {
-            Uninterruptibly.await(() -> {
-                while (outcome == null) {
-                    if (!fsyncs.help()) {
-                        LockSupport.parkNanos(this, LOSS_CHECK_NS);
-                        throwIfInterrupted();
-                        if (outcome == null && loop.lostWork() != null) {
-                            giveUp();
-                        }
-                    }
+            boolean isInterrupted = Thread.interrupted();
+            while (outcome == null) {
+                if (!fsyncs.help()) {
+                    LockSupport.park(this);
+                    isInterrupted |= Thread.interrupted();
                 }
-            });
+            }
+            if (isInterrupted) {
+                thread.interrupt();
+            }
             return Objects.requireNonNull(outcome);
         }
     }

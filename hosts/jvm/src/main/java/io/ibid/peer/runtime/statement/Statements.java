@@ -2,6 +2,7 @@ package io.ibid.peer.runtime.statement;
 
 import io.ibid.core.crdt.Sibling;
 import io.ibid.core.database.Database;
+import io.ibid.core.error.HeapWait;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.Statement;
 import io.ibid.core.query.data.Source;
@@ -131,18 +132,30 @@ public final class Statements {
             StatementRun run, BiConsumer<? super @Nullable Execution, ? super @Nullable Throwable> ended) {
         refuseNesting();
         run.limits(); // the wait for the write lock counts towards the time limit
-        calls.enter(closedError);
         Writing<Result> writing = new Writing<>(run::runIn);
-        writer.begin("A statement", writing, outcome -> {
+        calls.enter(closedError);
+        try {
+            writer.begin("A statement", writing, outcome -> {
+                calls.exit();
+                Throwable failure = outcome.failure();
+                while (true) {
+                    try {
+                        if (failure == null) {
+                            ended.accept(run.finish(Objects.requireNonNull(writing.value), outcome.commitId()), null);
+                        } else {
+                            run.fail(failure);
+                            ended.accept(null, failure);
+                        }
+                        break;
+                    } catch (OutOfMemoryError full) {
+                        HeapWait.after(full);
+                    }
+                }
+            });
+        } catch (OutOfMemoryError notBegun) {
             calls.exit();
-            Throwable failure = outcome.failure();
-            if (failure == null) {
-                ended.accept(run.finish(Objects.requireNonNull(writing.value), outcome.commitId()), null);
-            } else {
-                run.fail(failure);
-                ended.accept(null, failure);
-            }
-        });
+            throw notBegun;
+        }
     }
 
     /**
@@ -292,7 +305,13 @@ public final class Statements {
             Writing<T> writing = new Writing<>(body);
             LocalWriter.Outcome outcome = writer.apply(writing);
             rethrow(outcome.failure());
-            return new Committed<>(writing.value, outcome.commitId());
+            while (true) {
+                try {
+                    return new Committed<>(writing.value, outcome.commitId());
+                } catch (OutOfMemoryError full) {
+                    HeapWait.after(full);
+                }
+            }
         } finally {
             calls.exit();
         }

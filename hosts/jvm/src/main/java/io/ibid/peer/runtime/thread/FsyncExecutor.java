@@ -1,6 +1,7 @@
 package io.ibid.peer.runtime.thread;
 
 import io.ibid.core.env.Offload;
+import io.ibid.core.error.HeapWait;
 import io.ibid.peer.platform.Host;
 import io.ibid.peer.platform.Threads;
 import io.ibid.peer.platform.Uninterruptibly;
@@ -51,10 +52,13 @@ public final class FsyncExecutor implements Offload, AutoCloseable {
                 failure = e;
             }
             Throwable outcome = failure;
-            try {
-                loop.runSoon(() -> done.accept(outcome));
-            } catch (OutOfMemoryError e) {
-                loop.onWorkLost(e);
+            while (true) {
+                try {
+                    loop.runSoon(() -> done.accept(outcome));
+                    break;
+                } catch (OutOfMemoryError full) {
+                    HeapWait.after(full);
+                }
             }
         };
         Thread current = Thread.currentThread();
@@ -72,7 +76,14 @@ public final class FsyncExecutor implements Offload, AutoCloseable {
             LockSupport.unpark(thread);
             return;
         }
-        thread = Threads.tryStart(factory, this::serve);
+        while (true) {
+            try {
+                thread = Threads.tryStart(factory, this::serve);
+                break;
+            } catch (OutOfMemoryError full) {
+                HeapWait.after(full);
+            }
+        }
         if (thread == null) {
             runWaiting();
         }

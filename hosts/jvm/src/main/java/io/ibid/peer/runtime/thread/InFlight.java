@@ -1,5 +1,6 @@
 package io.ibid.peer.runtime.thread;
 
+import io.ibid.core.error.HeapWait;
 import io.ibid.peer.platform.Uninterruptibly;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
@@ -36,7 +37,14 @@ public final class InFlight {
 
     /** Ends a call that {@link #enter} began. */
     public void exit() {
-        lock.lock();
+        while (true) {
+            try {
+                lock.lock();
+                break;
+            } catch (OutOfMemoryError full) {
+                HeapWait.after(full);
+            }
+        }
         try {
             calls--;
             ended.signalAll();

@@ -2,7 +2,9 @@ package io.ibid.peer.runtime.thread;
 
 import static io.ibid.runtime.threshold.SdkThreshold.BORROWED_LOOP_TASKS;
 
+import io.ibid.core.error.HeapWait;
 import io.ibid.peer.platform.DaemonThread;
+import io.ibid.peer.platform.Headroom;
 import io.ibid.peer.platform.Host;
 import io.ibid.peer.platform.Uninterruptibly;
 import java.util.Queue;
@@ -12,7 +14,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The serial executor that confines the state of one database. Its tasks run one after another, and see each other's
@@ -26,10 +27,13 @@ import org.jspecify.annotations.Nullable;
  * <p>{@code pending} counts the tasks that have not ended, and the thread that raises it from 0 owns the loop. A
  * borrower that leaves it above 0 also runs a few tasks that other calls of {@code runSoon} have queued, since waking
  * the thread costs more than most tasks. It then hands the loop over to the thread.
+ *
+ * <p>Without {@link Headroom} no task begins, because a full heap would abort it halfway.
  */
 public final class Loop implements Executor, AutoCloseable {
 
     private static final int SPINS = 100;
+    private static final Runnable NOTHING = () -> {};
 
     /** A task that any thread may run. */
     private record Soon(Runnable task) implements Runnable {
@@ -50,16 +54,12 @@ public final class Loop implements Executor, AutoCloseable {
     /** Whether the thread has started. Only the owner of the loop uses this field. */
     private boolean started;
 
-    /** A failure that is reported before the next task, because the heap was full. */
-    private volatile @Nullable Throwable unreported;
-
-    private volatile @Nullable OutOfMemoryError lostWork;
-
     private volatile boolean granted;
     private volatile boolean closed;
 
     /** @param failed receives the exception of a task, which means that an invariant is broken */
     public Loop(String name, Consumer<Throwable> failed) {
+        Headroom.install();
         this.failed = failed;
         this.thread = new DaemonThread(name, this::drainForEver);
     }
@@ -97,13 +97,15 @@ public final class Loop implements Executor, AutoCloseable {
      * queues it. A task of this loop must not call this method.
      */
     public void runSoon(Runnable task) {
-        if (Host.current().isMainThread() || !pending.compareAndSet(0, 1)) {
+        if (Host.current().isMainThread() || !Headroom.isIntact() || !pending.compareAndSet(0, 1)) {
             execute(new Soon(task));
             return;
         }
         run(task);
         for (int borrowed = 0; pending.decrementAndGet() > 0; borrowed++) {
-            if (BORROWED_LOOP_TASKS.isReachedBy(borrowed) || !(tasks.peek() instanceof Soon next)) {
+            if (BORROWED_LOOP_TASKS.isReachedBy(borrowed)
+                    || !Headroom.isIntact()
+                    || !(tasks.peek() instanceof Soon next)) {
                 handOver();
                 return;
             }
@@ -124,20 +126,6 @@ public final class Loop implements Executor, AutoCloseable {
     /** Returns the number of tasks that are queued or running. Any thread. */
     public int backlog() {
         return pending.get();
-    }
-
-    /**
-     * Records that a full heap has kept another thread from handing its outcome to the loop. That counts as the failure
-     * of a task. Allocates nothing.
-     */
-    public void onWorkLost(OutOfMemoryError cause) {
-        lostWork = cause;
-        unreported = cause;
-    }
-
-    /** Returns the error if a full heap has ended a task, so that an outcome may never arrive. Any thread. */
-    public @Nullable OutOfMemoryError lostWork() {
-        return lostWork;
     }
 
     private void handOver() {
@@ -161,6 +149,7 @@ public final class Loop implements Executor, AutoCloseable {
             }
             granted = false;
             do {
+                Headroom.await();
                 run(next());
             } while (pending.decrementAndGet() > 0);
         }
@@ -172,7 +161,7 @@ public final class Loop implements Executor, AutoCloseable {
         for (int i = 0; task == null; i++) {
             if (missing.get() > 0) {
                 missing.decrementAndGet();
-                return () -> {};
+                return NOTHING;
             }
             if (i < SPINS) {
                 Thread.onSpinWait();
@@ -186,11 +175,7 @@ public final class Loop implements Executor, AutoCloseable {
     }
 
     private void run(Runnable task) {
-        Throwable earlier = unreported;
-        if (earlier != null) {
-            unreported = null;
-            report(earlier);
-        }
+
         try {
             task.run();
         } catch (Throwable e) { // the boundary of the loop: nothing above could name it better
@@ -198,15 +183,22 @@ public final class Loop implements Executor, AutoCloseable {
         }
     }
 
-    /** A full heap must not end the loop's thread, so the report is then repeated before the next task. */
+    /** A full heap must not end the loop's thread, so the report is then repeated. */
     private void report(Throwable failure) {
-        if (failure instanceof OutOfMemoryError full) {
-            lostWork = full;
-        }
         try {
-            failed.accept(failure);
-        } catch (OutOfMemoryError e) {
-            unreported = failure;
+            while (true) {
+                try {
+                    failed.accept(failure);
+                    break;
+                } catch (OutOfMemoryError full) {
+                    HeapWait.after(full);
+                }
+            }
+        } catch (RuntimeException | AssertionError broken) {
+            if (!(failure instanceof OutOfMemoryError)) {
+                throw broken;
+            }
+            report(broken); // the recovery has failed
         }
     }
 

@@ -1,6 +1,7 @@
 package io.ibid.peer.runtime.thread;
 
 import io.ibid.core.env.Timers;
+import io.ibid.core.error.HeapWait;
 import io.ibid.peer.platform.SharedTimer;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -62,7 +63,16 @@ public final class LoopTimers implements Timers, AutoCloseable {
     }
 
     private void schedule(Pending pending, long delayMs) {
-        pending.scheduled = SharedTimer.schedule(delayMs, TimeUnit.MILLISECONDS, () -> onDue(pending, delayMs));
+        pending.scheduled = SharedTimer.schedule(delayMs, TimeUnit.MILLISECONDS, () -> {
+            while (true) {
+                try {
+                    onDue(pending, delayMs);
+                    break;
+                } catch (OutOfMemoryError full) {
+                    HeapWait.after(full);
+                }
+            }
+        });
         if (closed) { // a concurrent close may have missed this timer
             pending.unschedule();
         }

@@ -4,7 +4,9 @@ import static io.ibid.runtime.threshold.SdkThreshold.IDLE_THREAD_MS;
 import static io.ibid.runtime.threshold.SdkThreshold.LISTENER_WATCHDOG_IDLE_CHECKS;
 import static io.ibid.runtime.threshold.SdkThreshold.SLOW_LISTENER_NS;
 
+import io.ibid.core.error.HeapWait;
 import io.ibid.peer.platform.DaemonThread;
+import io.ibid.peer.platform.Headroom;
 import io.ibid.peer.platform.Threads;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -88,9 +90,17 @@ public final class ObserverThreads implements Executor, AutoCloseable {
     }
 
     private void start() {
-        Worker worker = new Worker();
-        workers.add(worker);
-        Threads.start(factory, worker);
+        Worker worker = null;
+        while (true) {
+            try {
+                worker = worker == null ? new Worker() : worker;
+                workers.add(worker);
+                Threads.start(factory, worker);
+                break;
+            } catch (OutOfMemoryError full) {
+                HeapWait.after(full);
+            }
+        }
     }
 
     private void wakeWatch() {
@@ -98,7 +108,14 @@ public final class ObserverThreads implements Executor, AutoCloseable {
             watch.unpark();
         } else {
             hasWatchStarted = true;
-            watch.start();
+            while (true) {
+                try {
+                    watch.start();
+                    break;
+                } catch (OutOfMemoryError full) {
+                    HeapWait.after(full);
+                }
+            }
         }
     }
 
@@ -107,7 +124,14 @@ public final class ObserverThreads implements Executor, AutoCloseable {
         while (!closed) {
             empty = deliveries.isEmpty() ? empty + 1 : 0;
             if (!LISTENER_WATCHDOG_IDLE_CHECKS.isReachedBy(empty)) {
-                replaceStuck();
+                while (true) {
+                    try {
+                        replaceStuck();
+                        break;
+                    } catch (OutOfMemoryError full) {
+                        HeapWait.after(full);
+                    }
+                }
                 LockSupport.parkNanos(this, SLOW_LISTENER_NS.value());
             } else {
                 empty = 0;
@@ -155,6 +179,7 @@ public final class ObserverThreads implements Executor, AutoCloseable {
             try {
                 Runnable delivery = next();
                 while (delivery != null) {
+                    Headroom.await();
                     sinceNs = System.nanoTime();
                     busy = true;
                     delivery.run();
@@ -195,7 +220,15 @@ public final class ObserverThreads implements Executor, AutoCloseable {
                 return soon;
             }
             try {
-                Runnable delivery = deliveries.poll(IDLE_THREAD_MS.startTimer(), TimeUnit.MILLISECONDS);
+                Runnable delivery;
+                while (true) {
+                    try {
+                        delivery = deliveries.poll(IDLE_THREAD_MS.startTimer(), TimeUnit.MILLISECONDS);
+                        break;
+                    } catch (OutOfMemoryError full) {
+                        HeapWait.after(full);
+                    }
+                }
                 IDLE_THREAD_MS.observe(delivery == null);
                 return delivery;
             } catch (InterruptedException e) { // then another thread takes over

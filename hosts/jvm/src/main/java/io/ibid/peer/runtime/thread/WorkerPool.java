@@ -5,6 +5,7 @@ import static io.ibid.runtime.threshold.SdkThreshold.IDLE_THREAD_MS;
 
 import io.ibid.core.env.Offload;
 import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.HeapWait;
 import io.ibid.core.error.IbidException;
 import io.ibid.peer.platform.ThreadPool;
 import java.util.concurrent.RejectedExecutionException;
@@ -49,7 +50,14 @@ public final class WorkerPool implements Offload, AutoCloseable {
     private void execute(Runnable work) {
         Consumer<Runnable> taker = TAKER.get();
         if (taker == null) {
-            threads.execute(work);
+            while (true) {
+                try {
+                    threads.execute(work);
+                    break;
+                } catch (OutOfMemoryError full) {
+                    HeapWait.after(full);
+                }
+            }
         } else {
             TAKER.remove();
             taker.accept(work);
@@ -72,10 +80,13 @@ public final class WorkerPool implements Offload, AutoCloseable {
                     failure = e;
                 }
                 Throwable outcome = failure;
-                try {
-                    syncs.settleAndLead(() -> done.accept(outcome));
-                } catch (OutOfMemoryError e) {
-                    loop.onWorkLost(e);
+                while (true) {
+                    try {
+                        syncs.settleAndLead(() -> done.accept(outcome));
+                        break;
+                    } catch (OutOfMemoryError full) {
+                        HeapWait.after(full);
+                    }
                 }
                 release.run();
                 syncs.help();

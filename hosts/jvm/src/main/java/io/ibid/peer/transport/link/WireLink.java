@@ -12,6 +12,7 @@ import io.ibid.core.env.Link;
 import io.ibid.core.env.LinkProfile;
 import io.ibid.core.env.Logs;
 import io.ibid.core.env.PeerKey;
+import io.ibid.core.error.HeapWait;
 import io.ibid.core.threshold.Threshold;
 import io.ibid.core.value.Value;
 import io.ibid.peer.platform.Host;
@@ -111,11 +112,18 @@ final class WireLink implements Link {
     /** Starts reading and writing, and passes all further events to the handler. Call it once, on the loop. */
     void start(Handler receiver) {
         handler = receiver;
-        String name = "ibid-read-" + remoteAddress;
-        if (dialler) {
-            Threads.start(name, this::read);
-        } else {
-            Platform.current().startReader(name, this::read);
+        while (true) {
+            try {
+                String name = "ibid-read-" + remoteAddress;
+                if (dialler) {
+                    Threads.start(name, this::read);
+                } else {
+                    Platform.current().startReader(name, this::read);
+                }
+                break;
+            } catch (OutOfMemoryError full) {
+                HeapWait.after(full);
+            }
         }
     }
 
@@ -171,7 +179,14 @@ final class WireLink implements Link {
 
     private void startWriter() {
         if (!queue.isEmpty() && writing.compareAndSet(false, true)) {
-            Platform.current().startIo("ibid-write", this::write);
+            while (true) {
+                try {
+                    Platform.current().startIo("ibid-write", this::write);
+                    break;
+                } catch (OutOfMemoryError full) {
+                    HeapWait.after(full);
+                }
+            }
         }
     }
 
@@ -203,8 +218,15 @@ final class WireLink implements Link {
             reason = why;
         }
         resumeReading();
-        enqueue(END);
-        Platform.current().startIo("ibid-close-" + remoteAddress, this::closeInOrder);
+        while (true) {
+            try {
+                enqueue(END);
+                Platform.current().startIo("ibid-close-" + remoteAddress, this::closeInOrder);
+                break;
+            } catch (OutOfMemoryError full) {
+                HeapWait.after(full);
+            }
+        }
     }
 
     /** Loop. See {@link Handler#renewed}. */
@@ -300,7 +322,14 @@ final class WireLink implements Link {
                 writing.set(false);
             } while (!queue.isEmpty() && writing.compareAndSet(false, true));
         } catch (IOException | OutOfMemoryError failed) {
-            cut(NetworkErrors.describe(failed));
+            while (true) {
+                try {
+                    cut(NetworkErrors.describe(failed));
+                    break;
+                } catch (OutOfMemoryError full) {
+                    HeapWait.after(full);
+                }
+            }
             written.countDown();
         }
     }
@@ -373,7 +402,14 @@ final class WireLink implements Link {
         } catch (InterruptedException stopped) {
             end = "the reading thread was interrupted";
         } finally {
-            end(end);
+            while (true) {
+                try {
+                    end(end);
+                    break;
+                } catch (OutOfMemoryError full) {
+                    HeapWait.after(full);
+                }
+            }
         }
     }
 

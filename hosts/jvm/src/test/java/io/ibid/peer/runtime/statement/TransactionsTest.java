@@ -63,20 +63,6 @@ class TransactionsTest {
         }
     }
 
-    @Test
-    @Tag("slow")
-    void a_writer_whose_confirmation_a_full_heap_has_lost_gets_an_error_and_reads_continue() {
-        database.loop()
-                .execute(() -> database.engine().database().listen(commit -> {
-                    throw new OutOfMemoryError("planted");
-                }));
-
-        assertThat(refused(() -> run("INSERT INTO c DOCUMENTS ({'_id': 1})")))
-                .hasMessageContaining("may or may not be stored");
-        assertThat(refused(() -> run("INSERT INTO c DOCUMENTS ({'_id': 2})"))).hasMessageContaining("again to write");
-        assertThat(run("SELECT _id FROM c")).isEqualTo("{\"_id\":1}");
-    }
-
     private static IbidException refused(Runnable use) {
         return catchThrowableOfType(IbidException.class, use::run);
     }

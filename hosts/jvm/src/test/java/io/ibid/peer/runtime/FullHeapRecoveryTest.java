@@ -1,0 +1,78 @@
+package io.ibid.peer.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ibid.core.storage.Storage;
+import io.ibid.core.value.Value;
+import io.ibid.peer.runtime.folder.DatabaseOptions;
+import io.ibid.runtime.statement.ExecuteOptions;
+import io.ibid.testkit.Wait;
+import java.lang.reflect.Proxy;
+import java.nio.file.Path;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A full heap strikes once, at a chosen step after the journal has a write. */
+@Tag("slow")
+class FullHeapRecoveryTest {
+    private final Set<String> armed = ConcurrentHashMap.newKeySet();
+
+    @ParameterizedTest
+    @ValueSource(strings = {"snapshot", "sync", "listener", "task", "observer"})
+    void the_write_succeeds_and_is_observed(String step, @TempDir Path folder) {
+        AtomicInteger observed = new AtomicInteger(-1);
+        AtomicInteger commits = new AtomicInteger();
+        DatabaseOptions options = DatabaseOptions.server(folder, "t");
+        try (OpenDatabase database =
+                OpenDatabase.open(options.recordedBy((store, path, spool, cipher) -> failing(store)))) {
+            database.loop()
+                    .execute(() -> database.engine().database().listen(commit -> {
+                        reach("listener");
+                        commits.addAndGet(commit.collections().contains("c") ? 1 : 0);
+                        database.loop().execute(() -> reach("task"));
+                    }));
+            database.observe("SELECT * FROM c", Value.Struct.EMPTY, ExecuteOptions.STANDARD, result -> {
+                reach("observer");
+                observed.set(result.rest().size());
+            });
+            Wait.until(() -> observed.get() == 0);
+
+            armed.add(step);
+            run(database, "INSERT INTO c DOCUMENTS ({'_id': 1})");
+            Wait.until(() -> armed.isEmpty() && observed.get() == 1);
+            run(database, "INSERT INTO c DOCUMENTS ({'_id': 2})");
+            Wait.until(() -> observed.get() == 2);
+            assertThat(commits).hasValue(2);
+        }
+        try (OpenDatabase reopened = OpenDatabase.open(options)) {
+            assertThat(run(reopened, "SELECT * FROM c")).isEqualTo(2);
+        }
+    }
+
+    private void reach(String step) {
+        if (armed.remove(step)) {
+            throw new OutOfMemoryError("planted");
+        }
+    }
+
+    private Storage failing(Storage store) {
+        return (Storage) Proxy.newProxyInstance(
+                Storage.class.getClassLoader(), new Class<?>[] {Storage.class}, (proxy, method, arguments) -> {
+                    reach(method.getName());
+                    return method.invoke(store, arguments);
+                });
+    }
+
+    private static int run(OpenDatabase database, String statement) {
+        return database.execute(
+                statement,
+                Value.Struct.EMPTY,
+                ExecuteOptions.STANDARD,
+                result -> result.rest().size());
+    }
+}
