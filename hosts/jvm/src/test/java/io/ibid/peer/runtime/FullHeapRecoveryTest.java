@@ -9,12 +9,12 @@ import io.ibid.runtime.statement.ExecuteOptions;
 import io.ibid.testkit.Wait;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
-import java.util.Set;
 import java.util.List;
-import org.junit.jupiter.api.Test;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -57,22 +57,26 @@ class FullHeapRecoveryTest {
     }
 
     @Test
-void sync_resumes_after_a_task_of_either_peer_was_aborted() {
-try (OpenDatabase listening = OpenDatabase.open(DatabaseOptions.peer(null, "t")); OpenDatabase dialling = OpenDatabase.open(DatabaseOptions.peer(null, "t"))) {
-listening.sync().start(List.of("127.0.0.1:0"), List.of());
-dialling.sync().start(List.of(), listening.sync().listening());
-dialling.subscribe("SELECT * FROM c", Value.Struct.EMPTY);
-run(listening, "INSERT INTO c DOCUMENTS ({'n': 1})");
-Wait.until(() -> run(dialling, "SELECT * FROM c") == 1);
+    void sync_resumes_after_a_task_of_either_peer_was_aborted() {
+        try (OpenDatabase listening = OpenDatabase.open(DatabaseOptions.peer(null, "t"));
+                OpenDatabase dialling = OpenDatabase.open(DatabaseOptions.peer(null, "t"))) {
+            listening.sync().start(List.of("127.0.0.1:0"), List.of());
+            dialling.sync().start(List.of(), listening.sync().listening());
+            dialling.subscribe("SELECT * FROM c", Value.Struct.EMPTY);
+            run(listening, "INSERT INTO c DOCUMENTS ({'n': 1})");
+            Wait.until(() -> run(dialling, "SELECT * FROM c") == 1);
 
-for (OpenDatabase aborted : List.of(listening, dialling)) {
-armed.add("task");
-aborted.loop().execute(() -> reach("task"));
-run(listening, "INSERT INTO c DOCUMENTS ({'n': 1})");
-Wait.until(() -> armed.isEmpty() && run(dialling, "SELECT * FROM c") == run(listening, "SELECT * FROM c"));
-}}}
+            for (OpenDatabase aborted : List.of(listening, dialling)) {
+                armed.add("task");
+                aborted.loop().execute(() -> reach("task"));
+                run(listening, "INSERT INTO c DOCUMENTS ({'n': 1})");
+                Wait.until(
+                        () -> armed.isEmpty() && run(dialling, "SELECT * FROM c") == run(listening, "SELECT * FROM c"));
+            }
+        }
+    }
 
-private void reach(String step) {
+    private void reach(String step) {
         if (armed.remove(step)) {
             throw new OutOfMemoryError("planted");
         }

@@ -115,6 +115,7 @@ public final class HttpEndpoint implements AutoCloseable {
                 .build();
         try {
             requireFree(address, host, port);
+            startPollers();
             server.start();
             if (!server.isRunning()) { // a failure to listen is only logged by the web server
                 throw listenFailed(host, port, "another process has just bound the address", null);
@@ -209,6 +210,18 @@ public final class HttpEndpoint implements AutoCloseable {
             WsConfig.Builder config = WsConfig.builder();
             headers.first(HeaderNames.ORIGIN).ifPresent(config::addOrigin);
             return (Http1RoutedUpgrader) WsUpgrader.create(config.build());
+        }
+    }
+
+    /**
+     * The JDK starts its pollers when a virtual thread first waits for a socket. If the system refused their threads
+     * then, no virtual thread could ever wait for one.
+     */
+    private static void startPollers() {
+        try {
+            Class.forName("sun.nio.ch.Poller");
+        } catch (ClassNotFoundException otherJdk) {
+            // Such a JDK has no pollers to start.
         }
     }
 }

@@ -33,6 +33,8 @@ import java.util.function.Consumer;
 public final class Loop implements Executor, AutoCloseable {
 
     private static final int SPINS = 100;
+
+    @SuppressWarnings("UnnecessaryLambda") // it is used when the heap has no memory to link one
     private static final Runnable NOTHING = () -> {};
 
     /** A task that any thread may run. */
