@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -211,7 +212,7 @@ class SharedWritesTest {
     private Caller enqueue(Call call) throws InterruptedException {
         Caller caller = new Caller(call);
         callers.add(caller);
-        await(caller.thread, Thread.State.TIMED_WAITING);
+        Wait.until(() -> String.valueOf(LockSupport.getBlocker(caller.thread)).contains("LocalWriter"));
         return caller;
     }
 

@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -364,7 +365,7 @@ class TransactionsTest {
                 int number = i;
                 Thread thread = Thread.ofPlatform().start(() -> database.transaction(inner -> order.add(number)));
                 threads.add(thread);
-                Wait.until(thread::getState, Thread.State.TIMED_WAITING::equals);
+                Wait.until(() -> String.valueOf(LockSupport.getBlocker(thread)).contains("LocalWriter"));
             }
             return null;
         });
