@@ -8,6 +8,7 @@ import io.ibid.cli.options.ServerChoice;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.peer.disk.DurableFile;
+import io.ibid.peer.disk.FileOperations;
 import io.ibid.peer.runtime.backup.BackupSource;
 import io.ibid.peer.runtime.folder.DatabaseDirectory;
 import io.ibid.peer.runtime.folder.ReplicaFolder;
@@ -134,17 +135,17 @@ public final class BackupCommand implements Callable<Integer> {
         String unique = HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextInt());
         Path partial = target.resolveSibling(target.getFileName() + "." + unique + ".partial");
         DurableFile.createOwnerOnly(partial);
-        partial.toFile().deleteOnExit(); // after Ctrl-C
+        FileOperations.discardAtExit(partial);
         try {
             try (FileOutputStream out = new FileOutputStream(partial.toFile())) {
                 write(out);
-                out.getFD().sync();
+                FileOperations.fsync(partial, out.getFD());
             }
             String content = verify(partial);
             DurableFile.move(partial, target()); // the name may have been taken meanwhile
             return content;
         } finally {
-            Files.deleteIfExists(partial);
+            FileOperations.discard(partial);
         }
     }
 

@@ -134,7 +134,7 @@ public final class CheckCommand implements Callable<Integer> {
     private ArchiveCheck.Report verify(String location) {
         Supplier<ObjectStore> opener = s3.opener("--archive", location, System.getenv());
         Path scratch = createScratch();
-        Thread cleanup = new Thread(() -> FileTree.delete(scratch)); // Ctrl-C must leave no copy of the data behind
+        Thread cleanup = new Thread(() -> FileTree.discard(scratch)); // Ctrl-C must leave no copy of the data behind
         Runtime.getRuntime().addShutdownHook(cleanup);
         try (RestoreProgress progress = new RestoreProgress(spec.commandLine().getErr(), Console.showsProgress())) {
             return ArchiveCheck.run(opener.get(), scratch, encryption.key(), progress);
@@ -144,7 +144,7 @@ public final class CheckCommand implements Callable<Integer> {
             throw CommandFailure.failure(
                     "cannot check the archive " + location + " in " + scratch + ": " + FileErrors.reason(e));
         } finally {
-            FileTree.delete(scratch);
+            FileTree.discard(scratch);
             Runtime.getRuntime().removeShutdownHook(cleanup);
         }
     }

@@ -80,6 +80,6 @@ final class Cabin implements AutoCloseable {
         }
         attendants.forEach(attendant -> attendant.database().close());
         air.close();
-        FileTree.delete(directory);
+        FileTree.discard(directory);
     }
 }

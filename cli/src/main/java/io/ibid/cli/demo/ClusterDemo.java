@@ -212,7 +212,7 @@ public final class ClusterDemo {
     private void close() {
         if (closed.compareAndSet(false, true)) {
             killAll();
-            FileTree.delete(directory);
+            FileTree.discard(directory);
         }
     }
 

@@ -1,15 +1,11 @@
 package io.ibid.cli.demo;
 
+import io.ibid.peer.runtime.folder.FileTree;
 import io.ibid.server.ServerOptions;
 import io.ibid.transfer.message.CommandFailure;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.stream.Stream;
 
 /**
  * The members of the demo and their cables. The server is the centre of a star. Ben is connected only to Anna, and
@@ -154,16 +150,6 @@ final class Network implements AutoCloseable {
         isClosed = true;
         members.reversed().forEach(Member::close);
         cables().forEach(Cable::close);
-        delete();
-    }
-
-    private void delete() {
-        try (Stream<Path> files = Files.walk(directory)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.deleteIfExists(file);
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException("cannot delete " + directory, e);
-        }
+        FileTree.discard(directory);
     }
 }

@@ -52,7 +52,7 @@ final class PostgresDemo implements AutoCloseable {
     private PostgresDemo(Path directory, PrintWriter out) {
         this.directory = directory;
         this.out = out;
-        cleanups.push(() -> FileTree.delete(directory));
+        cleanups.push(() -> FileTree.discard(directory));
     }
 
     /**

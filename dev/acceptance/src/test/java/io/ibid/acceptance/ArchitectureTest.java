@@ -105,6 +105,14 @@ class ArchitectureTest {
     private static final Pattern TEST_ARTIFACT =
             Pattern.compile("<artifactId>(ibid-(testkit|testbed|simulation|bench)<|junit|assertj|awaitility|archunit)");
 
+    /** The JDK's ways to rename, replace, delete and fsync. */
+    private static final Pattern FILE_OPERATION = Pattern.compile(
+            "java\\.nio\\.file\\.(Files|SecureDirectoryStream|spi\\.FileSystemProvider)\\.(move|delete\\w*)"
+                    + "|java\\.nio\\.file\\.Standard\\w+Option\\.(REPLACE_EXISTING|D?SYNC)" + "|java\\.nio\\..*\\.force"
+                    + "|java\\.io\\.(File\\.(renameTo|delete\\w*)|FileDescriptor\\.sync)");
+
+    private static final Set<String> USERS_OF_FILE_OPERATIONS = new TreeSet<>();
+
     /** Each dependency between two packages, with one place in the code that causes it. */
     private static final Map<Use, String> USES = new HashMap<>();
 
@@ -118,6 +126,9 @@ class ArchitectureTest {
                 .withImportOption(location -> !location.contains("/test-classes/"))
                 .importPackages("io.ibid")) {
             PACKAGES.add(packageOf(type));
+            if (!moduleOf(packageOf(type)).startsWith("dev/") && usesFileOperation(type)) {
+                USERS_OF_FILE_OPERATIONS.add(type.getName());
+            }
             for (Dependency dependency : type.getDirectDependenciesFromSelf()) {
                 Use use = new Use(
                         packageOf(type), packageOf(dependency.getTargetClass().getBaseComponentType()));
@@ -128,6 +139,12 @@ class ArchitectureTest {
                 }
             }
         }
+    }
+
+    private static boolean usesFileOperation(JavaClass type) {
+        return type.getAccessesFromSelf().stream()
+                .map(access -> access.getTargetOwner().getName() + "." + access.getName())
+                .anyMatch(FILE_OPERATION.asMatchPredicate());
     }
 
     private static String packageOf(JavaClass type) {
@@ -228,6 +245,20 @@ class ArchitectureTest {
             }
         });
         assertThat(violations).isEmpty();
+    }
+
+    @Test
+    void one_class_renames_deletes_and_fsyncs() throws IOException {
+        assertThat(USERS_OF_FILE_OPERATIONS).containsExactly("io.ibid.peer.disk.FileOperations");
+        for (Module module : MODULES) {
+            for (Path source : sources(module.folder())) {
+                if (!module.folder().startsWith("dev/") && !source.endsWith("FileOperations.java")) {
+                    assertThat(Files.readString(source))
+                            .as("synchronous writes in %s", source)
+                            .doesNotContain("\"rwd\"", "\"rws\"");
+                }
+            }
+        }
     }
 
     @Test

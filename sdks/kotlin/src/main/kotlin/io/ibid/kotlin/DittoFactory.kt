@@ -79,7 +79,7 @@ object DittoFactory {
         try {
             return use(Files.write(file, pem.toByteArray()))
         } finally {
-            Files.deleteIfExists(file)
+            if (!file.toFile().delete()) file.toFile().deleteOnExit() // a virus scanner may hold it
         }
     }
 }

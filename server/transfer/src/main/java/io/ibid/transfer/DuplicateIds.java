@@ -6,6 +6,7 @@ import static io.ibid.transfer.file.TransferThreshold.IMPORT_SUSPECTED_IDS;
 import io.ibid.core.value.Cbor;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
+import io.ibid.peer.disk.FileOperations;
 import io.ibid.peer.encryption.SealedFile;
 import io.ibid.transfer.file.Entry;
 import io.ibid.transfer.file.EntrySource;
@@ -175,12 +176,6 @@ final class DuplicateIds implements AutoCloseable {
 
     @Override
     public void close() {
-        try {
-            for (SealedFile run : runs) {
-                Files.delete(run.path());
-            }
-        } catch (IOException kept) {
-            throw failure(kept);
-        }
+        runs.forEach(run -> FileOperations.discard(run.path()));
     }
 }

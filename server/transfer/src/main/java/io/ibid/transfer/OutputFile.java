@@ -1,5 +1,7 @@
 package io.ibid.transfer;
 
+import io.ibid.peer.disk.DurableFile;
+import io.ibid.peer.disk.FileOperations;
 import io.ibid.transfer.csv.CsvDocumentWriter.Destination;
 import io.ibid.transfer.file.FileName;
 import io.ibid.transfer.file.UnixFileType;
@@ -15,7 +17,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.util.HexFormat;
@@ -72,7 +73,7 @@ final class OutputFile implements AutoCloseable {
     private static Path partialBeside(Path target) {
         String unique = HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextInt());
         Path partial = target.resolveSibling(target.getFileName() + "." + unique + ".partial");
-        partial.toFile().deleteOnExit(); // after Ctrl-C
+        FileOperations.discardAtExit(partial);
         return partial;
     }
 
@@ -103,9 +104,9 @@ final class OutputFile implements AutoCloseable {
             gzip.finish();
         }
         if (partial != null) {
-            channel.force(true);
+            FileOperations.fsync(channel);
             writer.close();
-            Files.move(partial, target, StandardCopyOption.ATOMIC_MOVE);
+            DurableFile.move(partial, target);
         }
     }
 
@@ -115,7 +116,7 @@ final class OutputFile implements AutoCloseable {
             writer.close();
         } finally {
             if (partial != null) {
-                Files.deleteIfExists(partial);
+                FileOperations.discard(partial);
             }
         }
     }

@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.channels.AsynchronousFileChannel;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +26,7 @@ final class DiskFile implements OpenFile {
         this.file = file;
         this.known = known;
         this.onLost = onLost;
-        content = new RandomAccessFile(file.toFile(), "rw");
+        content = FileOperations.openToWrite(file);
         try {
             known.onOpened();
         } catch (IOException e) {
@@ -38,7 +37,7 @@ final class DiskFile implements OpenFile {
 
     private synchronized AsynchronousFileChannel openChannel() throws IOException {
         if (disk == null) {
-            disk = AsynchronousFileChannel.open(file, StandardOpenOption.WRITE);
+            disk = FileOperations.openToFsync(file);
         }
         return disk;
     }
@@ -72,7 +71,7 @@ final class DiskFile implements OpenFile {
 
     @Override
     public void force() throws IOException {
-        openChannel().force(false);
+        FileOperations.fsyncData(openChannel());
     }
 
     @Override

@@ -115,11 +115,21 @@ public final class DiskFolder implements Folder {
 
     @Override
     public void delete(String name) throws IOException {
+        FileOperations.delete(untrack(name));
+    }
+
+    @Override
+    public void deleteOrEmpty(String name) throws IOException {
+        FileOperations.deleteOrEmpty(untrack(name));
+    }
+
+    /** Stops verifying a file that is about to be deleted, and returns its path. */
+    private Path untrack(String name) throws IOException {
         requireInPlace();
         synchronized (this) {
             files.remove(name);
         }
-        Files.deleteIfExists(directory.resolve(name));
+        return directory.resolve(name);
     }
 
     @Override

@@ -1,10 +1,8 @@
 package io.ibid.peer.disk;
 
 import java.io.IOException;
-import java.nio.channels.AsynchronousFileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 
@@ -15,24 +13,9 @@ import java.nio.file.attribute.PosixFilePermissions;
 public final class DurableDirectory {
     private DurableDirectory() {}
 
-    /**
-     * Fsyncs the directory. Does nothing on Windows, where directories cannot be opened and the file system makes names
-     * durable itself. Safe on an interrupted thread, unlike a {@code FileChannel}.
-     */
+    /** Fsyncs the directory, as far as {@linkplain FileOperations#fsyncDirectory the system} can. */
     public static void sync(Path directory) throws IOException {
-        if (isPosix(directory)) {
-            try (AsynchronousFileChannel names = AsynchronousFileChannel.open(directory, StandardOpenOption.READ)) {
-                names.force(true);
-            }
-        }
-    }
-
-    /** Makes the name of a file or directory durable. */
-    public static void syncName(Path file) throws IOException {
-        Path parent = file.toAbsolutePath().getParent();
-        if (parent != null) {
-            sync(parent);
-        }
+        FileOperations.fsyncDirectory(directory);
     }
 
     /** Creates the directory and its missing parents, and makes each name durable. */
@@ -45,7 +28,7 @@ public final class DurableDirectory {
      * default permissions.
      */
     public static void createPrivate(Path directory) throws IOException {
-        if (isPosix(directory)) {
+        if (FileOperations.isPosix(directory)) {
             create(directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
         } else {
             create(directory);
@@ -58,12 +41,9 @@ public final class DurableDirectory {
         if (Files.isDirectory(directory) || parent == null) {
             return;
         }
+        DeviceNames.reject(String.valueOf(directory.getFileName()));
         create(parent);
         Files.createDirectories(directory, attributes);
         sync(parent);
-    }
-
-    private static boolean isPosix(Path directory) {
-        return directory.getFileSystem().supportedFileAttributeViews().contains("posix");
     }
 }

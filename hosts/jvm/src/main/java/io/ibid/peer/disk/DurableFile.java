@@ -5,7 +5,6 @@ import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.AclEntry;
 import java.nio.file.attribute.AclEntryPermission;
 import java.nio.file.attribute.AclEntryType;
@@ -25,7 +24,7 @@ public final class DurableFile {
     public static void write(Path file, byte[] content, boolean secret) throws IOException {
         FolderFence.check(file);
         Path partial = file.resolveSibling(file.getFileName() + ".new");
-        Files.deleteIfExists(partial);
+        FileOperations.delete(partial);
         if (secret) {
             createOwnerOnly(partial);
         }
@@ -42,9 +41,9 @@ public final class DurableFile {
         createOwnerOnly(file);
         try {
             writeAndSync(file, content);
-            DurableDirectory.syncName(file);
+            FileOperations.fsyncName(file);
         } catch (IOException e) {
-            Files.deleteIfExists(file);
+            FileOperations.discard(file);
             throw e;
         }
     }
@@ -53,7 +52,7 @@ public final class DurableFile {
         // An interrupt of this thread would close a FileChannel.
         try (FileOutputStream out = new FileOutputStream(file.toFile())) {
             out.write(content);
-            out.getFD().sync();
+            FileOperations.fsync(file, out.getFD());
         }
     }
 
@@ -62,7 +61,7 @@ public final class DurableFile {
      * neither.
      */
     public static void createOwnerOnly(Path file) throws IOException {
-        if (file.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+        if (FileOperations.isPosix(file)) {
             Files.createFile(file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
             return;
         }
@@ -86,13 +85,13 @@ public final class DurableFile {
     public static void createEmpty(Path file) throws IOException {
         FolderFence.check(file);
         Files.createFile(file);
-        DurableDirectory.syncName(file);
+        FileOperations.fsyncName(file);
     }
 
-    /** Moves an fsynced file into place and fsyncs the directory, without which the new name could be lost. */
+    /** Moves an fsynced file into place and makes its new name durable. */
     public static void move(Path from, Path to) throws IOException {
         FolderFence.check(to);
-        Files.move(from, to, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        DurableDirectory.syncName(to);
+        FileOperations.rename(from, to);
+        FileOperations.fsyncName(to);
     }
 }

@@ -4,6 +4,7 @@ import static io.ibid.runtime.threshold.SdkThreshold.LOG_COLLECTION_BYTES;
 import static io.ibid.runtime.threshold.SdkThreshold.LOG_EXPORT_BYTES;
 import static io.ibid.runtime.threshold.SdkThreshold.LOG_EXPORT_TAIL_BYTES;
 
+import io.ibid.peer.disk.FileOperations;
 import io.ibid.peer.disk.FolderFence;
 import io.ibid.peer.encryption.SealedLines;
 import io.ibid.runtime.encryption.DataCipher;
@@ -118,15 +119,15 @@ final class LogFiles implements AutoCloseable {
                     OutputStream compressed = new GZIPOutputStream(file)) {
                 Files.copy(current, compressed);
             }
-            Files.delete(current);
+            FileOperations.deleteOrEmpty(current);
         } catch (IOException e) {
             // The next line tries again under a new name, so every failed attempt would leave a file.
-            Files.deleteIfExists(rotated);
+            FileOperations.delete(rotated);
             throw e;
         }
         old.add(rotated);
         while (old.size() >= filesMax) {
-            Files.delete(old.removeFirst());
+            FileOperations.tryDelete(old.removeFirst()); // the next rotation finds a file that stays
         }
     }
 

@@ -2,14 +2,18 @@ package io.ibid.peer.logging;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.peer.disk.HeldFiles;
 import io.ibid.runtime.encryption.DataCipher;
+import io.ibid.testkit.WindowsRules;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
+@ExtendWith(WindowsRules.class)
 class LogFilesTest {
     @TempDir
     Path folder;
@@ -28,6 +32,28 @@ class LogFilesTest {
             files.append("third\n");
             assertThat(folder.resolve("ibid.log")).hasContent("third");
         }
+    }
+
+    @Test
+    void a_viewer_that_holds_the_log_stops_no_rotation() {
+        HeldFiles.simulate((operation, path) -> path.equals(folder.resolve("ibid.log")));
+        try (LogFiles files = oneLinePerFile()) {
+            files.append("first\n");
+            files.append("second\n");
+        }
+        assertThat(folder.resolve("ibid.log")).hasContent("second");
+        assertThat(folder.toFile().list()).hasSize(2);
+    }
+
+    @Test
+    void rotation_keeps_the_newest_files() {
+        try (LogFiles files = oneLinePerFile()) {
+            for (int line = 1; line <= 6; line++) {
+                files.append(line + "\n");
+            }
+        }
+        assertThat(folder.resolve("ibid.log")).hasContent("6");
+        assertThat(folder.toFile().list()).hasSize(4);
     }
 
     @Test

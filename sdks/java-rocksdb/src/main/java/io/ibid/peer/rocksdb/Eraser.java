@@ -4,6 +4,7 @@ import io.ibid.core.env.Logs;
 import io.ibid.core.store.record.Keys;
 import io.ibid.core.threshold.DiskThreshold;
 import io.ibid.peer.disk.DurableDirectory;
+import io.ibid.peer.disk.FileOperations;
 import io.ibid.peer.disk.FreeSpace;
 import io.ibid.peer.platform.ThreadPool;
 import io.ibid.peer.platform.Threads;
@@ -114,7 +115,7 @@ final class Eraser implements AutoCloseable {
     /** Deletes the marker, unless a request has come in during the compaction. */
     private synchronized void recordCompletion() throws IOException {
         if (lastRequest == requests) {
-            Files.deleteIfExists(directory.resolve(MARKER));
+            FileOperations.delete(directory.resolve(MARKER));
             isPending = false;
         }
     }

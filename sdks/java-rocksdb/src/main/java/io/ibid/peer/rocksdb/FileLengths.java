@@ -4,13 +4,12 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.storage.file.Damage;
 import io.ibid.core.storage.journal.Journal;
 import io.ibid.peer.disk.DurableFile;
+import io.ibid.peer.disk.FileOperations;
 import java.io.IOException;
-import java.io.RandomAccessFile;
 import java.nio.channels.AsynchronousFileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.Collection;
 import java.util.Map;
 import java.util.SortedMap;
@@ -109,11 +108,10 @@ final class FileLengths implements Journal.Lengths {
 
     synchronized void recordManifest() throws IOException {
         manifest = currentManifest(directory);
-        try (AsynchronousFileChannel file =
-                AsynchronousFileChannel.open(directory.resolve(manifest), StandardOpenOption.WRITE)) {
+        try (AsynchronousFileChannel file = FileOperations.openToFsync(directory.resolve(manifest))) {
             manifestBytes = file.size();
             // A compaction may be appending right now. If a power cut undoes that append, it must not look like damage.
-            file.force(false);
+            FileOperations.fsyncData(file);
         }
         write();
     }
@@ -180,9 +178,7 @@ final class FileLengths implements Journal.Lengths {
         boolean wasStale = isStale;
         isStale = true;
         if (!wasStale && text.length <= SECTOR_BYTES && Files.exists(file) && Files.size(file) == text.length) {
-            try (RandomAccessFile synced = new RandomAccessFile(file.toFile(), "rwd")) {
-                synced.write(text);
-            }
+            FileOperations.overwrite(file, 0, text);
         } else {
             DurableFile.write(file, text, false);
         }

@@ -3,6 +3,7 @@ package io.ibid.peer.rocksdb;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.storage.file.Damage;
+import io.ibid.peer.disk.FileOperations;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
@@ -92,7 +93,7 @@ final class LogCheck {
     }
 
     private static void checkFile(Path log) throws IOException {
-        try (RandomAccessFile content = new RandomAccessFile(log.toFile(), "rw")) {
+        try (RandomAccessFile content = FileOperations.openToWrite(log)) {
             new LogCheck(log, content).checkBlocks();
         }
     }
@@ -112,7 +113,7 @@ final class LogCheck {
                 if (!fits || type(position) > TYPE_MAX || !isIntact(position, length)) {
                     if (endsInZeros(position, length)) {
                         content.setLength(blockStart + position);
-                        content.getFD().sync();
+                        FileOperations.fsync(file, content.getFD());
                         return;
                     }
                     throw damaged(position);

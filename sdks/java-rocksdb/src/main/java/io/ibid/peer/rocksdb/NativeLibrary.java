@@ -3,16 +3,17 @@ package io.ibid.peer.rocksdb;
 import io.ibid.core.env.Logs;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.peer.disk.FileOperations;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.net.JarURLConnection;
 import java.net.URL;
 import java.net.URLConnection;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Locale;
@@ -100,12 +101,13 @@ final class NativeLibrary {
         Path unpacked = Files.createTempFile(directory, fileName, ".tmp");
         try {
             // No fsync: the next start replaces a file that a power cut has damaged.
-            try (InputStream in = url(resource).openStream()) {
-                Files.copy(in, unpacked, StandardCopyOption.REPLACE_EXISTING);
+            try (InputStream in = url(resource).openStream();
+                    OutputStream out = Files.newOutputStream(unpacked)) {
+                in.transferTo(out);
             }
-            Files.move(unpacked, library, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            FileOperations.rename(unpacked, library);
         } catch (IOException cause) {
-            Files.deleteIfExists(unpacked);
+            FileOperations.discard(unpacked);
             // Windows refuses to replace a library that another process has loaded; that library is then intact.
             if (!isIntact(library, expected)) {
                 throw cause;
@@ -165,7 +167,7 @@ final class NativeLibrary {
                 throw new IOException(directory + " belongs to " + Files.getOwner(directory));
             }
         } finally {
-            Files.delete(probe);
+            FileOperations.discard(probe);
         }
         Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
     }

@@ -6,6 +6,7 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.BulkWrite;
 import io.ibid.core.threshold.DiskThreshold;
+import io.ibid.peer.disk.FileOperations;
 import io.ibid.peer.disk.FreeSpace;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -43,7 +44,7 @@ final class RocksBulkWrite implements BulkWrite {
     static void deleteFiles(Path directory) throws IOException {
         try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, PREFIX + "*" + SUFFIX)) {
             for (Path file : files) {
-                Files.delete(file);
+                FileOperations.delete(file);
             }
         }
     }

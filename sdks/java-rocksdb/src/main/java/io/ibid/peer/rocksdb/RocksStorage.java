@@ -13,6 +13,7 @@ import io.ibid.core.storage.file.DamageAlarm;
 import io.ibid.core.threshold.DiskThreshold;
 import io.ibid.peer.disk.DiskFolder;
 import io.ibid.peer.disk.DurableDirectory;
+import io.ibid.peer.disk.FileOperations;
 import io.ibid.peer.disk.FilesLostException;
 import io.ibid.peer.disk.FreeSpace;
 import io.ibid.peer.engine.Profile;
@@ -165,7 +166,7 @@ public final class RocksStorage implements Storage {
             settings.dropInfoLog();
             File[] files = directory.toFile().listFiles((parent, name) -> name.matches("OPTIONS-.*|LOG(\\.old.*)?"));
             for (File file : files == null ? new File[0] : files) {
-                boolean unused = file.delete(); // if space is still short, the opening says so
+                FileOperations.tryDelete(file.toPath()); // if space is still short, the opening says so
             }
         }
     }

@@ -1,12 +1,12 @@
 package io.ibid.peer.rocksdb;
 
 import io.ibid.core.storage.file.FlippedBit;
+import io.ibid.peer.disk.FileOperations;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -48,8 +48,9 @@ final class TableCorrection {
         }
         byte[] bytes = new byte[length];
         int bit;
-        Files.copy(file, copy, StandardCopyOption.REPLACE_EXISTING);
-        try (RandomAccessFile trial = new RandomAccessFile(copy.toFile(), "rw")) {
+        FileOperations.delete(copy);
+        Files.copy(file, copy);
+        try (RandomAccessFile trial = FileOperations.openToWrite(copy)) {
             trial.seek(offset);
             trial.readFully(bytes);
             bit = FlippedBit.find(bytes, 0, length, () -> {
@@ -64,16 +65,13 @@ final class TableCorrection {
         } catch (UncheckedIOException e) {
             throw e.getCause();
         } finally {
-            Files.delete(copy);
+            FileOperations.discard(copy);
         }
         if (bit == FlippedBit.NONE) {
             return -1;
         }
         FlippedBit.flip(bytes, 0, bit);
-        try (RandomAccessFile original = new RandomAccessFile(file.toFile(), "rwd")) {
-            original.seek(offset);
-            original.write(bytes);
-        }
+        FileOperations.overwrite(file, offset, bytes);
         return offset + bit / Byte.SIZE;
     }
 

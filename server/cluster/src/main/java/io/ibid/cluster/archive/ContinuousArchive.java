@@ -120,7 +120,7 @@ public final class ContinuousArchive implements Archive, StoreRecorder, AutoClos
         RecordingStorage storage =
                 new RecordingStorage(store, new Spool(spool, cipher, settings.spoolBytes(), clock), clock, run);
         Path scratch = spool.resolveSibling("copies");
-        FileTree.delete(scratch); // a kill may have left some
+        FileTree.discard(scratch); // a kill may have left some
         opened.put(database, new Opened(storage, scratch));
         return storage;
     }

@@ -5,6 +5,7 @@ import io.ibid.cluster.objects.store.SealedFiles;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.peer.disk.DurableDirectory;
+import io.ibid.peer.disk.FileOperations;
 import io.ibid.runtime.encryption.EncryptionKey;
 import io.ibid.server.backup.BackupFile;
 import io.ibid.server.backup.Restore;
@@ -44,7 +45,7 @@ record DatabaseBuild(
             listener.onProgress(path.files().id(), RestoreListener.Step.LOAD, 0, 0);
             notes.addAll(Restore.buildContinued(base, replay, folder, onDamage, amendment));
         }
-        Files.delete(download);
+        FileOperations.delete(download);
         return replay;
     }
 

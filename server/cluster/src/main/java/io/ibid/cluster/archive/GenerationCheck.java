@@ -4,6 +4,7 @@ import io.ibid.cluster.objects.store.ReadAhead;
 import io.ibid.cluster.objects.store.SealedFiles;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.peer.disk.FileOperations;
 import io.ibid.runtime.encryption.EncryptionKey;
 import io.ibid.server.backup.BackupFile;
 import java.io.IOException;
@@ -72,7 +73,7 @@ final class GenerationCheck {
         } catch (IbidException e) {
             faults.add(new Fault(generation.start().write(), ChainCheck.damageIn(e)));
         } finally {
-            Files.deleteIfExists(download);
+            FileOperations.delete(download);
         }
     }
 

@@ -71,10 +71,10 @@ final class SpanCopy implements ArchivedSpan {
             return new SpanCopy(
                     folder, new DatabaseDirectory(DatabaseOptions.peer(copy, id).encryptedWith(key)), span, start);
         } catch (IOException e) {
-            FileTree.delete(folder);
+            FileTree.discard(folder);
             throw new IbidException(ErrorCode.STORE_BACKEND, "cannot restore a copy into " + folder + ": " + e, e);
         } catch (RuntimeException e) {
-            FileTree.delete(folder);
+            FileTree.discard(folder);
             throw e;
         }
     }
@@ -144,7 +144,7 @@ final class SpanCopy implements ArchivedSpan {
         try (directory) {
             writes.close();
         } finally {
-            FileTree.delete(folder);
+            FileTree.discard(folder);
         }
     }
 }

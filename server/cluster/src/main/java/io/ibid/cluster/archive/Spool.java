@@ -7,6 +7,7 @@ import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.MalformedException;
 import io.ibid.peer.disk.DurableDirectory;
 import io.ibid.peer.disk.DurableFile;
+import io.ibid.peer.disk.FileOperations;
 import io.ibid.peer.disk.FreeSpace;
 import io.ibid.peer.runtime.folder.FileTree;
 import io.ibid.runtime.encryption.DataCipher;
@@ -17,7 +18,6 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -118,7 +118,7 @@ final class Spool {
     }
 
     private void findFiles(long written) throws IOException {
-        Files.deleteIfExists(folder.resolve(BULK));
+        FileOperations.delete(folder.resolve(BULK));
         List<SpoolFile> found = new ArrayList<>();
         try (DirectoryStream<Path> paths = Files.newDirectoryStream(folder)) {
             for (Path path : paths) {
@@ -138,7 +138,7 @@ final class Spool {
         long last = written;
         for (SpoolFile file : found.reversed()) {
             if (file.first() > last) {
-                Files.delete(file.path());
+                FileOperations.delete(file.path());
             } else {
                 closed.addFirst(new SpoolFile(file.path(), file.first(), last, file.timeUs(), file.bytes(), null));
                 bytes.addAndGet(file.bytes());
@@ -167,7 +167,7 @@ final class Spool {
                 DurableFile.write(folder.resolve(SHIPPED), frame, false);
             } else {
                 Path next = Files.write(folder.resolve(SHIPPED + ".new"), frame);
-                Files.move(next, folder.resolve(SHIPPED), StandardCopyOption.ATOMIC_MOVE);
+                FileOperations.rename(next, folder.resolve(SHIPPED));
             }
         } catch (IOException e) {
             LOG.warn(
@@ -245,11 +245,7 @@ final class Spool {
 
     private void delete(Path path, long length) {
         bytes.addAndGet(-length);
-        try {
-            Files.deleteIfExists(path);
-        } catch (IOException e) {
-            LOG.warn("Cannot delete {}: {}", path, e.toString());
-        }
+        FileOperations.discard(path);
     }
 
     /** Returns the size of the files. Needs no lock. */
@@ -352,7 +348,9 @@ final class Spool {
         /** Renames the file while it is closed, as Windows demands. */
         void rename(long write, long timeUs) throws IOException {
             out.close();
-            path = Files.move(path, fileOf(write, timeUs));
+            Path renamed = fileOf(write, timeUs);
+            FileOperations.rename(path, renamed);
+            path = renamed;
             out = new FileOutputStream(path.toFile(), true);
             first = write;
             firstUs = timeUs;

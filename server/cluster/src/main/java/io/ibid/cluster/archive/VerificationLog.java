@@ -3,11 +3,11 @@ package io.ibid.cluster.archive;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.MalformedException;
+import io.ibid.peer.disk.FileOperations;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -115,7 +115,7 @@ final class VerificationLog {
         Path next = file.resolveSibling(file.getFileName() + ".new");
         try {
             Files.write(next, out.toByteArray());
-            Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+            FileOperations.rename(next, file);
         } catch (IOException e) {
             LOG.warn("Cannot record the verification of the archive in {}: {}", file, e.toString());
         }

@@ -9,6 +9,7 @@ import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.MalformedException;
 import io.ibid.peer.disk.DurableDirectory;
 import io.ibid.peer.disk.DurableFile;
+import io.ibid.peer.disk.FileOperations;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -76,7 +77,7 @@ sealed interface JoinProgress {
 
     static void delete(Path folder) {
         try {
-            Files.deleteIfExists(folder.resolve(FILE));
+            FileOperations.delete(folder.resolve(FILE));
             DurableDirectory.sync(folder);
         } catch (IOException e) {
             throw failure("delete", folder, e);

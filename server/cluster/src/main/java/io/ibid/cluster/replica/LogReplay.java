@@ -82,7 +82,7 @@ public final class LogReplay {
             }
             return true;
         } finally {
-            FileTree.delete(staging);
+            FileTree.discard(staging);
         }
     }
 

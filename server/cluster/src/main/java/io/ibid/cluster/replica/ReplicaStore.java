@@ -122,7 +122,7 @@ final class ReplicaStore implements AutoCloseable {
             }
             swap(loaded, staging.resolve("replaced"));
         } finally {
-            FileTree.delete(staging);
+            FileTree.discard(staging);
         }
     }
 

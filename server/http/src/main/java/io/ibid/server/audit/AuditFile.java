@@ -7,6 +7,8 @@ import io.ibid.core.value.Json;
 import io.ibid.core.value.MalformedException;
 import io.ibid.core.value.Value;
 import io.ibid.peer.disk.DurableDirectory;
+import io.ibid.peer.disk.DurableFile;
+import io.ibid.peer.disk.FileOperations;
 import io.ibid.peer.disk.FolderFence;
 import io.ibid.peer.encryption.SealedLines;
 import io.ibid.runtime.encryption.DataCipher;
@@ -18,7 +20,6 @@ import java.io.InputStream;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -45,6 +46,9 @@ final class AuditFile {
     /** Whether the last write has failed. */
     boolean isFailing;
 
+    /** The size at which a failed halving is tried again. Each attempt may wait for a program that holds the file. */
+    private long retryAtBytes;
+
     AuditFile(Path path, DataCipher cipher) {
         this.cipher = cipher;
         this.path = path;
@@ -57,6 +61,9 @@ final class AuditFile {
      */
     int makeSpace() throws IOException {
         if (!Files.exists(path) || !AUDIT_FILE_BYTES.isReachedBy(Files.size(path))) {
+            return 0;
+        }
+        if (Files.size(path) < retryAtBytes) {
             return 0;
         }
         List<String> texts;
@@ -73,7 +80,9 @@ final class AuditFile {
         List<FairShare.Line> kept = FairShare.keep(lines, AUDIT_FILE_BYTES.value() / 2);
         ByteArrayOutputStream content = new ByteArrayOutputStream();
         kept.forEach(line -> content.writeBytes((texts.get(line.position()) + "\n").getBytes(UTF_8)));
+        retryAtBytes = Files.size(path) + AUDIT_FILE_BYTES.value() / 16;
         replaceWith(content);
+        retryAtBytes = 0;
         return lines.size() - kept.size();
     }
 
@@ -83,13 +92,12 @@ final class AuditFile {
         try {
             try (FileOutputStream out = new FileOutputStream(next.toFile())) {
                 content.writeTo(out);
-                out.getFD().sync();
+                FileOperations.fsync(next, out.getFD());
             }
-            Files.move(next, path, StandardCopyOption.ATOMIC_MOVE);
+            DurableFile.move(next, path);
         } finally {
-            Files.deleteIfExists(next);
+            FileOperations.discard(next);
         }
-        DurableDirectory.sync(folder);
     }
 
     void append(String line, boolean fsync) throws IOException {
@@ -98,7 +106,7 @@ final class AuditFile {
         if (isNew) {
             DurableDirectory.create(folder);
         }
-        try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
+        try (RandomAccessFile file = FileOperations.openToWrite(path)) {
             if (file.length() > 0) {
                 file.seek(file.length() - 1);
                 if (file.read() != '\n') { // a crash or a full disk has cut the last line short
@@ -107,7 +115,7 @@ final class AuditFile {
             }
             file.write((SealedLines.seal(cipher, line) + "\n").getBytes(UTF_8));
             if (fsync) {
-                file.getFD().sync();
+                FileOperations.fsync(path, file.getFD());
             }
         }
         if (isNew) {

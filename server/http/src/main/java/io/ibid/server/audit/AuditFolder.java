@@ -108,7 +108,7 @@ final class AuditFolder {
         dropped.sort(Comparator.comparingLong(AuditFolder::lastWrittenMs));
         while (AUDIT_DROPPED_LOGS.isExceededBy(dropped.size())) {
             Path oldest = dropped.removeFirst();
-            FileTree.delete(oldest);
+            FileTree.discard(oldest);
             files.keySet().removeIf(file -> file.startsWith(oldest));
         }
     }

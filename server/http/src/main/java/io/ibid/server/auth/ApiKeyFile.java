@@ -3,6 +3,7 @@ package io.ibid.server.auth;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.peer.disk.DurableDirectory;
+import io.ibid.peer.disk.FileOperations;
 import io.ibid.peer.encryption.BrokenSealException;
 import io.ibid.peer.encryption.SealedFile;
 import io.ibid.runtime.encryption.DataCipher;
@@ -87,7 +88,7 @@ public final class ApiKeyFile {
 
     /** Deletes the file, so that the next start generates a new key. */
     void delete() throws IOException {
-        Files.delete(path);
+        FileOperations.delete(path);
         DurableDirectory.sync(folder);
     }
 

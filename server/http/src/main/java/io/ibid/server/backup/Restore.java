@@ -11,6 +11,7 @@ import io.ibid.core.store.check.Finding;
 import io.ibid.core.store.image.Metadata;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.peer.disk.DurableDirectory;
+import io.ibid.peer.disk.FileOperations;
 import io.ibid.peer.encryption.SealedFile;
 import io.ibid.peer.encryption.SealedLines;
 import io.ibid.peer.logging.LogRouter;
@@ -205,7 +206,7 @@ public final class Restore {
             try (InputStream in = backup.stream(BackupFormat.authEntry(database.id(), Manifest.Database.logName(i)));
                     FileOutputStream out = new FileOutputStream(file.toFile())) {
                 SealedLines.copy(in, DataCipher.NONE, out, SideFiles.cipherOf(file, cipher));
-                out.getFD().sync();
+                FileOperations.fsync(file, out.getFD());
             }
             DurableDirectory.sync(parent);
         }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.peer.disk.DurableFile;
+import io.ibid.peer.disk.FileOperations;
 import io.ibid.peer.runtime.folder.DatabaseDirectory;
 import io.ibid.peer.runtime.folder.DirectoryLock;
 import io.ibid.peer.runtime.folder.FileTree;
@@ -76,7 +77,7 @@ public final class RestoreStaging implements AutoCloseable {
 
     /** Removes the files of an earlier restore, and makes sure that all names are free. */
     public void begin() throws IOException {
-        Files.deleteIfExists(marker);
+        FileOperations.delete(marker);
         FileTree.delete(databases);
         for (String id : databaseIds) {
             requireFree(targetOf(id));
@@ -98,11 +99,11 @@ public final class RestoreStaging implements AutoCloseable {
         for (String id : databaseIds.reversed()) {
             if (Files.exists(folderOf(id))) {
                 requireFree(targetOf(id));
-                Files.deleteIfExists(targetOf(id));
+                FileOperations.delete(targetOf(id));
                 DurableFile.move(folderOf(id), targetOf(id));
             }
         }
-        Files.delete(marker);
+        FileOperations.delete(marker);
     }
 
     /** Checks that the target is absent or an empty folder. */
@@ -131,11 +132,11 @@ public final class RestoreStaging implements AutoCloseable {
             if (Files.exists(marker)) {
                 return;
             }
-            FileTree.delete(databases);
+            FileTree.discard(databases);
             lock.closeAndDelete();
         }
         Path folder = root;
-        while (folder != null && !folder.equals(existing) && folder.toFile().delete()) {
+        while (folder != null && !folder.equals(existing) && FileOperations.tryDelete(folder)) {
             folder = folder.getParent();
         }
     }

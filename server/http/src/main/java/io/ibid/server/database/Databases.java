@@ -6,6 +6,7 @@ import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.mesh.PeerDescription;
 import io.ibid.core.value.Value;
+import io.ibid.peer.disk.DeviceNames;
 import io.ibid.peer.runtime.JvmMachine;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.backup.BackupSource;
@@ -238,6 +239,7 @@ public abstract class Databases implements AutoCloseable {
         if (spellingOf(id) != null) {
             throw taken(id);
         }
+        DeviceNames.reject(id);
         if (DATABASES.isReachedBy(ids().size())) {
             throw Failure.conflict(problem + "a server may have " + DATABASES.value() + " databases; drop one first")
                     .rejection();

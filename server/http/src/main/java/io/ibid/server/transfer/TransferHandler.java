@@ -3,6 +3,7 @@ package io.ibid.server.transfer;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Value;
+import io.ibid.peer.disk.FileOperations;
 import io.ibid.peer.encryption.SealedFile;
 import io.ibid.peer.runtime.thread.StatementThread;
 import io.ibid.server.admission.Lease;
@@ -72,7 +73,7 @@ public final class TransferHandler {
                         .respond(response -> response.sendReport(
                                 run(exchange, transfer, response, () -> formats.importFile(file, options, transfer))));
             } finally {
-                Files.delete(file.path());
+                FileOperations.discard(file.path());
             }
         } catch (IOException e) {
             throw new IbidException(ErrorCode.STORE_BACKEND, "cannot use a temporary file for the import: " + e, e);

@@ -8,6 +8,7 @@ import de.siegmar.fastcsv.writer.QuoteStrategy;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.core.value.ValueOrder;
+import io.ibid.peer.disk.FileOperations;
 import io.ibid.peer.encryption.SealedFile;
 import io.ibid.transfer.file.DocumentWriter;
 import io.ibid.transfer.file.TypedDocument;
@@ -138,7 +139,7 @@ public final class CsvDocumentWriter implements DocumentWriter {
         try {
             spool.close();
         } finally {
-            Files.delete(spoolFile.path());
+            FileOperations.discard(spoolFile.path());
         }
     }
 

@@ -3,6 +3,7 @@ package io.ibid.transfer.file;
 import static io.ibid.transfer.file.TransferThreshold.IMPORT_SAMPLE_BYTES;
 
 import io.ibid.core.value.ParseBudget;
+import io.ibid.peer.disk.FileOperations;
 import io.ibid.peer.encryption.SealedFile;
 import io.ibid.transfer.message.CommandFailure;
 import java.io.FilterInputStream;
@@ -119,7 +120,7 @@ public final class InputFile implements AutoCloseable {
             }
             return new InputFile(name, copy, true, encoding, warnings);
         } catch (IOException | RuntimeException failure) {
-            Files.delete(copy.path());
+            FileOperations.discard(copy.path());
             throw failure;
         }
     }
@@ -216,13 +217,8 @@ public final class InputFile implements AutoCloseable {
     @Override
     public void close() {
         recordBudget.close();
-        try {
-            if (isCopy) {
-                Files.delete(content.path());
-            }
-        } catch (IOException kept) {
-            throw CommandFailure.failure(
-                    "cannot delete the temporary file " + content.path() + ": " + kept.getMessage());
+        if (isCopy) {
+            FileOperations.discard(content.path());
         }
     }
 }

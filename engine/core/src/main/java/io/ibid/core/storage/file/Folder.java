@@ -25,6 +25,11 @@ public interface Folder {
     /** Deletes a file if it exists. */
     void delete(String name) throws IOException;
 
+    /** As {@link #delete}, but leaves an empty file if another program prevents the deletion. */
+    default void deleteOrEmpty(String name) throws IOException {
+        delete(name);
+    }
+
     /** Returns once all earlier creations and deletions are durable. */
     void force() throws IOException;
 

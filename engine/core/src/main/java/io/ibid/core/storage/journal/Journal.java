@@ -262,7 +262,7 @@ public final class Journal implements AutoCloseable {
                 owner.lengths()
                         .remove(List.copyOf(owner.lengths().recorded().keySet())); // also one that others have removed
                 for (String file : files) {
-                    folder.delete(file);
+                    folder.deleteOrEmpty(file);
                 }
                 unwritten = null;
                 written = null;

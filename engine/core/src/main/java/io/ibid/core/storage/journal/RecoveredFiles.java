@@ -36,7 +36,7 @@ public final class RecoveredFiles {
         for (String file : List.copyOf(ends.keySet())) {
             if (ends.getOrDefault(file, Long.MAX_VALUE) <= flushed) {
                 owner.lengths().remove(List.of(file));
-                folder.delete(file);
+                folder.deleteOrEmpty(file);
                 ends.remove(file);
             }
         }

@@ -150,6 +150,6 @@ final class Segment {
 
     void delete() throws IOException {
         close();
-        folder.delete(name);
+        folder.deleteOrEmpty(name);
     }
 }

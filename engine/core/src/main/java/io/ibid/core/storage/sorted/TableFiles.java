@@ -55,7 +55,7 @@ final class TableFiles implements AutoCloseable {
             runs.add(new Run(run.floor(), tables));
         }
         for (TableName orphan : unclaimed) {
-            folder.delete(orphan.file());
+            folder.deleteOrEmpty(orphan.file());
         }
         return runs;
     }

@@ -3,6 +3,7 @@ package io.ibid.peer.runtime.attachment;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.store.record.AttachmentId;
+import io.ibid.peer.disk.FileOperations;
 import io.ibid.peer.platform.Cleanup;
 import io.ibid.peer.platform.MainThread;
 import io.ibid.runtime.attachment.PinnedBlob;
@@ -68,9 +69,8 @@ public final class HeldBlob implements AutoCloseable {
      *     {@code io/operation-failed}
      */
     public void copyTo(Path file) {
-        try (InputStream in = open();
-                OutputStream out = Files.newOutputStream(file, StandardOpenOption.CREATE_NEW)) {
-            copy(in, out, file);
+        try (InputStream in = open()) {
+            copy(in, file);
         } catch (FileAlreadyExistsException e) {
             throw copyFailed(ErrorCode.IO_ALREADY_EXISTS, "the file " + file + " already exists", e);
         } catch (NoSuchFileException e) {
@@ -85,11 +85,12 @@ public final class HeldBlob implements AutoCloseable {
         }
     }
 
-    private static void copy(InputStream in, OutputStream out, Path file) throws IOException {
-        try {
+    private static void copy(InputStream in, Path file) throws IOException {
+        OutputStream out = Files.newOutputStream(file, StandardOpenOption.CREATE_NEW);
+        try (out) {
             in.transferTo(out);
         } catch (IOException e) {
-            Files.deleteIfExists(file);
+            FileOperations.discard(file);
             throw e;
         }
     }

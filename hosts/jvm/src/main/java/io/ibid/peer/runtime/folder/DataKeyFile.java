@@ -5,6 +5,7 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.storage.file.Damage;
 import io.ibid.peer.disk.DurableDirectory;
 import io.ibid.peer.disk.DurableFile;
+import io.ibid.peer.disk.FileOperations;
 import io.ibid.runtime.encryption.DataCipher;
 import io.ibid.runtime.encryption.EncryptionKey;
 import io.ibid.runtime.encryption.KeyCopies;
@@ -144,8 +145,8 @@ final class DataKeyFile {
 
     static void delete(Path folder) throws IOException {
         for (String name : KeyCopies.FILES) {
-            Files.deleteIfExists(folder.resolve(name));
-            Files.deleteIfExists(folder.resolve(name + ".new"));
+            FileOperations.delete(folder.resolve(name));
+            FileOperations.delete(folder.resolve(name + ".new"));
         }
         DurableDirectory.sync(folder);
     }

@@ -3,6 +3,7 @@ package io.ibid.peer.runtime.folder;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.peer.disk.DurableDirectory;
+import io.ibid.peer.disk.FileOperations;
 import io.ibid.runtime.encryption.DataCipher;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -46,7 +47,7 @@ public final class DatabaseDeletion {
         }
         if (Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) {
             // The directory stays if it has files of the application, or is a mount point.
-            boolean unused = directory.toFile().delete();
+            FileOperations.tryDelete(directory);
         }
     }
 

@@ -78,7 +78,7 @@ public final class DatabaseDirectory implements AutoCloseable {
         releases.push(memory::close);
         try {
             if (inMemory) {
-                releases.push(() -> FileTree.delete(path));
+                releases.push(() -> FileTree.discard(path));
             }
             Leadership leadership = options.leadership();
             if (leadership == null) {

@@ -3,6 +3,7 @@ package io.ibid.peer.runtime.folder;
 import io.ibid.core.env.Logs;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.peer.disk.FileOperations;
 import io.ibid.peer.encryption.BrokenSealException;
 import io.ibid.peer.encryption.SealedFile;
 import io.ibid.peer.transport.tls.PublicPoint;
@@ -140,8 +141,8 @@ final class DeviceKeyFiles {
      * the new one completes the pair.
      */
     void replace(KeyPair pair) throws IOException {
-        Files.deleteIfExists(directory.resolve(COPY_FILE));
-        Files.deleteIfExists(directory.resolve(PRIVATE_FILE));
+        FileOperations.delete(directory.resolve(COPY_FILE));
+        FileOperations.delete(directory.resolve(PRIVATE_FILE));
         SealedFile.writeWhole(
                 cipher, directory.resolve(PUBLIC_FILE), pair.getPublic().getEncoded());
         SealedFile.writeWhole(

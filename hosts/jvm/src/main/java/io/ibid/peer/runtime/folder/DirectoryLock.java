@@ -3,10 +3,10 @@ package io.ibid.peer.runtime.folder;
 import io.ibid.core.env.Logs;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.peer.disk.FileOperations;
 import io.ibid.peer.disk.FileStamp;
 import io.ibid.peer.disk.FilesLostException;
 import io.ibid.peer.disk.FolderFence;
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
@@ -168,13 +168,13 @@ public final class DirectoryLock implements AutoCloseable {
      * does not block the next process.
      */
     public synchronized void closeAndDelete() {
-        List<File> undeleted = loss != null
+        List<Path> undeleted = loss != null
                 ? List.of()
-                : List.of(first.path().toFile(), second.path().toFile()).stream()
-                        .filter(file -> !file.delete())
+                : List.of(first.path(), second.path()).stream()
+                        .filter(file -> !FileOperations.tryDelete(file))
                         .toList();
         close();
-        undeleted.forEach(File::delete);
+        undeleted.forEach(FileOperations::discard);
     }
 
     /** Idempotent. */

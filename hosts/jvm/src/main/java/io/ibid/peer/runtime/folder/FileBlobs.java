@@ -3,7 +3,9 @@ package io.ibid.peer.runtime.folder;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.peer.disk.DurableFile;
+import io.ibid.peer.disk.FileOperations;
 import io.ibid.peer.disk.FolderFence;
+import io.ibid.peer.disk.HeldFiles;
 import io.ibid.runtime.encryption.BlobFiles;
 import io.ibid.runtime.encryption.DataCipher;
 import io.ibid.runtime.encryption.FolderBlobs;
@@ -27,12 +29,20 @@ import org.jspecify.annotations.Nullable;
 /**
  * Stores blobs as one file each: {@code NAME} when it is finished, {@code NAME.fetch} while it is assembled in any
  * order, and {@code NUMBER.part} while it is written sequentially. Thread-safe.
+ *
+ * <p>A blob that is added again replaces its file, which a reader may have open for long. Windows refuses that, but
+ * renames and deletes a file that is open only in channels. So there the old file first becomes {@code NAME.replaced},
+ * and moves back if a crash or a failure has kept the new one from its place.
  */
 public final class FileBlobs implements BlobFiles {
     static final String FOLDER = "ditto_attachments";
 
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-]{1,128}");
     private static final String PARTIAL = ".fetch";
+    private static final String REPLACED = ".replaced";
+
+    /** Held while a blob has no file because it is being replaced. */
+    private static final Object REPLACEMENT = new Object();
 
     /**
      * The counter for the names of part files. It is static, because a replica downloads into the folder of a database
@@ -64,8 +74,11 @@ public final class FileBlobs implements BlobFiles {
     @Override
     public List<String> names() {
         try (Stream<Path> files = Files.list(directory)) {
-            return files.map(file -> String.valueOf(file.getFileName()).replace(PARTIAL, ""))
+            return files.map(file -> String.valueOf(file.getFileName())
+                            .replace(PARTIAL, "")
+                            .replace(REPLACED, ""))
                     .filter(NAME.asMatchPredicate())
+                    .distinct()
                     .toList();
         } catch (NoSuchFileException e) {
             return List.of();
@@ -90,10 +103,47 @@ public final class FileBlobs implements BlobFiles {
         return directory.resolve(file(name).getFileName() + PARTIAL);
     }
 
+    private Path newPart() {
+        return directory.resolve(PARTS.incrementAndGet() + ".part");
+    }
+
+    /** Makes an fsynced file the blob's file, durably. */
+    private void publish(Path content, String name) throws IOException {
+        Path file = file(name);
+        if (HeldFiles.canReplaceOpenFiles() || !Files.exists(file)) {
+            DurableFile.move(content, file);
+            return;
+        }
+        FolderFence.check(directory);
+        Path replaced = directory.resolve(name + REPLACED);
+        Path obsolete = newPart();
+        synchronized (REPLACEMENT) {
+            FileOperations.rename(file, replaced);
+            DurableFile.move(content, file);
+            FileOperations.rename(replaced, obsolete); // a deleted file may keep its name until its readers close it
+        }
+        FileOperations.discard(obsolete);
+    }
+
+    /** Waits for a replacement that is in flight, or undoes an interrupted one. Returns whether the blob has a file. */
+    private boolean recover(String name) {
+        Path replaced = directory.resolve(name + REPLACED);
+        synchronized (REPLACEMENT) {
+            try {
+                if (Files.exists(replaced) && !Files.exists(file(name))) {
+                    DurableFile.move(replaced, file(name));
+                }
+            } catch (IOException e) {
+                throw failure("Cannot recover " + replaced, e);
+            }
+            return Files.exists(file(name));
+        }
+    }
+
     @Override
     public NewFile append() {
         FileTree.create(directory);
-        Path part = directory.resolve(PARTS.incrementAndGet() + ".part");
+        Path part = newPart();
         try {
             return new FileWriting(
                     part,
@@ -113,7 +163,7 @@ public final class FileBlobs implements BlobFiles {
         try {
             return new FileReading(file, FileChannel.open(file, StandardOpenOption.READ));
         } catch (NoSuchFileException e) {
-            return null;
+            return recover(name) ? open(name) : null;
         } catch (IOException e) {
             throw failure("Cannot read " + file, e);
         }
@@ -140,7 +190,7 @@ public final class FileBlobs implements BlobFiles {
         try {
             return Files.size(file(name));
         } catch (NoSuchFileException e) {
-            return -1;
+            return recover(name) ? length(name) : -1;
         } catch (IOException e) {
             throw failure("Cannot read " + file(name), e);
         }
@@ -150,8 +200,9 @@ public final class FileBlobs implements BlobFiles {
     public void delete(String name) {
         try {
             FolderFence.check(directory);
-            Files.deleteIfExists(file(name));
-            Files.deleteIfExists(partialFile(name));
+            FileOperations.delete(file(name));
+            FileOperations.delete(directory.resolve(name + REPLACED));
+            FileOperations.delete(partialFile(name));
         } catch (IOException e) {
             throw failure("Cannot delete " + file(name), e);
         }
@@ -180,11 +231,15 @@ public final class FileBlobs implements BlobFiles {
             FolderFence.check(directory);
             for (Path file : files) {
                 String name = file.getFileName().toString();
+                String blob = name.replace(REPLACED, "");
+                if (name.endsWith(REPLACED) && NAME.matcher(blob).matches() && isFinished.test(blob)) {
+                    recover(blob);
+                }
                 boolean isKept = name.endsWith(PARTIAL)
                         ? isPartial.test(name.substring(0, name.length() - PARTIAL.length()))
                         : NAME.matcher(name).matches() && isFinished.test(name);
                 if (!isKept && Files.isRegularFile(file)) {
-                    Files.deleteIfExists(file);
+                    FileOperations.discard(file);
                 }
             }
         } catch (IOException e) {
@@ -244,9 +299,9 @@ public final class FileBlobs implements BlobFiles {
         @Override
         public void finish(String name) {
             try {
-                channel.force(true);
+                FileOperations.fsync(channel);
                 channel.close();
-                DurableFile.move(part, file(name));
+                publish(part, name);
             } catch (IOException e) {
                 throw failure("Cannot finish the blob " + name, e);
             }
@@ -256,7 +311,7 @@ public final class FileBlobs implements BlobFiles {
         public void close() {
             try {
                 channel.close();
-                Files.deleteIfExists(part);
+                FileOperations.discard(part);
             } catch (IOException e) {
                 throw failure("Cannot discard " + part, e);
             }
@@ -308,7 +363,7 @@ public final class FileBlobs implements BlobFiles {
         @Override
         public void sync() {
             try {
-                channel.force(true);
+                FileOperations.fsync(channel);
             } catch (IOException e) {
                 throw failure("Cannot fsync " + partialFile(name), e);
             }
@@ -320,7 +375,7 @@ public final class FileBlobs implements BlobFiles {
             try {
                 // The channel closes last, so that a concurrent read always finds the open channel or the finished
                 // file.
-                DurableFile.move(partialFile(name), file(name));
+                publish(partialFile(name), name);
                 isFinished = true;
             } catch (IOException e) {
                 throw failure("Cannot finish the blob " + name, e);

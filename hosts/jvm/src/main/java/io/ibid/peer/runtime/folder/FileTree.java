@@ -1,10 +1,13 @@
 package io.ibid.peer.runtime.folder;
 
+import io.ibid.core.env.Logs;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.peer.disk.DurableDirectory;
+import io.ibid.peer.disk.FileOperations;
 import io.ibid.peer.disk.FolderFence;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,10 +28,19 @@ public final class FileTree {
             FolderFence.check(root);
             List<Path> deepestFirst = walk.sorted(Comparator.reverseOrder()).toList();
             for (Path path : deepestFirst) {
-                Files.deleteIfExists(path);
+                FileOperations.delete(path);
             }
-        } catch (IOException e) {
+        } catch (IOException | UncheckedIOException e) {
             throw new IbidException(ErrorCode.STORE_BACKEND, "Cannot delete " + root + ": " + e.getMessage(), e);
+        }
+    }
+
+    /** Deletes a tree that does no harm if it stays. A failure is only logged. */
+    public static void discard(Path root) {
+        try {
+            delete(root);
+        } catch (IbidException e) {
+            Logs.of(FileTree.class).warn("Files that are no longer needed stay on the disk: {}", e.getMessage());
         }
     }
 

@@ -3,20 +3,18 @@ package io.ibid.peer.runtime.folder;
 import io.ibid.core.env.Logs;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
-import io.ibid.core.platform.Hex;
+import io.ibid.core.platform.AboveApi26;
 import io.ibid.core.store.image.Residence;
-import io.ibid.core.value.Sha256;
 import io.ibid.peer.disk.DurableFile;
+import io.ibid.peer.disk.FileOperations;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
-import java.util.Arrays;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -29,13 +27,18 @@ import org.slf4j.Logger;
  * file system keeps its identity. Where the creation time is unavailable, the inode number is used instead, although
  * not every file system keeps that across restarts. The mark also has a fingerprint of the machine, for disks that are
  * cloned block by block.
+ *
+ * <p>On Windows, copying tools can keep the creation time, and Java reports no inode number. There the file gets a
+ * second hard link, which a copy turns into a file of its own.
  */
 final class FolderResidence implements Residence {
     private static final Logger log = Logs.of(FolderResidence.class);
 
     private static final String PREFIX = "place-";
-    private static final List<Path> MACHINE_IDS =
-            List.of(Path.of("/etc/machine-id"), Path.of("/var/lib/dbus/machine-id"));
+    private static final String LINK_SUFFIX = ".link";
+
+    /** Stands in for the inode number of a file that still has its second hard link. */
+    private static final String LINKED = "linked";
 
     /** The modification time that a mark's file is given. It differs from every real creation time. */
     private static final FileTime MODIFIED = FileTime.fromMillis(0);
@@ -45,7 +48,7 @@ final class FolderResidence implements Residence {
 
     /** @param directory an existing directory, in which the files are created */
     FolderResidence(Path directory) {
-        this(directory, machine());
+        this(directory, MachineFingerprint.get());
     }
 
     /** @param machine the fingerprint of the machine; empty if it has none */
@@ -68,10 +71,13 @@ final class FolderResidence implements Residence {
      * The attributes of a file that the file system assigns, and that a copy cannot reproduce.
      *
      * @param created the creation time; empty where it is unknown
-     * @param number the inode number; empty where files have none
+     * @param number the inode number or {@link #LINKED}; empty where files have neither
      */
     private record FileIdentity(String created, String number) {
         boolean isOf(String markedCreated, String markedNumber) {
+            if (markedNumber.equals(LINKED) && !number.equals(LINKED)) {
+                return false;
+            }
             return created.isEmpty() || markedCreated.isEmpty()
                     ? number.equals(markedNumber)
                     : created.equals(markedCreated);
@@ -87,6 +93,9 @@ final class FolderResidence implements Residence {
                 try {
                     DurableFile.createEmpty(file);
                     Files.setLastModifiedTime(file, MODIFIED);
+                    if (!hasInodeNumber(file)) {
+                        link(file);
+                    }
                 } catch (IOException e) {
                     throw new IbidException(ErrorCode.STORE_BACKEND, "Cannot write " + file + ": " + e.getMessage(), e);
                 }
@@ -100,17 +109,33 @@ final class FolderResidence implements Residence {
         }
     }
 
+    @AboveApi26("Android refuses hard links, but has inode numbers")
+    private static void link(Path file) throws IOException {
+        try {
+            Files.createLink(linkOf(file), file);
+        } catch (IOException | UnsupportedOperationException e) { // FAT has no hard links
+            log.debug("Only its creation time identifies {}: {}", file, e.toString());
+            return;
+        }
+        FileOperations.fsyncName(linkOf(file));
+    }
+
+    private static Path linkOf(Path file) {
+        return file.resolveSibling(file.getFileName() + LINK_SUFFIX);
+    }
+
+    /** Deletes the files of earlier marks. One that another program holds is left to the next opening. */
     @Override
     public void onSaved(String mark) {
-        String kept = mark.split(" ", 2)[0];
+        Path kept = directory.resolve(mark.split(" ", 2)[0]);
         try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, PREFIX + "*")) {
             for (Path file : files) {
-                if (!file.getFileName().toString().equals(kept)) {
-                    Files.delete(file);
+                if (!file.equals(kept) && !file.equals(linkOf(kept))) {
+                    FileOperations.discard(file);
                 }
             }
-        } catch (IOException e) {
-            throw new IbidException(ErrorCode.STORE_BACKEND, "Cannot clean up " + directory + ": " + e.getMessage(), e);
+        } catch (IOException | DirectoryIteratorException e) {
+            log.warn("Cannot clean up {}: {}", directory, e.toString());
         }
     }
 
@@ -129,9 +154,14 @@ final class FolderResidence implements Residence {
 
     /** Returns the inode number, without the device number, which changes from one boot to the next. */
     private static String number(Path file) throws IOException {
-        return file.getFileSystem().supportedFileAttributeViews().contains("unix")
-                ? String.valueOf(Files.getAttribute(file, "unix:ino"))
-                : "";
+        if (hasInodeNumber(file)) {
+            return String.valueOf(Files.getAttribute(file, "unix:ino"));
+        }
+        return Files.exists(linkOf(file)) && Files.isSameFile(file, linkOf(file)) ? LINKED : "";
+    }
+
+    private static boolean hasInodeNumber(Path file) {
+        return file.getFileSystem().supportedFileAttributeViews().contains("unix");
     }
 
     static boolean isMark(Path file) {
@@ -145,30 +175,5 @@ final class FolderResidence implements Residence {
         } catch (IOException e) {
             throw new IbidException(ErrorCode.STORE_BACKEND, "Cannot read " + directory + ": " + e.getMessage(), e);
         }
-    }
-
-    private static String machine() {
-        for (Path file : MACHINE_IDS) {
-            if (Files.isReadable(file)) { // not every system has it
-                try {
-                    String id = Files.readString(file).strip();
-                    if (!id.isEmpty()) {
-                        return fingerprint(id);
-                    }
-                } catch (IOException e) {
-                    log.warn(
-                            "Cannot read {}, so a copy of the database on another machine will not be detected: {}",
-                            file,
-                            e.getMessage());
-                }
-            }
-        }
-        return "";
-    }
-
-    /** Returns a hash of the machine id, because the id itself is confidential. */
-    private static String fingerprint(String id) {
-        byte[] hash = Sha256.digest().digest(("ibid machine " + id).getBytes(StandardCharsets.UTF_8));
-        return Hex.format(Arrays.copyOf(hash, 8));
     }
 }

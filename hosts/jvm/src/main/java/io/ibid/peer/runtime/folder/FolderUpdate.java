@@ -4,6 +4,7 @@ import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.peer.disk.DurableDirectory;
 import io.ibid.peer.disk.DurableFile;
+import io.ibid.peer.disk.FileOperations;
 import io.ibid.runtime.encryption.DataCipher;
 import io.ibid.runtime.encryption.EncryptionKey;
 import io.ibid.runtime.encryption.KeyCopies;
@@ -62,7 +63,7 @@ final class FolderUpdate implements AutoCloseable {
         Path moved = directory.resolve("ibid_probe");
         try {
             DurableFile.move(probe, moved);
-            Files.delete(moved);
+            FileOperations.delete(moved);
             return false;
         } catch (AtomicMoveNotSupportedException otherMount) {
             return true;

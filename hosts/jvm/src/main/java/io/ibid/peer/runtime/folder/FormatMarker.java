@@ -4,6 +4,7 @@ import io.ibid.core.env.Logs;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.peer.disk.DurableFile;
+import io.ibid.peer.disk.FileOperations;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -148,7 +149,7 @@ public final class FormatMarker {
      */
     static void complete(Path directory) {
         try {
-            Files.deleteIfExists(directory.resolve(DELETING_FILE));
+            FileOperations.delete(directory.resolve(DELETING_FILE));
             MarkerText text = read(directory);
             if (text.condition() == MarkerText.Condition.UNCHECKED) {
                 DurableFile.write(directory.resolve(FILE), MarkerText.encode(text.format(), text.databaseId()), false);
@@ -166,8 +167,8 @@ public final class FormatMarker {
     }
 
     static void remove(Path directory) throws IOException {
-        Files.deleteIfExists(directory.resolve(DELETING_FILE));
-        Files.deleteIfExists(directory.resolve(FILE));
+        FileOperations.delete(directory.resolve(DELETING_FILE));
+        FileOperations.delete(directory.resolve(FILE));
     }
 
     static MarkerText read(Path directory) {

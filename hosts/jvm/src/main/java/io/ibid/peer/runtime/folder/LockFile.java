@@ -2,6 +2,7 @@ package io.ibid.peer.runtime.folder;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.peer.disk.FileOperations;
 import io.ibid.peer.disk.FileStamp;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -35,7 +36,7 @@ record LockFile(Path path, RandomAccessFile content, FileLock lock, FileStamp st
      */
     static LockFile acquire(Path directory, String name) throws IOException {
         Path path = directory.resolve(name);
-        RandomAccessFile content = new RandomAccessFile(path.toFile(), "rw");
+        RandomAccessFile content = FileOperations.openToWrite(path);
         try {
             FileStamp stamp = FileStamp.require(path);
             FileLock lock = tryLock(content);

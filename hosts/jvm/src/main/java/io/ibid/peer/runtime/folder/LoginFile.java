@@ -2,6 +2,7 @@ package io.ibid.peer.runtime.folder;
 
 import io.ibid.core.env.Logs;
 import io.ibid.peer.disk.DurableDirectory;
+import io.ibid.peer.disk.FileOperations;
 import io.ibid.peer.disk.FolderFence;
 import io.ibid.peer.encryption.SealedFile;
 import io.ibid.runtime.encryption.DataCipher;
@@ -38,7 +39,7 @@ public record LoginFile(Path file, DataCipher cipher) implements LoginStore {
     @Override
     public void delete() throws IOException {
         FolderFence.check(file);
-        Files.deleteIfExists(file);
+        FileOperations.delete(file);
         DurableDirectory.sync(Objects.requireNonNull(file.getParent()));
     }
 

@@ -8,6 +8,7 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Value;
 import io.ibid.peer.disk.DurableDirectory;
 import io.ibid.peer.disk.DurableFile;
+import io.ibid.peer.disk.FileOperations;
 import io.ibid.peer.encryption.BrokenSealException;
 import io.ibid.peer.encryption.SealedFile;
 import io.ibid.peer.transport.tls.CertificateAuthority;
@@ -216,13 +217,13 @@ public final class ReplicaFolder {
     public static void delete(Path folder, String databaseId) {
         DatabaseDeletion.delete(folder, databaseId);
         try {
-            Files.deleteIfExists(folder.resolve(MARKER));
+            FileOperations.delete(folder.resolve(MARKER));
             DurableDirectory.sync(folder);
         } catch (IOException e) {
             throw failure("delete", folder.resolve(MARKER), e);
         }
         // The folder stays if it has other files, or is a mount point.
-        boolean unused = folder.toFile().delete();
+        FileOperations.tryDelete(folder);
     }
 
     private static void writeIfChanged(Path file, byte[] content, DataCipher cipher) {

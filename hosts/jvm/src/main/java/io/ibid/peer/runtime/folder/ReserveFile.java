@@ -2,6 +2,7 @@ package io.ibid.peer.runtime.folder;
 
 import io.ibid.core.database.DiskReserve;
 import io.ibid.core.env.Logs;
+import io.ibid.peer.disk.FileOperations;
 import io.ibid.peer.disk.FolderFence;
 import io.ibid.peer.disk.FreeSpace;
 import java.io.File;
@@ -126,7 +127,7 @@ public final class ReserveFile implements AutoCloseable {
         }
         try {
             FolderFence.check(folder);
-            try (RandomAccessFile content = new RandomAccessFile(file.toFile(), "rw")) {
+            try (RandomAccessFile content = FileOperations.openToWrite(file)) {
                 content.setLength(Math.min(content.length(), length));
                 content.seek(content.length());
                 byte[] noise = new byte[STEP_BYTES];

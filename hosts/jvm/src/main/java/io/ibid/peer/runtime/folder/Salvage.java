@@ -88,15 +88,15 @@ public final class Salvage {
             outcome = new Outcome(rebuild(identity, report), report.summary(), kept);
             linkAttachments(kept.resolve(ATTACHMENTS));
         } catch (IOException | RuntimeException e) {
-            FileTree.delete(work);
-            FileTree.delete(kept);
+            FileTree.discard(work);
+            FileTree.discard(kept);
             throw e;
         }
         // The staging folder has an archive's spool, which must not continue the old store with the new one's writes.
         FileTree.delete(folder.resolve(DatabaseDirectory.STAGING));
         DurableFile.move(store, kept.resolve(STORE));
         DurableFile.move(work.resolve(STORE), store);
-        FileTree.delete(work);
+        FileTree.discard(work);
         List<String> losses = new ArrayList<>(outcome.losses());
         new SideFiles(folder, cipher).salvage(kept, losses::add);
         return new Outcome(outcome.documents(), losses, kept);

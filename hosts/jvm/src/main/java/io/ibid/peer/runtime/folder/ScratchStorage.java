@@ -1,21 +1,17 @@
 package io.ibid.peer.runtime.folder;
 
-import io.ibid.core.env.Logs;
-import io.ibid.core.error.IbidException;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.storage.Storage;
 import io.ibid.peer.engine.StoreEngine;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /**
  * Disposable storage that is created at its first use. Most databases never stage more than fits in memory, and opening
  * a second store would double the time and memory of a start. Thread-safe.
  */
 final class ScratchStorage implements Storage {
-    private static final Logger LOG = Logs.of(ScratchStorage.class);
 
     private final Path directory;
     private final StoreEngine engine;
@@ -67,15 +63,7 @@ final class ScratchStorage implements Storage {
         if (storage != null) {
             storage.close();
             storage = null;
-            deleteFiles();
-        }
-    }
-
-    private void deleteFiles() {
-        try {
-            FileTree.delete(directory);
-        } catch (IbidException e) {
-            LOG.warn("The scratch files are left to the next opening: {}", e.getMessage());
+            FileTree.discard(directory);
         }
     }
 }

@@ -4,8 +4,8 @@ import io.ibid.core.env.Logs;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.storage.file.Damage;
-import io.ibid.peer.disk.DurableDirectory;
 import io.ibid.peer.disk.DurableFile;
+import io.ibid.peer.disk.FileOperations;
 import io.ibid.peer.encryption.BrokenSealException;
 import io.ibid.peer.encryption.SealedFile;
 import io.ibid.peer.encryption.SealedLines;
@@ -13,7 +13,6 @@ import io.ibid.peer.logging.LogRouter;
 import io.ibid.peer.transport.tls.CertificateAuthority;
 import io.ibid.runtime.encryption.DataCipher;
 import java.io.BufferedOutputStream;
-import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -80,7 +79,7 @@ public record SideFiles(Path folder, DataCipher cipher) {
                 Path copy = staged.resolve(folder.resolve(name).relativize(file));
                 FileTree.create(Objects.requireNonNull(copy.getParent()));
                 if (UNFINISHED.matcher(String.valueOf(file.getFileName())).matches()) {
-                    Files.delete(file);
+                    FileOperations.delete(file);
                 } else if (isSealed(file) && isLog(file)) {
                     copyLog(file, copy, to);
                 } else if (isSealed(file)) {
@@ -103,10 +102,8 @@ public record SideFiles(Path folder, DataCipher cipher) {
     }
 
     private static void fsync(Path copy) throws IOException {
-        try (FileOutputStream written = new FileOutputStream(copy.toFile(), true)) {
-            written.getFD().sync();
-        }
-        DurableDirectory.syncName(copy);
+        FileOperations.fsync(copy);
+        FileOperations.fsyncName(copy);
     }
 
     /** Returns the files whose seal is broken. */

@@ -8,6 +8,7 @@ import io.ibid.core.error.IbidException;
 import io.ibid.peer.disk.FolderFence;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.testkit.Command;
+import io.ibid.testkit.WindowsRules;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.lang.reflect.Method;
@@ -23,10 +24,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@ExtendWith(WindowsRules.class)
 final class DirectoryLockTest {
 
     @TempDir

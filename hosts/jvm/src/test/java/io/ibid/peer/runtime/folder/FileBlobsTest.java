@@ -4,10 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ibid.core.env.Blobs;
+import io.ibid.testkit.WindowsRules;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
+@ExtendWith(WindowsRules.class)
 class FileBlobsTest {
     private static final byte[] CONTENT = {1, 2, 3, 4};
 
@@ -32,6 +38,41 @@ class FileBlobsTest {
         partial.close();
 
         assertThatThrownBy(() -> partial.read(0, new byte[1], 0, 1)).hasMessageContaining("a.fetch");
+    }
+
+    private void add(FileBlobs blobs, int length) {
+        try (Blobs.Writing file = blobs.append()) {
+            file.write(CONTENT, 0, length);
+            file.finish("a");
+        }
+    }
+
+    @Test
+    void aBlobIsAddedAgainWhileItIsRead() {
+        FileBlobs blobs = new FileBlobs(folder);
+        add(blobs, 2);
+        try (Blobs.Reading old = blobs.open("a")) {
+            add(blobs, 3);
+            add(blobs, 4);
+            assertThat(old.read(0, new byte[4], 0, 4)).isEqualTo(2);
+        }
+        assertThat(folder.resolve("a")).hasBinaryContent(CONTENT);
+        assertThat(folder.toFile().list()).containsExactly("a");
+    }
+
+    @Test
+    void aKillWithinAReplacementLosesNoBlob() throws IOException {
+        for (String name : List.of("opened", "measured", "retained", "garbage")) {
+            Files.write(folder.resolve(name + ".replaced"), CONTENT);
+        }
+        FileBlobs blobs = new FileBlobs(folder);
+        assertThat(blobs.names()).contains("opened", "measured", "retained");
+        try (Blobs.Reading opened = blobs.open("opened")) {
+            assertThat(opened).isNotNull();
+        }
+        assertThat(blobs.length("measured")).isEqualTo(CONTENT.length);
+        blobs.retain(name -> !name.equals("garbage"), name -> false);
+        assertThat(folder.toFile().list()).containsExactlyInAnyOrder("opened", "measured", "retained");
     }
 
     @Test

@@ -10,6 +10,7 @@ import io.ibid.runtime.encryption.DataCipher;
 import io.ibid.runtime.encryption.FolderBlobs;
 import io.ibid.runtime.encryption.SealedBlobs;
 import io.ibid.testkit.Planted;
+import io.ibid.testkit.WindowsRules;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -19,10 +20,12 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@ExtendWith(WindowsRules.class)
 final class SealedBlobsTest {
     private static final int CHUNK = SealedBlobs.CHUNK_BYTES;
 

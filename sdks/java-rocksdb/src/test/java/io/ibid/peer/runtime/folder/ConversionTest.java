@@ -16,6 +16,7 @@ import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.thread.SecureRandomness;
 import io.ibid.peer.runtime.thread.SystemClock;
 import io.ibid.testkit.Command;
+import io.ibid.testkit.WindowsRules;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -35,6 +36,7 @@ import net.bytebuddy.dynamic.loading.ClassReloadingStrategy;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -44,6 +46,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("slow")
 @ParameterizedClass
 @EnumSource(StoreKind.class)
+@ExtendWith(WindowsRules.class)
 class ConversionTest {
     private static final int KILLED = 137;
 

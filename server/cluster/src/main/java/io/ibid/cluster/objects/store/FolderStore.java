@@ -6,10 +6,10 @@ import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.peer.disk.DurableDirectory;
 import io.ibid.peer.disk.DurableFile;
+import io.ibid.peer.disk.FileOperations;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
-import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -51,7 +51,7 @@ public final class FolderStore implements ObjectStore {
             }
             DurableFile.move(partial, file);
         } catch (IOException e) {
-            boolean unused = partial.toFile().delete();
+            FileOperations.tryDelete(partial);
             throw failure("write", key, e);
         }
     }
@@ -60,7 +60,7 @@ public final class FolderStore implements ObjectStore {
         DurableDirectory.create(folder);
         try (FileOutputStream out = new FileOutputStream(file.toFile())) {
             out.write(content);
-            out.getFD().sync();
+            FileOperations.fsync(file, out.getFD());
         }
     }
 
@@ -122,14 +122,18 @@ public final class FolderStore implements ObjectStore {
 
     @Override
     public void delete(String key) {
+        Path file = root.resolve(key);
         try {
-            for (Path path = root.resolve(key); path != null && !path.equals(root); path = path.getParent()) {
-                Files.deleteIfExists(path);
-            }
-        } catch (DirectoryNotEmptyException inUse) {
-            // This folder and those above it hold other objects.
+            FileOperations.delete(file);
         } catch (IOException e) {
             throw failure("delete", key, e);
+        }
+        // The first folder that holds other objects stays, with those above it.
+        Path folder = file.getParent();
+        while (folder != null
+                && !folder.equals(root)
+                && (FileOperations.tryDelete(folder) || Files.notExists(folder))) {
+            folder = folder.getParent();
         }
     }
 
