@@ -99,7 +99,7 @@ int32_t ibid_post_next(ibid_queue queue, ibid_dart_post post, int64_t port);
 
 /* For an event loop, such as Node's. Opens a queue as ibid_queue_open does, and returns a socket that stands for it.
  * Closing the socket closes the queue. After a shutdown for writing, the library closes its end once the queue is
- * closed.
+ * closed. On Windows the function fails with "sdk/unsupported".
  *
  * A frame has a header of 13 bytes: the length of its body in 4 and an id in 8, both big-endian, and one more byte.
  *

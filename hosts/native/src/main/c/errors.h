@@ -6,7 +6,7 @@
 
 #include "ibid.h"
 
-/* The message is ASCII without quotes or backslashes, so that it needs no escapes. */
+/* The message is UTF-8 without quotes, backslashes or control characters, so that it needs no escapes. */
 typedef struct {
     const char *code;
     const char *message;

@@ -17,7 +17,13 @@ typedef struct {
 #ifdef __x86_64__
 
 /* Saving and loading the whole environment is slow beside a read by id, so the usual case only reads registers. */
-enum { EXCEPTION_FLAGS = 0x3f, MXCSR_DEFAULT = 0x1f80, X87_CONTROL_DEFAULT = 0x37f };
+enum { EXCEPTION_FLAGS = 0x3f, MXCSR_DEFAULT = 0x1f80 };
+
+#ifdef _WIN32
+enum { X87_CONTROL_DEFAULT = 0x27f };
+#else
+enum { X87_CONTROL_DEFAULT = 0x37f };
+#endif
 
 static inline bool has_x87_flags(void) {
     uint16_t status = 0;
@@ -58,6 +64,9 @@ static inline void enter_default_floating_point(floating_point_state *state) {
     if (state->is_replaced) {
         fegetenv(&state->replaced);
         fesetenv(FE_DFL_ENV);
+#ifdef _WIN32
+        __builtin_ia32_ldmxcsr(MXCSR_DEFAULT); /* MinGW's default covers only the x87. */
+#endif
     }
 }
 

@@ -8,6 +8,10 @@
 
 #define STACK_BYTES ((size_t)8 << 20)
 
+#ifndef O_PATH
+#define O_PATH O_RDONLY
+#endif
+
 /* A thread causes these itself. If they were blocked, the kernel would end the process without the app's handler. */
 static const int FAULTS[] = {SIGSEGV, SIGBUS, SIGFPE, SIGILL, SIGTRAP, SIGSYS};
 
@@ -23,7 +27,7 @@ int ibid_create_thread(pthread_t *thread, const pthread_attr_t *attributes, void
         sigdelset(&blocked, FAULTS[i]);
     }
     if (is_jvm_signal_admitted) {
-        sigdelset(&blocked, SIGRTMAX - 2);
+        sigdelset(&blocked, IBID_JVM_SIGNAL);
     }
     pthread_sigmask(SIG_BLOCK, &blocked, &before);
     int error = pthread_create(thread, attributes, work, argument);
@@ -53,3 +57,69 @@ void ibid_reserve_standard_descriptors(void) {
         }
     }
 }
+
+/* Returns whether SIGPIPE was blocked before. */
+static bool mask_sigpipe(int how) {
+    sigset_t only_sigpipe;
+    sigset_t before;
+    sigemptyset(&only_sigpipe);
+    sigaddset(&only_sigpipe, SIGPIPE);
+    pthread_sigmask(how, &only_sigpipe, &before);
+    return sigismember(&before, SIGPIPE);
+}
+
+bool ibid_block_sigpipe(void) { return !mask_sigpipe(SIG_BLOCK); }
+
+void ibid_unblock_sigpipe(void) { mask_sigpipe(SIG_UNBLOCK); }
+
+int ibid_defer_cancellation(void) {
+    int state = 0;
+    pthread_setcancelstate(PTHREAD_CANCEL_DISABLE, &state);
+    return state;
+}
+
+void ibid_restore_cancellation(int state) { pthread_setcancelstate(state, &state); }
+
+bool ibid_on_fork(void (*in_child)(void)) { return pthread_atfork(NULL, NULL, in_child) == 0; }
+
+static pthread_key_t destructor_key;
+static void (*thread_destructor)(void);
+
+static void on_thread_end(void *unused) {
+    (void)unused;
+    thread_destructor();
+}
+
+bool ibid_set_thread_destructor(void (*destructor)(void)) {
+    thread_destructor = destructor;
+    return pthread_key_create(&destructor_key, on_thread_end) == 0;
+}
+
+bool ibid_arm_thread_destructor(void) { return pthread_setspecific(destructor_key, &destructor_key) == 0; }
+
+bool ibid_is_process_ending(void) { return false; }
+
+#ifdef __APPLE__
+
+ibid_stack_bounds ibid_stack_of_thread(void) {
+    uintptr_t high = (uintptr_t)pthread_get_stackaddr_np(pthread_self());
+    return (ibid_stack_bounds){high - pthread_get_stacksize_np(pthread_self()), high};
+}
+
+#else
+
+ibid_stack_bounds ibid_stack_of_thread(void) {
+    static _Thread_local ibid_stack_bounds stack;
+    pthread_attr_t attributes;
+    if (stack.high == 0 && pthread_getattr_np(pthread_self(), &attributes) == 0) {
+        void *low = NULL;
+        size_t size = 0;
+        if (pthread_attr_getstack(&attributes, &low, &size) == 0) {
+            stack = (ibid_stack_bounds){(uintptr_t)low, (uintptr_t)low + size};
+        }
+        pthread_attr_destroy(&attributes);
+    }
+    return stack;
+}
+
+#endif

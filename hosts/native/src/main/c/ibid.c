@@ -4,7 +4,6 @@
 #include "ibid.h"
 
 #include <pthread.h>
-#include <signal.h>
 #include <stdatomic.h>
 #include <stdlib.h>
 #include <string.h>
@@ -62,7 +61,6 @@ static struct {
     jclass bridge;
     jmethodID open_queue, close_queue, request, try_read, cancel, next;
     size_t request_bytes_max;
-    pthread_key_t detacher;
 } java;
 
 static atomic_bool is_running;
@@ -75,8 +73,9 @@ static uint64_t heap_bytes;
 static const char *start_failure;
 static bool is_fork_noticed;
 
-static void detach(void *unused) {
-    (void)unused;
+static bool is_usable(void) { return is_running && !ibid_is_process_ending(); }
+
+static void detach(void) {
     if (!is_forked) {
         sanitizer_enter_java();
         (*java.vm)->DetachCurrentThread(java.vm);
@@ -118,18 +117,7 @@ static bool connect_bridge(JavaVM *vm, JNIEnv *env, bool is_own_runtime) {
     }
     jvalue argument = {.z = is_own_runtime};
     java.request_bytes_max = (size_t)(*env)->CallStaticIntMethodA(env, java.bridge, start, &argument);
-    return !(*env)->ExceptionCheck(env) && pthread_key_create(&java.detacher, detach) == 0;
-}
-
-/* Blocks SIGPIPE. The threads that a JVM starts from this one inherit that, so a write to a broken connection neither
- * ends the process nor reaches a handler of the application. Other signals must still reach a thread that waits. */
-static sigset_t block_sigpipe(void) {
-    sigset_t blocked;
-    sigset_t before;
-    sigemptyset(&blocked);
-    sigaddset(&blocked, SIGPIPE);
-    pthread_sigmask(SIG_BLOCK, &blocked, &before);
-    return before;
+    return !(*env)->ExceptionCheck(env) && ibid_set_thread_destructor(detach);
 }
 
 static bool run_on_new_thread(void *(*work)(void *), void *argument) {
@@ -181,7 +169,7 @@ static int32_t start_runtime(ibid_bytes *error) {
                              true, error);
         }
         const char *lack = NULL;
-        is_fork_noticed = is_fork_noticed || pthread_atfork(NULL, NULL, mark_forked) == 0;
+        is_fork_noticed = is_fork_noticed || ibid_on_fork(mark_forked);
         if (!is_fork_noticed || !run_on_new_thread(create_runtime, &lack)) {
             return ibid_fail(NO_THREAD, true, error);
         }
@@ -199,7 +187,7 @@ JNIEXPORT jint JNICALL JNI_OnLoad(JavaVM *vm, void *reserved) {
     pthread_mutex_lock(&start_lock);
     if (!is_running && (*vm)->GetEnv(vm, (void **)&env, JNI_VERSION_1_6) == JNI_OK) {
         heap_bytes = 0;
-        is_running = connect_bridge(vm, env, false) && pthread_atfork(NULL, NULL, mark_forked) == 0;
+        is_running = connect_bridge(vm, env, false) && ibid_on_fork(mark_forked);
         clear_exception(env);
         if (is_running) {
             ibid_admit_jvm_signal();
@@ -226,46 +214,11 @@ typedef struct crossing {
     int32_t status;
 } crossing;
 
-typedef struct {
-    uintptr_t low, high;
-} stack_bounds;
-
-/* Returns empty bounds if they are unknown. */
-static stack_bounds stack_of_thread(void) {
-    pthread_attr_t attributes;
-    void *low = NULL;
-    size_t size = 0;
-    if (pthread_getattr_np(pthread_self(), &attributes) == 0) {
-        size = pthread_attr_getstack(&attributes, &low, &size) == 0 ? size : 0;
-        pthread_attr_destroy(&attributes);
-    }
-    return (stack_bounds){(uintptr_t)low, (uintptr_t)low + size};
-}
-
 /* Returns false also on a stack that is not the thread's own, such as that of a coroutine. */
 static bool has_room_for_java(void) {
-    static _Thread_local stack_bounds stack;
-    if (stack.high == 0) {
-        stack = stack_of_thread();
-    }
+    ibid_stack_bounds stack = ibid_stack_of_thread();
     uintptr_t here = (uintptr_t)__builtin_frame_address(0);
     return here > stack.low + FREE_STACK_BYTES_MIN && here < stack.high;
-}
-
-/* A thread that this function attaches is detached when it ends. */
-static JNIEnv *attach(void) {
-    JNIEnv *env = NULL;
-    if ((*java.vm)->GetEnv(java.vm, (void **)&env, JNI_VERSION_1_6) == JNI_OK) {
-        return env;
-    }
-    if ((*java.vm)->AttachCurrentThreadAsDaemon(java.vm, (void *)&env, NULL) != JNI_OK) {
-        return NULL;
-    }
-    if (pthread_setspecific(java.detacher, env) != 0) {
-        detach(NULL);
-        return NULL;
-    }
-    return env;
 }
 
 static void fail(crossing *call, ibid_problem problem) {
@@ -275,12 +228,7 @@ static void fail(crossing *call, ibid_problem problem) {
 /* A crossing refers to a method's name, a request and a message. */
 enum { LOCAL_REFERENCES_MAX = 3 };
 
-static void attach_and_perform(crossing *call) {
-    JNIEnv *env = attach();
-    if (env == NULL) {
-        fail(call, NOT_ATTACHED);
-        return;
-    }
+static void perform_in_frame(JNIEnv *env, crossing *call) {
     /* An image reuses the slot of a deleted local reference only once its frame ends, and a thread stays attached. A
      * full heap may have no room for the frame, and must not keep a queue from closing. */
     bool has_frame = (*env)->PushLocalFrame(env, LOCAL_REFERENCES_MAX) == JNI_OK;
@@ -297,6 +245,20 @@ static void attach_and_perform(crossing *call) {
     }
 }
 
+/* A thread that this function attaches is detached when it ends, or at once if that cannot be arranged. */
+static void attach_and_perform(crossing *call) {
+    JNIEnv *env = NULL;
+    bool was_attached = (*java.vm)->GetEnv(java.vm, (void **)&env, JNI_VERSION_1_6) == JNI_OK;
+    if (!was_attached && (*java.vm)->AttachCurrentThreadAsDaemon(java.vm, (void *)&env, NULL) != JNI_OK) {
+        fail(call, NOT_ATTACHED);
+        return;
+    }
+    perform_in_frame(env, call);
+    if (!was_attached && !ibid_arm_thread_destructor()) {
+        detach();
+    }
+}
+
 static void *cross_here(void *call) {
     sanitizer_enter_java();
     attach_and_perform(call);
@@ -306,10 +268,9 @@ static void *cross_here(void *call) {
 
 /* Requires a running runtime. A cancellation of the thread is deferred, because it cannot unwind Java's frames. */
 static int32_t cross(crossing *call) {
-    int cancel_state = 0;
     floating_point_state floating_point;
     sanitizer_release(&java);
-    pthread_setcancelstate(PTHREAD_CANCEL_DISABLE, &cancel_state);
+    int cancel_state = ibid_defer_cancellation();
     enter_default_floating_point(&floating_point);
     if (has_room_for_java()) {
         cross_here(call);
@@ -317,16 +278,16 @@ static int32_t cross(crossing *call) {
         fail(call, NO_THREAD);
     }
     restore_floating_point(&floating_point);
-    pthread_setcancelstate(cancel_state, &cancel_state);
+    ibid_restore_cancellation(cancel_state);
     return call->status;
 }
 
 /* As cross, for a method that may start threads. */
 static int32_t cross_without_sigpipe(crossing *call) {
-    sigset_t before = block_sigpipe();
+    bool has_blocked = ibid_block_sigpipe();
     cross(call);
-    if (!sigismember(&before, SIGPIPE)) {
-        pthread_sigmask(SIG_SETMASK, &before, NULL);
+    if (has_blocked) {
+        ibid_unblock_sigpipe();
     }
     return call->status;
 }
@@ -463,13 +424,12 @@ int32_t ibid_queue_open(ibid_queue *queue, ibid_bytes *error) {
     if (is_forked) {
         return ibid_fail(FORKED, true, error);
     }
-    int cancel_state = 0;
-    pthread_setcancelstate(PTHREAD_CANCEL_DISABLE, &cancel_state);
+    int cancel_state = ibid_defer_cancellation();
     ibid_reserve_standard_descriptors();
     pthread_mutex_lock(&start_lock);
     int32_t status = start_runtime(error);
     pthread_mutex_unlock(&start_lock);
-    pthread_setcancelstate(cancel_state, &cancel_state);
+    ibid_restore_cancellation(cancel_state);
     crossing call = {.perform = perform_open_queue, .is_json = true, .answer = error};
     if (status != IBID_REPLY || cross(&call) != IBID_REPLY) {
         return IBID_ERROR;
@@ -486,7 +446,7 @@ static void back_off(void) {
 
 /* Repeats an idempotent method for up to a second while the heap is full, because its caller cannot see an error. */
 static void insist(crossing *call) {
-    for (int attempt = 0; attempt < 100 && is_running && cross_without_sigpipe(call) != IBID_REPLY; attempt++) {
+    for (int attempt = 0; attempt < 100 && is_usable() && cross_without_sigpipe(call) != IBID_REPLY; attempt++) {
         back_off();
     }
 }
@@ -526,7 +486,7 @@ static int32_t submit(jint mode, ibid_queue queue, uint64_t id, const char *meth
                       ibid_bytes *answer) {
     clear(answer);
     bool is_json = ibid_is_json(request, length);
-    if (!is_running) {
+    if (!is_usable()) {
         return mode == MODE_SEND_UNANSWERED ? IBID_CLOSED
                                             : ibid_fail(is_forked ? FORKED : QUEUE_CLOSED, is_json, answer);
     }
@@ -574,7 +534,7 @@ int32_t ibid_next(ibid_queue queue, int32_t timeout_ms, uint64_t *id, ibid_bytes
     for (;;) {
         ibid_bytes taken = {NULL, 0};
         crossing call = {.perform = perform_next, .queue = queue, .timeout_ms = timeout_ms, .answer = &taken};
-        int32_t status = is_running ? cross(&call) : IBID_CLOSED;
+        int32_t status = is_usable() ? cross(&call) : IBID_CLOSED;
         /* An error without an id is one of this function. No message was taken, so it is like a timeout. */
         if (status == IBID_ERROR && call.id == 0) {
             ibid_free(taken.data);

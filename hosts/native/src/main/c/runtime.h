@@ -5,8 +5,8 @@
 #include <jni.h>
 #include <stdint.h>
 
-/* Both functions run on a new thread with a large stack, and on one thread at a time. They return NULL, or a message in
- * ASCII without quotes or backslashes, which stays valid until the next call. */
+/* Both functions run on a new thread with a large stack, and on one thread at a time. They return NULL, or a message as
+ * that of an ibid_problem, which stays valid until the next call. */
 
 /* Names a resource that the process lacks for the runtime. That may pass, so this function may be called again. */
 const char *ibid_check_resources(uint64_t heap_bytes);

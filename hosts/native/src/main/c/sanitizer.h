@@ -5,6 +5,8 @@
 
 #include <stddef.h>
 
+#ifdef __ELF__
+
 #define SANITIZER_FUNCTION __attribute__((weak, visibility("default"))) void
 
 SANITIZER_FUNCTION AnnotateIgnoreWritesBegin(const char *file, int line);
@@ -37,5 +39,15 @@ static inline void sanitizer_acquire(void *address) {
         __tsan_acquire(address);
     }
 }
+
+#else
+
+/* Other linkers reject a weak function that no library defines. */
+static inline void sanitizer_enter_java(void) {}
+static inline void sanitizer_leave_java(void) {}
+static inline void sanitizer_release(void *address) { (void)address; }
+static inline void sanitizer_acquire(void *address) { (void)address; }
+
+#endif
 
 #endif

@@ -3,6 +3,7 @@
  * thread holds one frame and blocks on the socket, so a backlog stays in the queue, which has limits. */
 #define _GNU_SOURCE
 #include <errno.h>
+#include <fcntl.h>
 #include <limits.h>
 #include <pthread.h>
 #include <stdatomic.h>
@@ -165,6 +166,15 @@ static void *serve_frames(void *argument) {
     return NULL;
 }
 
+static bool open_socket_pair(int sockets[2]) {
+#ifdef SOCK_CLOEXEC
+    return socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, sockets) == 0;
+#else
+    return socketpair(AF_UNIX, SOCK_STREAM, 0, sockets) == 0 && fcntl(sockets[0], F_SETFD, FD_CLOEXEC) == 0 &&
+           fcntl(sockets[1], F_SETFD, FD_CLOEXEC) == 0;
+#endif
+}
+
 /* Returns NULL, or a problem. The caller must then close the queue, which ends a listener that has started. */
 static const ibid_problem *serve(ibid_queue queue, int *client_socket) {
     int sockets[2];
@@ -172,7 +182,7 @@ static const ibid_problem *serve(ibid_queue queue, int *client_socket) {
     if (self == NULL) {
         return &NO_MEMORY;
     }
-    if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, sockets) != 0) {
+    if (!open_socket_pair(sockets)) {
         const ibid_problem *problem = errno == EMFILE || errno == ENFILE ? &NO_DESCRIPTOR : &NO_MEMORY;
         free(self);
         return problem;

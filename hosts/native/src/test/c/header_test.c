@@ -9,29 +9,33 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/mman.h>
-#include <sys/stat.h>
-#include <sys/wait.h>
-#include <ucontext.h>
 #include <unistd.h>
 
+#ifdef _WIN32
+#include <windows.h>
+#define setenv(name, value, replaces) _putenv_s(name, value)
+#else
+#include <sys/mman.h>
+#include <sys/wait.h>
+#include <ucontext.h>
+#endif
+
 #include "cases.h"
+
+static char *repeat(char *end, const char *text, int count) {
+    for (int i = 0; i < count; i++) {
+        end = strcpy(end, text) + strlen(text);
+    }
+    return end;
+}
 
 /* Returns before + count × open + middle + count × close + after, which the caller frees. */
 static char *nested(const char *before, const char *open, int count, const char *middle, const char *close,
                     const char *after) {
-    char *text = NULL;
-    size_t length = 0;
-    FILE *out = open_memstream(&text, &length);
-    (void)fputs(before, out);
-    for (int i = 0; i < count; i++) {
-        (void)fputs(open, out);
-    }
-    (void)fputs(middle, out);
-    for (int i = 0; i < count; i++) {
-        (void)fputs(close, out);
-    }
-    CHECK(fputs(after, out) >= 0 && fclose(out) == 0);
+    char *text = malloc(strlen(before) + count * (strlen(open) + strlen(close)) + strlen(middle) + strlen(after) + 1);
+    CHECK(text != NULL);
+    char *end = repeat(repeat(text, before, 1), open, count);
+    repeat(repeat(repeat(end, middle, 1), close, count), after, 1);
     return text;
 }
 
@@ -71,7 +75,11 @@ static void bad_input(void) {
 
     CHECK(ibid_listen(queue, NULL, NULL) == IBID_ERROR);
     CHECK(ibid_post_next(queue, NULL, 1) == IBID_ERROR);
+#ifdef _WIN32
+    EXPECT(ibid_stream_open(&(int){0}, &answer), IBID_ERROR, "sdk/unsupported");
+#else
     EXPECT(ibid_stream_open(NULL, &answer), IBID_ERROR, "validation/invalid");
+#endif
     CHECK(ibid_call(queue, "store.execute", INSERT, strlen(INSERT), NULL) == IBID_REPLY);
     CHECK(ibid_next(queue, 1, NULL, NULL) == IBID_PENDING);
     CHECK(send_request(0, "store.execute", COUNT) == IBID_ERROR);
@@ -180,11 +188,23 @@ static void *run_on_thread(void *unused) {
     return unused;
 }
 
-static void small_stacks(void) {
-    const size_t kibibytes[] = {32, 128, 500, 540};
-    for (size_t i = 0; i < sizeof kibibytes / sizeof *kibibytes; i++) {
-        pthread_join(start(run_on_thread, kibibytes[i] << 10), NULL);
-    }
+#ifdef _WIN32
+
+static void WINAPI run_on_fiber(void *caller) {
+    run_deepest_statements();
+    SwitchToFiber(caller);
+}
+
+static void run_on_coroutine(void) {
+    void *fiber = CreateFiber(4 << 20, run_on_fiber, ConvertThreadToFiber(NULL));
+    SwitchToFiber(fiber);
+    DeleteFiber(fiber);
+    CHECK(ConvertFiberToThread());
+}
+
+#else
+
+static void run_on_coroutine(void) {
     static char stack[64 << 10];
     ucontext_t caller;
     ucontext_t coroutine;
@@ -196,10 +216,37 @@ static void small_stacks(void) {
     makecontext(&coroutine, run_deepest_statements, 0);
     /* cppcheck-suppress swapcontextCalled */
     CHECK(swapcontext(&caller, &coroutine) == 0);
+}
+
+#endif
+
+static void small_stacks(void) {
+    const size_t kibibytes[] = {32, 128, 500, 540};
+    for (size_t i = 0; i < sizeof kibibytes / sizeof *kibibytes; i++) {
+        pthread_join(start(run_on_thread, kibibytes[i] << 10), NULL);
+    }
+    run_on_coroutine();
     close_database();
 }
 
 /* ---- the state of the process */
+
+static void folder_in_utf8(void) {
+    CHECK(setenv("LC_ALL", "C", 1) == 0);
+    EXPECT(ibid_queue_open(&queue, &answer), IBID_REPLY, "");
+    int32_t status =
+        call("database.open", "{\"callsVersion\": 1, \"databaseID\": \"shop\", \"directory\": \"Küche 🍳\"}");
+#ifdef _WIN32
+    EXPECT(status, IBID_REPLY, "\\Küche 🍳");
+    CHECK(_waccess(L"Küche 🍳", F_OK) == 0);
+#else
+    EXPECT(status, IBID_REPLY, "/Küche 🍳");
+    CHECK(access("Küche 🍳", F_OK) == 0);
+#endif
+    close_database();
+}
+
+#ifndef _WIN32
 
 static volatile sig_atomic_t signals_handled;
 static sigjmp_buf after_fault;
@@ -237,16 +284,6 @@ static void signals(void) {
     close_database();
 }
 
-static void folder_in_utf8(void) {
-    struct stat folder;
-    CHECK(setenv("LC_ALL", "C", 1) == 0);
-    EXPECT(ibid_queue_open(&queue, &answer), IBID_REPLY, "");
-    EXPECT(call("database.open", "{\"callsVersion\": 1, \"databaseID\": \"shop\", \"directory\": \"Küche 🍳\"}"),
-           IBID_REPLY, "/Küche 🍳");
-    CHECK(stat("Küche 🍳", &folder) == 0);
-    close_database();
-}
-
 static void await_success(pid_t child) {
     int status = 0;
     CHECK(child > 0 && waitpid(child, &status, 0) == child && WIFEXITED(status) && WEXITSTATUS(status) == 0);
@@ -273,6 +310,8 @@ static void fork_and_exit(void) {
     await_success(after);
     EXPECT(execute(COUNT), IBID_REPLY, "{\"n\":1}");
 }
+
+#endif
 
 /* ---- the heap */
 
@@ -472,8 +511,11 @@ int JNI_OnLoad(void *vm, void *reserved) {
 
 int main(int count, char **arguments) {
     const test_case cases[] = {
-        CASE(bad_input),      CASE(threads),       CASE(small_stacks), CASE(signals),
-        CASE(folder_in_utf8), CASE(fork_and_exit), CASE(full_heap),    CASE(writes_beside_a_full_heap)};
+#ifndef _WIN32
+        CASE(signals),        CASE(fork_and_exit),
+#endif
+        CASE(bad_input),      CASE(threads),       CASE(small_stacks),
+        CASE(folder_in_utf8), CASE(full_heap),     CASE(writes_beside_a_full_heap)};
     CHECK(count == 2);
     return run_case(cases, sizeof cases / sizeof *cases, arguments[1]);
 }

@@ -9,6 +9,17 @@
 
 #include "ibid.h"
 
+#ifdef _WIN32
+#include <fcntl.h>
+#define flockfile _lock_file
+#define funlockfile _unlock_file
+
+__attribute__((constructor)) static void use_binary_streams(void) {
+    _setmode(_fileno(stdin), _O_BINARY);
+    _setmode(_fileno(stdout), _O_BINARY);
+}
+#endif
+
 enum { QUEUES_MAX = 1000 };
 
 static ibid_queue queues[QUEUES_MAX];

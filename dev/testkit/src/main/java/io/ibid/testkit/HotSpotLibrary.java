@@ -34,13 +34,14 @@ import java.util.zip.CRC32;
 import java.util.zip.Deflater;
 
 /**
- * Builds a {@code libibid.so} that starts the tests' own JDK. The result is kept under a checksum of its inputs, so the
+ * Builds a {@code libibid.so} that starts the tests' own JDK, with the C code of the linked variant. The result is kept under a checksum of its inputs, so the
  * tests of all modules share one build. It names its files by absolute paths, so a copy of the library works too.
  */
 final class HotSpotLibrary {
     private static final Path MODULE = Checkout.ROOT.resolve("hosts/native");
     static final Path TEST_SOURCES = MODULE.resolve("src/test/c");
 
+    private static final Path LINKED = MODULE.resolve("linked");
     private static final Path ARCHIVE_LIB = MODULE.resolve("image/archive/lib");
     private static final Path BUILDS = MODULE.resolve("target/hotspot");
 
@@ -66,18 +67,9 @@ final class HotSpotLibrary {
     private static final Pattern LEFT_OUT =
             Pattern.compile("META-INF/(MANIFEST.MF|maven/.*)|.*module-info.class|io/ibid/peer/rocksdb/.*");
 
-    /** The stack size also bounds the first thread of the process, once that has made a call. */
-    private static final List<String> JVM_OPTIONS = List.of(
-            "-XX:+UseSerialGC",
-            "-XX:TieredStopAtLevel=1",
-            "-XX:-UsePerfData",
-            "-Xms32m",
-            "-Xss8m",
-            "-Xrs",
-            "-XX:-MaxFDLimit",
-            "-XX:+DisplayVMOutputToStderr",
-            "-Xlog:disable",
-            "--enable-native-access=ALL-UNNAMED");
+    /** These follow the options of a linked runtime. A test ends too soon for the optimizing compiler to pay. */
+    private static final List<String> JVM_OPTIONS =
+            List.of("-XX:TieredStopAtLevel=1", "--enable-native-access=ALL-UNNAMED");
 
     private HotSpotLibrary() {}
 
@@ -161,7 +153,8 @@ final class HotSpotLibrary {
         readTree(MODULE.resolve("include"), inputs);
         readTree(MODULE.resolve("src/main/c"), inputs);
         readTree(ARCHIVE_LIB, inputs);
-        inputs.put("hotspot.c", Files.readAllBytes(TEST_SOURCES.resolve("hotspot.c")));
+        readTree(LINKED.resolve("src"), inputs);
+        inputs.put("options", Files.readAllBytes(LINKED.resolve("options")));
         CRC32 checksum = new CRC32();
         checksum.update(List.of(BUILDS, Command.JDK, libraries, JVM_OPTIONS, inputs.keySet())
                 .toString()
@@ -224,10 +217,11 @@ final class HotSpotLibrary {
                 .arguments("-Wl,--version-script=" + sources.resolve("exports.map"))
                 .arguments("-I", MODULE.resolve("include"), "-I", sources)
                 .arguments("-isystem", Command.JDK.resolve("include"), "-isystem", Command.JDK.resolve("include/linux"))
-                .arguments("-DIBID_JVM=\"" + Command.JDK.resolve("lib/server/libjvm.so") + '"')
+                .arguments("-DIBID_JDK=\"" + Command.JDK + '"')
                 .arguments("-DIBID_JVM_OPTIONS=\"" + folder.resolve("runtime/options") + '"')
                 .arguments(sources.resolve("ibid.c"), sources.resolve("errors.c"), sources.resolve("dart_port.c"))
-                .arguments(sources.resolve("stream.c"), sources.resolve("guest.c"), TEST_SOURCES.resolve("hotspot.c"))
+                .arguments(sources.resolve("stream.c"), sources.resolve("guest.c"))
+                .arguments(LINKED.resolve("src/hotspot.c"), LINKED.resolve("src/hotspot_posix.c"))
                 .arguments("-lm", "-o", Files.createDirectories(lib).resolve("libibid.so"))
                 .output();
     }
@@ -253,7 +247,7 @@ final class HotSpotLibrary {
     private static void archiveClasses(Path folder, String classPath) throws IOException, InterruptedException {
         Path runtime = folder.resolve("runtime");
         String archive = "-XX:SharedArchiveFile=" + runtime.resolve("classes.jsa");
-        Command.of("gcc", TEST_SOURCES.resolve("warm_up.c"), "-o", runtime.resolve("warm-up"))
+        Command.of("gcc", LINKED.resolve("src/warm_up.c"), "-o", runtime.resolve("warm-up"))
                 .arguments("-I", folder.resolve("include"), folder.resolve("lib/libibid.so"))
                 .output();
         writeOptions(runtime, classPath, "-XX:DumpLoadedClassList=" + runtime.resolve("classes.list"));
@@ -269,7 +263,9 @@ final class HotSpotLibrary {
     }
 
     private static void writeOptions(Path runtime, String classPath, String sharing) throws IOException {
-        List<String> options = new ArrayList<>(JVM_OPTIONS);
+        List<String> options = new ArrayList<>(Files.readAllLines(LINKED.resolve("options")));
+        options.removeIf(line -> !line.startsWith("-"));
+        options.addAll(JVM_OPTIONS);
         options.add("-Djava.class.path=" + classPath);
         options.add(sharing);
         Files.write(

@@ -11,6 +11,19 @@ import java.nio.file.Path;
 public final class CPrograms {
     public static final Path MODULE = Checkout.ROOT.resolve("hosts/native");
 
+    /** The tests' own library, under the sanitizers. */
+    public static final CTarget SANITIZED = new CTarget() {
+        @Override
+        public Path compile(Path source, Path program) throws IOException, InterruptedException {
+            return sanitized(source, program);
+        }
+
+        @Override
+        public Command command(Path program) throws IOException, InterruptedException {
+            return CPrograms.command(program);
+        }
+    };
+
     private CPrograms() {}
 
     /** Compiles a program with AddressSanitizer, LeakSanitizer and UBSan. */

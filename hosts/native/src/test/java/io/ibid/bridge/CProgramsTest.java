@@ -172,7 +172,11 @@ class CProgramsTest {
 
     private static Object[] sources() throws IOException {
         List<Path> sources = new ArrayList<>();
-        for (Path root : List.of(CPrograms.MODULE.resolve("include"), CPrograms.MODULE.resolve("src"), EXAMPLE)) {
+        for (Path root : List.of(
+                CPrograms.MODULE.resolve("include"),
+                CPrograms.MODULE.resolve("src"),
+                CPrograms.MODULE.resolve("linked"),
+                EXAMPLE)) {
             try (Stream<Path> files = Files.walk(root)) {
                 files.filter(file -> file.toString().matches(".*\\.[ch]")).forEach(sources::add);
             }
@@ -193,7 +197,12 @@ class CProgramsTest {
         Command.of(Programs.require("cppcheck"), "--quiet", "--error-exitcode=1", "--inline-suppr", "--language=c")
                 .arguments("--enable=warning,style,performance", "--library=posix", "--library=gnu")
                 .arguments("--suppress=constParameter") // it ignores that the type of a callback is fixed
-                .arguments("-DIBID_JVM=\"\"", "-DIBID_JVM_OPTIONS=\"\"", "-DJNIEXPORT=", "-DJNICALL=")
+                .arguments(
+                        "-DIBID_RUNTIME_ID=\"\"",
+                        "-D__ELF__",
+                        "-D__linux__",
+                        "-DJNIEXPORT=",
+                        "-DJNICALL=")
                 .arguments("-I", CPrograms.MODULE.resolve("include"), "-I", CPrograms.MODULE.resolve("src/main/c"))
                 .arguments(Stream.of(sources())
                         .filter(file -> file.toString().endsWith(".c"))

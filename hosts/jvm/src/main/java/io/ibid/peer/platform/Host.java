@@ -7,6 +7,7 @@ import java.net.Socket;
 import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Locale;
+import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 
@@ -79,6 +80,11 @@ public class Host {
     /** Writes to the system's log, or returns false if there is none. */
     public boolean tryLog(Level level, String message) {
         return false;
+    }
+
+    /** Returns the factory of sockets that trust the system's certificate authorities. */
+    public SSLSocketFactory systemTlsSockets() {
+        return (SSLSocketFactory) SSLSocketFactory.getDefault();
     }
 
     public TlsProvider tls() {

@@ -10,8 +10,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.security.GeneralSecurityException;
+import java.security.KeyStore;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -22,13 +24,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The certificate authorities of the system on which the image runs. {@code SSL_CERT_FILE} and {@code SSL_CERT_DIR}
+ * The certificate authorities of the system on which the library runs. {@code SSL_CERT_FILE} and {@code SSL_CERT_DIR}
  * replace them. Thread-safe.
  */
-final class SystemAuthorities {
+public final class SystemAuthorities {
     private static final Logger log = Logs.of(SystemAuthorities.class);
 
-    /** The CA bundles of Debian and Arch, Fedora and its successor, SUSE, and Alpine. */
+    /** The CA bundles of Debian and Arch, Fedora and its successor, SUSE, and Alpine and macOS. */
     private static final List<String> BUNDLES = List.of(
             "etc/ssl/certs/ca-certificates.crt",
             "etc/pki/tls/certs/ca-bundle.crt",
@@ -46,8 +48,8 @@ final class SystemAuthorities {
 
     private SystemAuthorities() {}
 
-    /** Returns the image's default context. It reads the authorities on the first call, or until it finds one. */
-    static synchronized SSLContext context() {
+    /** Returns the library's default context. It reads the authorities on the first call, or until it finds one. */
+    public static synchronized SSLContext context() {
         if (loaded != null) {
             return loaded;
         }
@@ -68,23 +70,48 @@ final class SystemAuthorities {
 
     static List<X509Certificate> read(Map<String, String> environment, File root) {
         Set<X509Certificate> authorities = new LinkedHashSet<>();
-        files(environment, root).forEach(file -> addFrom(file, authorities));
+        String file = environment.getOrDefault("SSL_CERT_FILE", "");
+        String folders = environment.getOrDefault("SSL_CERT_DIR", "");
+        if (!file.isEmpty() || !folders.isEmpty()) {
+            Stream<File> inFolders =
+                    named(Stream.of(folders.split(File.pathSeparator, -1))).flatMap(SystemAuthorities::filesIn);
+            Stream.concat(named(Stream.of(file)), inFolders).forEach(bundle -> addFrom(bundle, authorities));
+        } else if (File.separatorChar == '\\') {
+            addFromWindows(authorities);
+        } else {
+            systemFiles(root).forEach(bundle -> addFrom(bundle, authorities));
+        }
         return List.copyOf(authorities);
     }
 
-    private static Stream<File> files(Map<String, String> environment, File root) {
-        String file = environment.getOrDefault("SSL_CERT_FILE", "");
-        String folders = environment.getOrDefault("SSL_CERT_DIR", "");
-        if (file.isEmpty() && folders.isEmpty()) {
-            return BUNDLES.stream()
-                    .map(bundle -> new File(root, bundle))
-                    .filter(File::isFile)
-                    .findFirst()
-                    .map(Stream::of)
-                    .orElseGet(() -> filesIn(new File(root, FOLDER)));
+    /** Windows downloads a public authority only when its own TLS first needs it, so those of the JDK are added. */
+    private static void addFromWindows(Set<X509Certificate> authorities) {
+        try {
+            File ofJdk = new File(System.getProperty("java.home"), "lib/security/cacerts");
+            addFrom(KeyStore.getInstance(ofJdk, (char[]) null), authorities);
+            KeyStore ofWindows = KeyStore.getInstance("Windows-ROOT");
+            ofWindows.load(null, null);
+            addFrom(ofWindows, authorities);
+        } catch (GeneralSecurityException | IOException unreadable) {
+            log.warn("Reading the certificate authorities of Windows failed: {}", unreadable.toString());
         }
-        return Stream.concat(
-                named(Stream.of(file)), named(Stream.of(folders.split(":", -1))).flatMap(SystemAuthorities::filesIn));
+    }
+
+    private static void addFrom(KeyStore store, Set<X509Certificate> authorities) throws GeneralSecurityException {
+        for (String alias : Collections.list(store.aliases())) {
+            if (store.getCertificate(alias) instanceof X509Certificate authority) {
+                authorities.add(authority);
+            }
+        }
+    }
+
+    private static Stream<File> systemFiles(File root) {
+        return BUNDLES.stream()
+                .map(bundle -> new File(root, bundle))
+                .filter(File::isFile)
+                .findFirst()
+                .map(Stream::of)
+                .orElseGet(() -> filesIn(new File(root, FOLDER)));
     }
 
     private static Stream<File> named(Stream<String> paths) {

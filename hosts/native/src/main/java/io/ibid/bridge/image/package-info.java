@@ -1,5 +1,5 @@
 /**
- * What only the native image uses. The rest of this package is in {@code hosts/native/image}, because it is compiled
+ * What the library needs because it brings its own runtime, as a native image or as a linked one. The rest of this package is in {@code hosts/native/image}, because it is compiled
  * against the image's builder.
  */
 @NullMarked

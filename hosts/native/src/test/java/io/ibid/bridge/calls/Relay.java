@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.bridge.CPrograms;
+import io.ibid.bridge.CTarget;
 import io.ibid.core.value.Cbor;
 import io.ibid.core.value.Value;
 import io.ibid.runtime.calls.Calls;
@@ -25,6 +26,7 @@ import java.util.concurrent.TimeUnit;
 final class Relay {
     private static final byte[] NO_ARGUMENTS = {};
 
+    private final CTarget target;
     private final Path log;
     private final Process process;
 
@@ -33,10 +35,11 @@ final class Relay {
 
     private volatile CompletableFuture<Value> blockingAnswer = new CompletableFuture<>();
 
-    Relay(Path folder) throws IOException, InterruptedException {
-        Path program = CPrograms.sanitized(CPrograms.MODULE.resolve("src/test/c/relay.c"), folder.resolve("relay"));
+    Relay(CTarget target, Path folder) throws IOException, InterruptedException {
+        this.target = target;
+        Path program = target.compile(CPrograms.MODULE.resolve("src/test/c/relay.c"), folder.resolve("relay"));
         log = folder.resolve("stderr");
-        process = CPrograms.command(program).errorsTo(log).start();
+        process = target.command(program).errorsTo(log).start();
         Thread.ofPlatform().daemon().start(this::passMessages);
     }
 
@@ -91,7 +94,8 @@ final class Relay {
 
     Connection open(Value.Struct options, Calls.Outbox callback) {
         int owner = newQueue(callback);
-        Value database = callAndWait(owner, "database.open", options);
+        String directory = target.nameOf(Path.of(((Value.Text) options.get("directory")).value()));
+        Value database = callAndWait(owner, "database.open", options.with("directory", Value.of(directory)));
         Map<String, Integer> queues = new HashMap<>();
         return new Connection() {
             private int queueOf(String client) {

@@ -1,5 +1,6 @@
 package io.ibid.peer.transport.http;
 
+import io.ibid.peer.platform.Host;
 import io.ibid.peer.transport.stream.ForwardProxy;
 import io.ibid.peer.transport.tls.TrustedCertificates;
 import io.ibid.runtime.version.Release;
@@ -54,7 +55,7 @@ public final class WebClient {
 
     SSLSocketFactory tlsSockets() {
         SSLContext own = trust;
-        return own == null ? (SSLSocketFactory) SSLSocketFactory.getDefault() : own.getSocketFactory();
+        return own == null ? Host.current().systemTlsSockets() : own.getSocketFactory();
     }
 
     /**

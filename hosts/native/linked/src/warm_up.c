@@ -1,4 +1,4 @@
-/* Makes the usual calls once, so that NativeLibrary learns which classes HotSpot should keep in its archive. */
+/* Makes the usual calls once, so that the build learns which classes HotSpot should keep in its archive. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -31,7 +31,7 @@ int main(void) {
     ibid_bytes error;
     check(ibid_queue_open(&queue, &error), &error);
     for (int i = 0; i < 2; i++) {
-        call("database.open", "{\"callsVersion\": 1, \"databaseID\": \"shop\"}");
+        call("database.open", "{\"callsVersion\": 1, \"databaseID\": \"shop\", \"directory\": \"shop\"}");
         call("store.execute", "{\"query\": \"INSERT INTO cars DOCUMENTS (:car)\", \"args\": {\"car\": {\"n\": 1.5}}}");
         call("store.execute", "{\"query\": \"SELECT * FROM cars WHERE _id = 'a'\"}");
         send_and_await("store.execute", "{\"query\": \"UPDATE cars SET n = 2 WHERE n > 1\"}");
