@@ -21,12 +21,16 @@ public final class DocumentId implements Comparable<DocumentId> {
     private static final int SHORT_TEXT = BYTES_MAX / 4;
 
     private final Value value;
-    private byte @Nullable [] bytes;
-    private byte @Nullable [] orderedKey;
+
+    // Any thread may compute these. Without volatile, another thread on Arm could see an array before its content.
+    private volatile byte @Nullable [] bytes;
+    private volatile byte @Nullable [] orderedKey;
 
     private DocumentId(Value value, byte @Nullable [] bytes) {
         this.value = value;
-        this.bytes = bytes;
+        if (bytes != null) { // a scan creates many ids without bytes, and needs no fence for them
+            this.bytes = bytes;
+        }
     }
 
     /**
