@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # compile.sh CLASS_PATH [OPTION...] compiles Java classes into the object file image.o, and prints its folder in the cache.
-# The options are for the builder, and follow those of the file `options`.
+# The options are for the builder, and follow those of the file `options`. IBID_IMAGE_PLATFORM names another platform than linux-x64.
 set -euo pipefail
 # shellcheck source=requirements.sh
 . "$(dirname "${BASH_SOURCE[0]}")/requirements.sh"
@@ -12,7 +12,7 @@ PROGRESS_SECONDS=30
 
 # The image keeps the builder's encoding of file names, its locale, and the authorities that it trusts. So it gets UTF-8, English and none.
 export LC_ALL=C.UTF-8
-neutral_properties=(-Duser.language=en -Duser.country=US -Duser.timezone=UTC -Djavax.net.ssl.trustStore=NONE)
+properties=(-Duser.language=en -Duser.country=US -Duser.timezone=UTC -Djavax.net.ssl.trustStore=NONE)
 unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS NATIVE_IMAGE_OPTIONS
 
 graalvm_version=$(sed -n 's|.*<graalvm>\(.*\)</graalvm>.*|\1|p' "$image_folder/pom.xml")
@@ -27,9 +27,22 @@ hashes_of() {
 hash_inputs() {
   local input
   {
-    for input in "${class_path[@]}" "$image_jdk/release" "$image_folder"/{compile.sh,pom.xml,metadata,src/java,src/builder}; do hashes_of "$input"; done
+    for input in "${class_path[@]}" "$image_jdk/release" "$image_folder"/{compile.sh,arm64-cc.sh,pom.xml,metadata,src/java,src/builder}; do
+      hashes_of "$input"
+    done
     printf '%s\n' "${GRAALVM_HOME:+GraalVM}" "${options[@]}"
   } | sha256sum | cut -c 1-32
+}
+
+# Each image runs on the oldest processors that are in use. Kernels for arm64 have pages of 4, 16 or 64 KiB.
+add_platform_options() {
+  case $image_platform in
+    linux-x64) options+=(-H:MicroArchitecture=x86-64-v2) ;;
+    linux-arm64)
+      options+=(-H:MicroArchitecture=armv8-a -H:TargetPlatform=linux-aarch64 -H:PageSize=65536 -H:-UseCAPCache -H:-CheckToolchain)
+      properties+=("-Dsvm.platform=org.graalvm.nativeimage.Platform\$LINUX_AARCH64" -Dsvm.targetArch=aarch64)
+      ;;
+  esac
 }
 
 fetch_builder() {
@@ -93,7 +106,7 @@ choose_pinned_builder() {
   jdk_exports >exports
   "$image_jdk/bin/javac" -d patch "$image_folder"/src/builder/*.java >&2
   command=("$image_jdk/bin/java" @exports -XX:+UseParallelGC -XX:+UseTransparentHugePages -Xlog:pagesize=off "-Xmx${heap_mib}m" -Xss10m -Xshare:off
-    -XX:+ExitOnOutOfMemoryError -XX:+UnlockExperimentalVMOptions -XX:+EnableJVMCI -XX:-UseJVMCICompiler "${neutral_properties[@]}"
+    -XX:+ExitOnOutOfMemoryError -XX:+UnlockExperimentalVMOptions -XX:+EnableJVMCI -XX:-UseJVMCICompiler "${properties[@]}"
     -Dorg.graalvm.nativeimage.imagecode=buildtime -Dcom.oracle.graalvm.isaot=true "-Dorg.graalvm.version=$graalvm_version"
     -Djava.awt.headless=true -Djava.system.class.loader=com.oracle.svm.hosted.NativeImageSystemClassLoader
     -Djdk.internal.lambda.disableEagerInitialization=true -Djava.lang.invoke.MethodHandle.DONT_INLINE_THRESHOLD=-1
@@ -105,7 +118,7 @@ choose_pinned_builder() {
 
 choose_graalvm() {
   find -L "$GRAALVM_HOME/lib/svm" -name '*cpufeatures.h' -exec cp {} include \;
-  command=("$GRAALVM_HOME/bin/native-image" "-J-Xmx${heap_mib}m" "${neutral_properties[@]/#/-J}" -cp "$image_class_path")
+  command=("$GRAALVM_HOME/bin/native-image" "-J-Xmx${heap_mib}m" "${properties[@]/#/-J}" -cp "$image_class_path")
 }
 
 # Shows the builder's progress until it ends: in one line on a terminal, and otherwise after each step and every 30 seconds.
@@ -159,6 +172,8 @@ build() {
   fetch_builder
   echo "building the native image, which takes about 10 minutes of processor time" >&2
   gather_inputs
+  # This path must be absolute, so it is no part of the hash.
+  [ "$image_platform" != linux-arm64 ] || options+=("-H:CCompilerPath=$image_folder/arm64-cc.sh")
   if [ -n "${GRAALVM_HOME:-}" ]; then choose_graalvm; else choose_pinned_builder; fi
   run_builder
   mkdir result
@@ -168,9 +183,10 @@ build() {
   (cd "$image_cache" && ls -d -t image-* | tail -n +$((CACHED_IMAGES + 1)) | while read -r old; do rm -rf "$old"; done)
 }
 
-check_image_requirements
+check_image_requirements "$image_platform"
 IFS=: read -r -a class_path <<<"$1"
 mapfile -t options < <(grep -v -E '^(#|$)' "$image_folder/options")
+add_platform_options
 options+=("${@:2}")
 hash=$(hash_inputs)
 result=$image_cache/image-$hash

@@ -32,6 +32,9 @@ int runtime_open64(const char *path, int flags, ...) {
     return descriptor;
 }
 
+/* A JDK that is compiled with _FORTIFY_SOURCE, as Debian's is, calls this where it passes no mode. */
+int runtime___open64_2(const char *path, int flags) { return runtime_open64(path, flags, 0); }
+
 int runtime_openat(int folder, const char *path, int flags, ...) {
     va_list arguments;
     va_start(arguments, flags);

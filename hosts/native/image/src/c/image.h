@@ -6,8 +6,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/* Looks up the processor's instructions, before any other function runs. Returns false if it is older than x86-64-v2.
- */
+/* Looks up the processor's instructions, before any other function runs. Returns false for an x86 processor that is
+ * older than x86-64-v2. */
 bool processor_detect(void);
 
 /* The lowest limit of this process's control groups, or UINT64_MAX. The root is the empty string, except in tests. */

@@ -8,7 +8,6 @@
 #include <malloc.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 #include <sys/eventfd.h>
 #include <sys/mman.h>
 #include <sys/resource.h>
@@ -16,13 +15,14 @@
 
 #include "guest.h"
 #include "image.h"
+#include "runtime_options.h"
 
 #define MIB (UINT64_C(1) << 20)
 
 /* The stacks of the first threads, and the arenas that malloc gives them. */
 #define THREADS_ADDRESS_SPACE (512 * MIB)
 
-enum { OPTIONS_MAX = 32, STARTING_DESCRIPTORS = 16 };
+enum { STARTING_DESCRIPTORS = 16 };
 
 /* The kernel would kill the app before a larger heap were full. The collector needs the other half for a copy of the
  * live objects. */
@@ -92,7 +92,7 @@ const char *ibid_create_runtime(uint64_t heap_bytes, JavaVM **vm, JNIEnv **env) 
     heap_bytes = within_container(heap_bytes);
     snprintf(heap, sizeof heap, "-Xmx%" PRIu64, heap_bytes);
     snprintf(space, sizeof space, "-XX:ReservedAddressSpaceSize=%" PRIu64, address_space_for(heap_bytes) / MIB * MIB);
-    JavaVMOption options[OPTIONS_MAX] = {
+    JavaVMOption options[RUNTIME_OPTIONS_MAX] = {
         {.optionString = heap},
         {.optionString = space},
         /* Otherwise each thread would take as much as the app's limit of the stack, or as little. */
@@ -103,24 +103,14 @@ const char *ibid_create_runtime(uint64_t heap_bytes, JavaVM **vm, JNIEnv **env) 
         {.optionString = "-Dslf4j.internal.verbosity=ERROR"},
     };
     JavaVMInitArgs arguments = {.version = JNI_VERSION_1_8, .options = options};
-    while (options[arguments.nOptions].optionString)
-        arguments.nOptions++;
-
-    const char *variable = getenv("IBID_RUNTIME_OPTIONS");
-    char words[1024];
-    if ((size_t)snprintf(words, sizeof words, "%s", variable ? variable : "") >= sizeof words) {
-        return "IBID_RUNTIME_OPTIONS is longer than 1023 bytes.";
-    }
-    char *rest;
-    for (char *word = strtok_r(words, " ", &rest); word; word = strtok_r(NULL, " ", &rest)) {
-        if (arguments.nOptions == OPTIONS_MAX)
-            return "IBID_RUNTIME_OPTIONS has too many options.";
-        options[arguments.nOptions++].optionString = word;
-    }
+    const char *problem = complete_runtime_options(&arguments);
+    if (problem)
+        return problem;
 
     bound_arenas(address_space_for(heap_bytes));
     if (JNI_CreateJavaVM(vm, (void **)env, &arguments) == JNI_OK)
         return NULL;
-    return variable ? "The runtime could not start. Check IBID_RUNTIME_OPTIONS."
-                    : "The runtime could not start. The process may lack memory, address space or threads.";
+    return getenv("IBID_RUNTIME_OPTIONS")
+               ? "The runtime could not start. Check IBID_RUNTIME_OPTIONS."
+               : "The runtime could not start. The process may lack memory, address space or threads.";
 }

@@ -8,8 +8,13 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
-#include "amd64cpufeatures.h"
 #include "image.h"
+
+#ifdef __aarch64__
+#include "aarch64cpufeatures.h"
+#else
+#include "amd64cpufeatures.h"
+#endif
 
 void initialize(void) {}
 
@@ -23,8 +28,7 @@ long getThreadUserTimeSlow(int thread) {
     return -1;
 }
 
-/* The instruction cache of an x86 processor is coherent. */
-void codeSynchronization_clearCache(long start, long size) { (void)start, (void)size; }
+void codeSynchronization_clearCache(char *start, long size) { __builtin___clear_cache(start, start + size); }
 
 /* Java cannot call a variadic function. */
 int fprintfSD(FILE *file, const char *format, const char *text, int number) {
@@ -50,6 +54,10 @@ char *SVM_FindJavaTZmd(const char *windows_names, int length) {
     return strdup(below ? below + strlen(folder) : zone + (*zone == ':'));
 }
 
+#ifdef __aarch64__
+/* The image uses only what ARMv8.0 guarantees. */
+void determineCPUFeatures(CPUFeatures *features) { features->fFP = features->fASIMD = 1; }
+#else
 /* The image has variants of some loops for AVX2, and assumes x86-64-v2 elsewhere. */
 void determineCPUFeatures(CPUFeatures *features) {
     features->fCX8 = features->fCMOV = features->fFXSR = features->fMMX = features->fSSE = features->fSSE2 = 1;
@@ -57,6 +65,7 @@ void determineCPUFeatures(CPUFeatures *features) {
     features->fAVX = __builtin_cpu_supports("avx") != 0;
     features->fAVX2 = __builtin_cpu_supports("avx2") != 0;
 }
+#endif
 
 /* These two return 0 for a processor that suffices. runtime.c starts the runtime on no other. */
 int checkCPUFeatures(const char *required) {

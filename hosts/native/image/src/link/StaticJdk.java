@@ -29,11 +29,15 @@ import java.util.stream.Stream;
 final class StaticJdk {
     private static final int ADDRESS_BYTES = 8;
 
+    /** Since 2.38, glibc's headers choose such variants of strtol and scanf, which also read binary numbers. */
+    private static final String C23_PREFIX = "__isoc23_";
+
     /** The functions of the C library that the folder {@code c} replaces. */
     private final Set<String> redirected;
 
     private final StringBuilder assembly = new StringBuilder(".section .note.GNU-stack, \"\", @progbits\n");
     private final StringBuilder script = new StringBuilder();
+    private final Set<String> includedLibraries = new TreeSet<>();
     private final Set<String> systemLibraries = new TreeSet<>();
     private final Set<String> symbolVersions = new TreeSet<>();
 
@@ -49,6 +53,7 @@ final class StaticJdk {
             Files.copy(file, output.resolve(file.getFileName()));
             jdk.add(file, new Elf(file));
         }
+        jdk.systemLibraries.removeIf(needed -> jdk.includedLibraries.stream().anyMatch(needed::contains));
         Files.writeString(output.resolve("jdk.s"), String.join("", jdk.symbolVersions) + jdk.assembly);
         Files.writeString(output.resolve("jdk.ld"), "SECTIONS {\n" + jdk.script + "} INSERT AFTER .bss;\n");
         Files.write(output.resolve("jdk.libraries"), jdk.systemLibraries);
@@ -57,11 +62,12 @@ final class StaticJdk {
     private void add(Path file, Elf elf) {
         String name = file.getFileName().toString().replaceAll("^lib|\\.so$", "");
         String base = "jdk_" + name;
+        includedLibraries.add(file.getFileName().toString());
         SortedMap<Long, String> addresses = new TreeMap<>();
         for (Relocation relocation : elf.relocations()) {
             addresses.put(relocation.place(), addressOf(relocation.symbol(), base) + " + " + relocation.addend());
         }
-        script.append(". = ALIGN(4096); %s_start = .;\n".formatted(base));
+        script.append(". = ALIGN(%d); %s_start = .;\n".formatted(elf.processor().pageBytes(), base));
         for (Segment segment : elf.segments()) {
             String section = ".jdk.%s.%x".formatted(name, segment.address());
             script.append(". = %s_start + %d; %s : { KEEP(*(%3$s)) }\n".formatted(base, segment.address(), section));
@@ -75,7 +81,7 @@ final class StaticJdk {
             copy(file, segment, addresses.subMap(segment.address(), segment.end()));
         }
         elf.neededLibraries().stream()
-                .filter(needed -> !needed.matches("lib(jvm|java|net|c|m|dl|rt|pthread)\\.so.*|ld-.*"))
+                .filter(needed -> !needed.matches("lib(jvm|c|m|dl|rt|pthread)\\.so.*|ld-.*"))
                 .forEach(needed -> systemLibraries.add("-l:" + needed));
     }
 
@@ -89,7 +95,10 @@ final class StaticJdk {
         if (symbol.isWeak() && symbol.version().isEmpty()) {
             return "0";
         }
-        if (symbol.version().isEmpty() || symbol.version().startsWith("SUNWprivate")) {
+        if (symbol.name().startsWith(C23_PREFIX)) {
+            return symbol.name().substring(C23_PREFIX.length());
+        }
+        if (!symbol.version().startsWith("GLIBC")) {
             return symbol.name();
         }
         // The JDK may use an older version of a function than the one that the linker would choose.
@@ -150,7 +159,16 @@ final class StaticJdk {
     /** The word at {@code place} gets the symbol's address plus the addend. The nameless symbol is the library. */
     private record Relocation(long place, Symbol symbol, long addend) {}
 
-    /** A shared library for x86-64. The numbers are offsets in the structures of {@code elf.h}. */
+    /**
+     * @param pageBytes the largest page that a kernel for this processor may have
+     * @param addressRelocations the types for an absolute address, GLOB_DAT, JUMP_SLOT and RELATIVE
+     */
+    private record Processor(int pageBytes, Set<Integer> addressRelocations) {
+        static final Processor X64 = new Processor(4 << 10, Set.of(1, 6, 7, 8));
+        static final Processor ARM64 = new Processor(64 << 10, Set.of(257, 1025, 1026, 1027));
+    }
+
+    /** A shared library for x86-64 or arm64. The numbers are offsets in the structures of {@code elf.h}. */
     private static final class Elf {
         private static final int PT_LOAD = 1;
         private static final int PT_TLS = 7;
@@ -163,9 +181,7 @@ final class StaticJdk {
         private static final int SHT_GNU_VERSYM = 0x6fffffff;
         private static final int DT_NEEDED = 1;
         private static final int STB_WEAK = 2;
-
-        /** R_X86_64_64, GLOB_DAT, JUMP_SLOT and RELATIVE. */
-        private static final Set<Integer> ADDRESS_RELOCATIONS = Set.of(1, 6, 7, 8);
+        private static final int EM_AARCH64 = 183;
 
         private final Path file;
         private final ByteBuffer bytes;
@@ -185,6 +201,10 @@ final class StaticJdk {
             // The one constructor that every library has is the compiler's, and does nothing here.
             require(entries(SHT_INIT_ARRAY, ADDRESS_BYTES).count() <= 1, "constructors");
             require(programHeaders().noneMatch(at -> bytes.getInt(at) == PT_TLS), "thread-local variables");
+        }
+
+        Processor processor() {
+            return bytes.getChar(18) == EM_AARCH64 ? Processor.ARM64 : Processor.X64;
         }
 
         List<Symbol> symbols() {
@@ -214,7 +234,7 @@ final class StaticJdk {
             List<Relocation> all = new ArrayList<>();
             entries(SHT_RELA, 24).forEach(at -> {
                 int type = bytes.getInt(at + 8);
-                require(ADDRESS_RELOCATIONS.contains(type), "relocations of type " + type);
+                require(processor().addressRelocations().contains(type), "relocations of type " + type);
                 all.add(new Relocation(bytes.getLong(at), symbols.get(bytes.getInt(at + 12)), bytes.getLong(at + 16)));
             });
             packedPlaces().forEach(place -> all.add(new Relocation(place, symbols.getFirst(), wordAt(place))));

@@ -221,7 +221,11 @@ static void run_on_coroutine(void) {
 #endif
 
 static void small_stacks(void) {
+#ifdef __aarch64__
+    const size_t kibibytes[] = {128, 500, 540}; /* glibc allows no smaller stack */
+#else
     const size_t kibibytes[] = {32, 128, 500, 540};
+#endif
     for (size_t i = 0; i < sizeof kibibytes / sizeof *kibibytes; i++) {
         pthread_join(start(run_on_thread, kibibytes[i] << 10), NULL);
     }

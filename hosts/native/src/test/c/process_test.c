@@ -325,16 +325,26 @@ static void compute(void) {
     EXPECT(ibid_next(queue, -1, NULL, &answer), IBID_REPLY, "rows");
 }
 
+#ifdef __aarch64__
+/* Most Arm processors cannot trap. */
+enum { TRAPS = 0, FLUSH_TO_ZERO = 1 << 24 };
+#define GET_CONTROL __builtin_aarch64_get_fpcr
+#define SET_CONTROL __builtin_aarch64_set_fpcr
+#else
+enum { TRAPS = FE_OVERFLOW | FE_INVALID | FE_DIVBYZERO, FLUSH_TO_ZERO = 0x8040 };
+#define GET_CONTROL __builtin_ia32_stmxcsr
+#define SET_CONTROL __builtin_ia32_ldmxcsr
+#endif
+
 static void floating_point(void) {
-    enum { TRAPS = FE_OVERFLOW | FE_INVALID | FE_DIVBYZERO, FLUSH_TO_ZERO = 0x8040 };
     CHECK(feclearexcept(FE_ALL_EXCEPT) == 0 && fesetround(FE_UPWARD) == 0 && feenableexcept(TRAPS) == 0);
     CHECK(feraiseexcept(FE_UNDERFLOW) == 0);
-    unsigned mxcsr = __builtin_ia32_stmxcsr() | FLUSH_TO_ZERO;
-    __builtin_ia32_ldmxcsr(mxcsr);
+    unsigned control = GET_CONTROL() | FLUSH_TO_ZERO;
+    SET_CONTROL(control);
     open_database();
     compute();
     CHECK(fegetround() == FE_UPWARD && fegetexcept() == TRAPS && fetestexcept(FE_ALL_EXCEPT) == FE_UNDERFLOW);
-    CHECK(__builtin_ia32_stmxcsr() == mxcsr);
+    CHECK(GET_CONTROL() == control);
 
     CHECK(fesetenv(FE_DFL_ENV) == 0);
     compute();

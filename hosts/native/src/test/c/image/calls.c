@@ -1,4 +1,5 @@
-/* Makes the requests of stdin, one on each line with its method, a blank and JSON, and prints each answer. */
+/* Makes the requests of stdin, one on each line with its method, a blank and JSON, and prints each answer. An
+ * ampersand before the method starts a watch, which prints nothing. */
 #define _GNU_SOURCE
 #include <ibid.h>
 #include <stdio.h>
@@ -14,10 +15,15 @@ int main(void) {
     }
     char *line = NULL;
     size_t capacity = 0;
+    uint64_t watches = 0;
     while (getline(&line, &capacity, stdin) > 0) {
         char *rest = line;
         const char *method = strsep(&rest, " ");
         char *request = strsep(&rest, "\n");
+        if (*method == '&') {
+            ibid_send(queue, ++watches, method + 1, request, strlen(request), NULL);
+            continue;
+        }
         ibid_call(queue, method, request, strlen(request), &answer);
         puts((char *)answer.data);
         fflush(stdout);

@@ -127,6 +127,24 @@ class CompileScriptTest {
     }
 
     @Test
+    void arm64_has_an_image_of_its_own_and_needs_a_jdk_for_that_processor() throws Exception {
+        assertRejected(compile().with("IBID_IMAGE_PLATFORM", "linux-riscv64"), "and not for linux-riscv64");
+        for (String tool : List.of("gcc", "nm", "objcopy")) {
+            writeScript("bin/aarch64-linux-gnu-" + tool, "");
+        }
+        writeScript("bin/qemu-aarch64", "");
+        Command arm64 = compile().with("IBID_IMAGE_PLATFORM", "linux-arm64");
+        assertRejected(arm64.with("IBID_ARM64_JDK", jdk), "no JDK 25 for Linux on arm64");
+
+        Files.writeString(home.resolve("release"), "JAVA_VERSION=\"25\"\nOS_ARCH=\"aarch64\"\nOS_NAME=\"Linux\"\n");
+        assertThat(objectFile(arm64.with("IBID_ARM64_JDK", home)))
+                .isNotEqualTo(objectFile(compile()))
+                .content()
+                .contains("-H:MicroArchitecture=armv8-a", "Platform$LINUX_AARCH64")
+                .doesNotContain("x86-64");
+    }
+
+    @Test
     void a_failed_build_names_its_cause_and_is_not_cached() throws Exception {
         writeScript("jdk/bin/java", "[ $1 = --describe-module ] || { echo java.lang.OutOfMemoryError; exit 3; }");
         assertRejected(compile(), "ran out of memory");
