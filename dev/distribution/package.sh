@@ -3,23 +3,27 @@
 # shellcheck shell=bash
 
 LIBRARY_MODULES=:ibid-server,:ibid-kotlin,:ibid-android,:ibid-bluez,:ibid-rocksdb
-PLATFORM=linux-x64
 
 # --- The command line -----------------------------------------------------------------------------------------------
 
 # PackageCommand and InstallCommand have the same options, for completion. These texts need no build.
 explain_package() {
   cat <<'END'
-Usage: ./ibid package [--out DIR] [--all | --maven | --npm | --native | --sdk NAME]
+Usage: ./ibid package [--out DIR] [--all | --maven | --npm | --native | --sdk NAME] [--target PLATFORM]... [--linked]
 Build files of a release, and print their paths. By default these are ibid-VERSION.tar.gz
 and ibid-VERSION.zip, which hold the command line, the server, the manual and the examples.
   --out DIR    The folder for the files, created when absent. Default: the current folder.
   --all        Build every file of a release, and SHA256SUMS. Needs all that the others need.
   --maven      Build the Maven repository of the libraries for Java, Kotlin and Android.
   --npm        Build the package for browsers and Node. Needs Node and npm.
-  --native     Build the library for C. Needs Linux on x86-64, JDK 25 or GRAALVM_HOME, and gcc.
-               The first build takes about 10 minutes of processor time.
+  --native     Build the library for C. Needs a C compiler. On Linux x64 it is a native image, which
+               needs JDK 25 or GRAALVM_HOME, and about 10 minutes of processor time for its first build.
+               On a Mac or any other Linux it runs on a runtime that is linked from this machine's JDK.
   --sdk NAME   Build the package of an SDK on that library: cpp, csharp, dart, go, node, rust or swift.
+  --target PLATFORM
+               Build that library or SDK for linux-x64, linux-arm64 or windows-x64, on Linux x64.
+               May be repeated. Default: this machine's platform, which --all always builds.
+  --linked     Give this machine's platform the linked runtime also on Linux x64.
 
 Example: ./ibid package --all --out ~/ibid-release
 END
@@ -39,14 +43,14 @@ END
 
 # Carries out the command $1, package or install, with its options.
 run_package_command() {
-  local command=$1 option value kind= folder= sdk=
-  local version staging=$home/package/files native=
+  local command=$1 option value kind= folder= sdk= targets=() is_linked=
+  local version staging=$home/package/files natives=$home/package/natives host= platforms=
   shift
   while [ $# -gt 0 ]; do
     option=$1 value=
     case $1 in
-      --out=* | --sdk=* | --repository=*) option=${1%%=*} value=${1#*=} ;;
-      --out | --sdk | --repository) case ${2:-} in '' | -*) ;; *) value=$2 && shift ;; esac ;;
+      --out=* | --sdk=* | --target=* | --repository=*) option=${1%%=*} value=${1#*=} ;;
+      --out | --sdk | --target | --repository) case ${2:-} in '' | -*) ;; *) value=$2 && shift ;; esac ;;
     esac
     shift
     case "$command $option ${value:+VALUE}" in
@@ -56,14 +60,60 @@ run_package_command() {
         [ -z "$kind" ] || fail "package takes only one of --all, --maven, --npm, --native and --sdk" 2
         kind=${option#--} sdk=$value
         ;;
+      "package --target VALUE") targets+=("$value") ;;
+      "package --linked ") is_linked=1 ;;
       "install --javadoc ") ;;
-      "package --out " | "package --sdk " | "install --repository ") fail "$option needs a value; see ./ibid $command --help" 2 ;;
+      "package --out " | "package --sdk " | "package --target " | "install --repository ") fail "$option needs a value; see ./ibid $command --help" 2 ;;
       *) fail "unknown option for $command: $option; see ./ibid $command --help" 2 ;;
     esac
   done
+  case $kind in
+    all | native | sdk) choose_platforms ;;
+    *) [ -z "${targets[*]:-}$is_linked" ] || fail "--target and --linked need --native, --sdk or --all; the other files serve every platform" 2 ;;
+  esac
   version=$(sed -n 's|^  <version>\(.*\)</version>.*|\1|p' "$root/pom.xml")
   if [ "$command" = install ]; then install_libraries; else "package_${kind:-archives}"; fi
   drop_lock
+}
+
+# --- Platforms ------------------------------------------------------------------------------------------------------
+
+# Sets host to this machine's platform, and platforms to the names of those to build for.
+choose_platforms() {
+  local target possible
+  # shellcheck source=../../hosts/native/linked/requirements.sh
+  . "$root/hosts/native/linked/requirements.sh"
+  host=$(host_platform)
+  possible=$host
+  [ "$host" != linux-x64 ] || possible="$host linux-arm64 windows-x64"
+  if [ "$kind" = all ] || [ -z "${targets[*]:-}" ]; then platforms=$host; fi
+  for target in ${targets[@]+"${targets[@]}"}; do
+    is_among "$target" "$possible" ||
+      fail "this machine cannot build for $target; choose one of: $possible. A Mac or another Linux builds its own library, without --target" 2
+    is_among "$target" "$platforms" || platforms="${platforms:+$platforms }$target"
+  done
+  [ -z "$is_linked" ] || is_among "$host" "$platforms" || fail "--linked concerns only this machine's platform; add --target $host, or leave it out" 2
+}
+
+is_among() { [[ $1 != *" "* && " $2 " == *" $1 "* ]]; }
+
+# Prints the folder of hosts/native that builds the library for the platform $1.
+variant_for() {
+  case "$host $1 $is_linked" in
+    "linux-x64 linux-x64 " | "linux-x64 linux-arm64 "*) echo image ;;
+    *) echo linked ;;
+  esac
+}
+
+# Prints the value of the header line $2 in the script of the SDK $1. docs/internals/native-image.md describes these lines.
+sdk_header() { sed -n "s/^# $2: //p" "$root/sdks/$1/package.sh"; }
+
+sdk_supports() {
+  local pattern
+  while read -r pattern; do
+    # shellcheck disable=SC2053 # a pattern
+    [[ $2 != $pattern ]] || return 1
+  done <<<"$(sdk_header "$1" unsupported | tr ' ' '\n')"
 }
 
 # --- Checking, before a build costs minutes -------------------------------------------------------------------------
@@ -82,10 +132,14 @@ missing_for_npm() {
 }
 
 missing_for_sdk() {
-  local script=$root/sdks/$1/package.sh library
-  # shellcheck disable=SC2046 # several words
-  missing_programs $(sed -n 's/^# requires: //p' "$script")
-  for library in $(sed -n 's/^# libraries: //p' "$script"); do
+  local library platform programs
+  programs=$(sdk_header "$1" requires)
+  for platform in $platforms; do
+    [ "$platform" = "$host" ] || programs="$programs $(sdk_header "$1" "requires for $platform")"
+  done
+  # shellcheck disable=SC2086 # several words
+  missing_programs $programs
+  for library in $(sdk_header "$1" libraries); do
     pkg-config --exists "$library" 2>/dev/null || echo "the library $library, which pkg-config does not find"
   done
 }
@@ -105,10 +159,17 @@ require() {
   exit 2
 }
 
-require_image_tools() {
-  # shellcheck source=../../hosts/native/image/requirements.sh
-  . "$root/hosts/native/image/requirements.sh"
-  check_image_requirements
+require_library_tools() {
+  local platform
+  for platform in $platforms; do
+    if [ "$(variant_for "$platform")" = image ]; then
+      # shellcheck source=../../hosts/native/image/requirements.sh
+      . "$root/hosts/native/image/requirements.sh"
+      check_image_requirements "$platform"
+    else
+      require "for $platform" "$(missing_for_linked "$platform")"
+    fi
+  done
 }
 
 sdk_names() {
@@ -164,7 +225,7 @@ stage() { cp "$@" "$staging" || abort "cannot copy $* to $staging"; }
 stage_folder() {
   local options=()
   if tar --version 2>/dev/null | grep -q GNU; then options=(--sort=name --owner=0 --group=0 --numeric-owner --mode=go=rX); fi
-  tar -c -z -f "$staging/$2" ${options[@]+"${options[@]}"} -C "${1%/*}" "${1##*/}" || abort "cannot write $staging/$2"
+  COPYFILE_DISABLE=1 tar -c -z -f "$staging/$2" ${options[@]+"${options[@]}"} -C "${1%/*}" "${1##*/}" || abort "cannot write $staging/$2"
 }
 
 stage_archives() { stage "$root/dev/distribution/target/fast/ibid-$version".{tar.gz,zip}; }
@@ -178,38 +239,60 @@ stage_npm() {
   stage "$root/sdks/js/target/ibid-sdk-$version.tgz"
 }
 
-# Compiles the jars that Maven has built into the native library, and sets native to its folder, which has the header and the licences too.
-build_image() {
+# Builds the native library for the platform $1 from Maven's jars, into $natives/$1, which gets the header and the licences too.
+build_library() {
   local target=$root/hosts/native/target/fast
-  native=$home/package/ibid-native-$version-$PLATFORM
-  MAVEN=$maven "$root/hosts/native/image/archive.sh" "$version" "$target/ibid-native-$version.jar:$(cat "$target/classpath")" "$native" 9>&- ||
-    { local code=$? && drop_lock && exit $code; }
+  mkdir -p "$natives" || abort "cannot write to $natives"
+  MAVEN=$maven "$root/hosts/native/$(variant_for "$1")/archive.sh" "$version" "$target/ibid-native-$version.jar:$(cat "$target/classpath")" \
+    "$natives/$1" "$1" 9>&- || { local code=$? && drop_lock && exit $code; }
+  [ ! -d "$natives/$1.symbols" ] || mv "$natives/$1.symbols" "$home/package/ibid-symbols-$version-$1" || abort "cannot move $natives/$1.symbols"
 }
 
-stage_native() { stage_folder "$native" "${native##*/}.tar.gz"; }
+stage_native() {
+  local name=ibid-native-$version-$1
+  cp -R "$natives/$1" "$home/package/$name" || abort "cannot write $home/package/$name"
+  stage_folder "$home/package/$name" "$name.tar.gz"
+}
 
+# Only an image has symbols.
 stage_symbols() {
-  local symbols=$home/package/ibid-symbols-$version-$PLATFORM
-  mv "$native.symbols" "$symbols" || abort "cannot move $native.symbols"
-  stage_folder "$symbols" "${symbols##*/}.tar.gz"
+  local name=ibid-symbols-$version-$1
+  [ "$(variant_for "$1")" != image ] || stage_folder "$home/package/$name" "$name.tar.gz"
 }
 
-# docs/internals/native-image.md describes the variables.
+# Runs the script of the SDK $1 for the platform $2. docs/internals/native-image.md describes the variables.
 run_sdk_script() {
-  cd "$root/sdks/$1" && IBID_VERSION=$version IBID_NATIVE=$native IBID_PLATFORM=$PLATFORM \
-    IBID_OUT=$home/package/out IBID_WORK=$home/package/work CMAKE_PREFIX_PATH=$native${CMAKE_PREFIX_PATH:+:$CMAKE_PREFIX_PATH} \
+  local native=$natives/$2
+  cd "$root/sdks/$1" && IBID_VERSION=$version IBID_NATIVE=$native IBID_PLATFORM=$2 IBID_NATIVES=$home/package/sdk/natives \
+    IBID_OUT=$home/package/sdk/out IBID_WORK=$home/package/sdk/work CMAKE_PREFIX_PATH=$native${CMAKE_PREFIX_PATH:+:$CMAKE_PREFIX_PATH} \
     PKG_CONFIG_PATH=$native/lib/pkgconfig${PKG_CONFIG_PATH:+:$PKG_CONFIG_PATH} bash package.sh
 }
 
-stage_sdk() {
-  local file
-  mkdir "$home/package/out" "$home/package/work" || abort "cannot write to $home/package"
-  run_logged "packaging the SDK $1 failed" "$home/package-$1.log" run_sdk_script "$1"
-  for file in "$home/package/out"/*; do
+# Stages one package of the SDK $1, for the platforms that follow.
+stage_sdk_package() {
+  local file platform
+  mkdir -p "$home/package/sdk"/{natives,out,work} || abort "cannot write to $home/package"
+  for platform in "${@:2}"; do cp -R "$natives/$platform" "$home/package/sdk/natives" || abort "cannot write to $home/package"; done
+  run_logged "packaging the SDK $1 failed" "$home/package-$1.log" run_sdk_script "$1" "$2"
+  for file in "$home/package/sdk/out"/*; do
     [ -f "$file" ] || abort "sdks/$1/package.sh has written no package"
     stage "$file"
   done
-  rm -rf "$home/package/out" "$home/package/work"
+  rm -rf "$home/package/sdk"
+}
+
+stage_sdk() {
+  local platform together=()
+  for platform in $platforms; do
+    if ! sdk_supports "$1" "$platform"; then
+      echo "  the SDK $1 has no package for $platform" >&2
+    elif [ "$(sdk_header "$1" platforms)" = together ]; then
+      together+=("$platform")
+    else
+      stage_sdk_package "$1" "$platform"
+    fi
+  done
+  [ -z "${together[*]:-}" ] || stage_sdk_package "$1" "${together[@]}"
 }
 
 # --- Delivering -----------------------------------------------------------------------------------------------------
@@ -233,7 +316,7 @@ deliver() {
     mv -f "$folder/$name.partial" "$folder/$name" || abort "cannot write $folder/$name"
     echo "$folder/$name"
   done
-  rm -rf "$staging" "$home/package/ibid-maven"
+  rm -rf "$staging" "$natives" "$home/package/ibid-maven"
 }
 
 # --- The commands ---------------------------------------------------------------------------------------------------
@@ -267,21 +350,25 @@ package_npm() {
 }
 
 begin_native_package() {
-  require_image_tools
+  local platform
+  require_library_tools
   begin_package
   announce "building the jars of the native library, which takes a minute or two"
   build_with_maven -Pnative -pl hosts/native -am package
-  build_image
+  for platform in $platforms; do build_library "$platform"; done
 }
 
 package_native() {
+  local platform
   begin_native_package
-  stage_native
+  for platform in $platforms; do stage_native "$platform"; done
   deliver
 }
 
 package_sdk() {
+  local platform
   [[ $sdk != */* && -f $root/sdks/$sdk/package.sh ]] || fail "there is no SDK $sdk to package; choose one of: $(sdk_names | paste -s -d ' ' -)" 2
+  for platform in $platforms; do sdk_supports "$sdk" "$platform" || fail "the SDK $sdk has no package for $platform" 2; done
   require "--sdk $sdk" "$(missing_for_sdk "$sdk")"
   begin_native_package
   echo "building the package of the SDK $sdk" >&2
@@ -304,21 +391,23 @@ follow_modules() {
 }
 
 package_all() {
-  local name step=0 steps maven_progress=follow_modules shown_module=
+  local name platform step=0 steps maven_progress=follow_modules shown_module=
   require --all "$(missing_for_release)"
-  require_image_tools
+  require_library_tools
   begin_package
-  steps=$((4 + $(sdk_names | wc -l)))
+  steps=$((3 + $(wc -w <<<"$platforms") + $(sdk_names | wc -l)))
   next_step "building the archives, the libraries and the Wasm"
   deploy_with_maven "$home/package/ibid-maven" -Parchive,libraries,npm,native -pl dev/distribution,hosts/wasm,hosts/native,$LIBRARY_MODULES -am
   stage_archives
   stage_repository
   next_step "building the npm package"
   stage_npm
-  next_step "building the native library"
-  build_image
-  stage_native
-  stage_symbols
+  for platform in $platforms; do
+    next_step "building the native library for $platform"
+    build_library "$platform"
+    stage_native "$platform"
+    stage_symbols "$platform"
+  done
   for name in $(sdk_names); do
     next_step "building the package of the SDK $name"
     stage_sdk "$name"

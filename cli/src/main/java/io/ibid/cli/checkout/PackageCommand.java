@@ -2,6 +2,8 @@ package io.ibid.cli.checkout;
 
 import io.ibid.transfer.message.CommandFailure;
 import java.nio.file.Path;
+import java.util.Iterator;
+import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -43,8 +45,8 @@ public final class PackageCommand implements Callable<Integer> {
     @Option(
             names = "--native",
             description =
-                    "Build ibid-native-VERSION-linux-x64.tar.gz instead, the library for C. Needs Linux on x86-64,"
-                            + " JDK 25 or GRAALVM_HOME, and gcc. The first build takes about 10 minutes of processor time.")
+                    "Build ibid-native-VERSION-PLATFORM.tar.gz instead, the library for C. Needs a C compiler, and on"
+                            + " Linux x64 JDK 25 or GRAALVM_HOME, and about 10 minutes of processor time for the first build.")
     @SuppressWarnings("UnusedVariable") // the launcher reads it
     private boolean nativeLibrary;
 
@@ -54,6 +56,29 @@ public final class PackageCommand implements Callable<Integer> {
             description = "Build the package of an SDK on the native library instead, such as cpp, rust or go.")
     @SuppressWarnings("UnusedVariable") // the launcher reads it
     private @Nullable String sdk;
+
+    @Option(
+            names = "--target",
+            paramLabel = "PLATFORM",
+            completionCandidates = Platforms.class,
+            description = "Build that library or SDK for one of ${COMPLETION-CANDIDATES}. May be repeated."
+                    + " Default: this machine's platform, which --all always builds.")
+    @SuppressWarnings("UnusedVariable") // the launcher reads it
+    private @Nullable List<String> targets;
+
+    @Option(
+            names = "--linked",
+            description =
+                    "Build the library for Linux x64 on a runtime that is linked from the JDK, as on other systems.")
+    @SuppressWarnings("UnusedVariable") // the launcher reads it
+    private boolean linked;
+
+    static final class Platforms implements Iterable<String> {
+        @Override
+        public Iterator<String> iterator() {
+            return List.of("linux-x64", "linux-arm64", "windows-x64").iterator();
+        }
+    }
 
     @Override
     public Integer call() {

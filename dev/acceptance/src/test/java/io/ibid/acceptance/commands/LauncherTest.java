@@ -200,6 +200,103 @@ class LauncherTest {
         assertThat(verification.output()).hasLineCount(8);
     }
 
+    @Test
+    void a_release_adds_its_targets_to_this_machines_platform() throws Exception {
+        Path jdk = fakeJdk(25);
+        Map<String, String> environment = withFakeMaven(jdk, Map.of());
+        Path launcher = fakeCheckoutWithTargets(jdk);
+
+        Ended ended = run(
+                environment,
+                launcher,
+                "package",
+                "--all",
+                "--out=out",
+                "--target=windows-x64",
+                "--target",
+                "linux-arm64",
+                "--target=windows-x64");
+
+        assertThat(ended.code()).as(ended.err()).isZero();
+        assertThat(ended.err()).contains("[8/8, ", "the SDK go has no package for windows-x64");
+        assertThat(launcher.resolveSibling("builds")).hasContent("maven\nimage\nlinked windows-x64\nimage");
+        assertThat(folder.resolve("out").toFile().list())
+                .filteredOn(name -> name.contains("64"))
+                .containsExactlyInAnyOrder(
+                        "ibid-native-1.2-linux-x64.tar.gz",
+                        "ibid-native-1.2-linux-arm64.tar.gz",
+                        "ibid-native-1.2-windows-x64.tar.gz",
+                        "ibid-symbols-1.2-linux-x64.tar.gz",
+                        "ibid-symbols-1.2-linux-arm64.tar.gz",
+                        "go-linux-x64",
+                        "go-linux-arm64");
+        assertThat(folder.resolve("out/nuget")).hasContent("linux-arm64\nlinux-x64\nwindows-x64");
+    }
+
+    @Test
+    void a_target_that_cannot_be_built_is_rejected_before_the_build() throws Exception {
+        Path jdk = fakeJdk(25);
+        Map<String, String> environment = withFakeMaven(jdk, Map.of());
+        Path launcher = fakeCheckoutWithTargets(jdk);
+        writeScript(launcher.resolveSibling("dev/targets/windows.sh"), "exit 1");
+        writeScript(launcher.resolveSibling("sdks/zig/package.sh"), "# requires for linux-arm64: no-zig");
+        Map<String, String> errors = Map.of(
+                "--native --target", "--target needs a value",
+                "--npm --target windows-x64", "need --native, --sdk or --all",
+                "--native --target macos-arm64", "choose one of: linux-x64 linux-arm64 windows-x64",
+                "--native --linked --target linux-arm64", "only this machine's platform",
+                "--native --target windows-x64", "windows.sh install",
+                "--sdk zig --target linux-arm64", "needs no-zig",
+                "--sdk go --target windows-x64", "the SDK go has no package for windows-x64");
+
+        for (Map.Entry<String, String> error : errors.entrySet()) {
+            Ended ended = run(environment, launcher, ("package " + error.getKey()).split(" "));
+            assertThat(ended.err()).contains(error.getValue());
+            assertThat(ended.code()).isEqualTo(2);
+        }
+        assertThat(launcher.resolveSibling("builds")).doesNotExist();
+    }
+
+    @Test
+    void every_other_system_links_a_runtime_from_its_own_jdk() throws Exception {
+        Path jdk = fakeJdk(21);
+        Map<String, String> environment = withFakeMaven(jdk, Map.of());
+        Path launcher = fakeCheckoutWithTargets(jdk);
+
+        run(environment, launcher, "package", "--native", "--linked");
+        writeScript(jdk.resolve("bin/uname"), "[ \"$1\" = -m ] && echo aarch64 || echo Linux");
+        run(environment, launcher, "package", "--native");
+        writeScript(jdk.resolve("bin/getconf"), "exit 1");
+        run(environment, launcher, "package", "--native");
+        writeScript(jdk.resolve("bin/uname"), "[ \"$1\" = -m ] && echo arm64 || echo Darwin");
+        run(environment, launcher, "package", "--native");
+
+        for (String platform : List.of("linux-x64", "linux-arm64", "linux-arm64-musl", "macos-arm64")) {
+            assertThat(Files.readAllLines(launcher.resolveSibling("builds"))).contains("linked " + platform);
+            assertThat(folder.resolve("ibid-native-1.2-" + platform + ".tar.gz"))
+                    .isNotEmptyFile();
+        }
+    }
+
+    private Path fakeCheckoutWithTargets(Path jdk) throws IOException {
+        Path launcher = fakeCheckoutOfARelease(jdk.resolve("bin"));
+        for (String file :
+                List.of("bin/cc", "bin/x86_64-w64-mingw32-gcc-posix", "bin/jlink", "include/jni.h", "jmods/base")) {
+            writeScript(jdk.resolve(file), "");
+        }
+        writeScript(launcher.resolveSibling("dev/targets/windows.sh"), "");
+        writeScript(
+                launcher.resolveSibling("hosts/native/linked/archive.sh"),
+                "mkdir \"$3\" && echo linked $4 >>\"${0%/hosts/*}/builds\"");
+        writeScript(
+                launcher.resolveSibling("sdks/go/package.sh"),
+                "# unsupported: *-musl windows-*\ntouch \"$IBID_OUT/go-$IBID_PLATFORM\"");
+        writeScript(
+                launcher.resolveSibling("sdks/csharp/package.sh"),
+                "# platforms: together\nls \"$IBID_NATIVES\" >\"$IBID_OUT/nuget\"");
+        return launcher;
+    }
+
     /** Adds scripts for Maven, Node and the image to {@code programs} and to a checkout. Builds append to its file {@code builds}. */
     private Path fakeCheckoutOfARelease(Path programs) throws IOException {
         Path launcher = fakeCheckout();
@@ -316,8 +413,11 @@ class LauncherTest {
     /** Copies the launcher's files into a folder without sources, and returns the launcher. */
     private Path fakeCheckout() throws IOException {
         Path root = folder.resolve("a checkout");
-        for (String file :
-                List.of("ibid", "dev/distribution/package.sh", "dev/distribution/src/archive/libexec/java.sh")) {
+        for (String file : List.of(
+                "ibid",
+                "dev/distribution/package.sh",
+                "hosts/native/linked/requirements.sh",
+                "dev/distribution/src/archive/libexec/java.sh")) {
             Files.createDirectories(root.resolve(file).getParent());
             Files.copy(launcher().resolveSibling(file), root.resolve(file));
         }
