@@ -9,10 +9,10 @@ import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 
 /** A key for 127.0.0.1, whose certificate is its own authority. */
-record TestAuthority(KeyStore keys) {
+public record TestAuthority(KeyStore keys) {
     private static final String PASSWORD = "password";
 
-    static TestAuthority create(Path folder, String name) throws Exception {
+    public static TestAuthority create(Path folder, String name) throws Exception {
         Path file = folder.resolve(name + ".p12");
         Command.of(Command.JDK.resolve("bin/keytool"), "-J-XX:TieredStopAtLevel=1", "-genkeypair", "-keyalg", "EC")
                 .arguments(
@@ -21,15 +21,15 @@ record TestAuthority(KeyStore keys) {
         return new TestAuthority(KeyStore.getInstance(file.toFile(), PASSWORD.toCharArray()));
     }
 
-    X509Certificate certificate() throws Exception {
+    public X509Certificate certificate() throws Exception {
         return (X509Certificate) keys.getCertificate("mykey");
     }
 
-    String pem() throws Exception {
+    public String pem() throws Exception {
         return Pem.of(certificate());
     }
 
-    SSLContext serverContext() throws Exception {
+    public SSLContext serverContext() throws Exception {
         KeyManagerFactory managers = KeyManagerFactory.getInstance("PKIX");
         managers.init(keys, PASSWORD.toCharArray());
         SSLContext context = SSLContext.getInstance("TLS");
