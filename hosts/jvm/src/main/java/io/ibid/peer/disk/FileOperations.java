@@ -93,6 +93,11 @@ public final class FileOperations {
         file.toFile().deleteOnExit();
     }
 
+    /** Retries a library's own file operation, which reports a held file as a plain {@code FileSystemException}. */
+    public static <T> T retryWhileHeld(Path path, HeldFiles.Attempt<T> attempt) throws IOException {
+        return HeldFiles.retry(path, TIMEOUT_MS, attempt);
+    }
+
     /** Opens or creates a file. It waits for a program that holds the file and admits no writer. */
     public static RandomAccessFile openToWrite(Path file) throws IOException {
         return open(file, "rw");

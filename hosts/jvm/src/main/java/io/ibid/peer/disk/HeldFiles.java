@@ -26,7 +26,7 @@ public final class HeldFiles {
     private HeldFiles() {}
 
     /** An operation that has no effect if it fails. */
-    interface Attempt<T> {
+    public interface Attempt<T> {
         T run() throws IOException;
     }
 

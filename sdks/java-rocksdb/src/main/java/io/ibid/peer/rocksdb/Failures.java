@@ -7,6 +7,7 @@ import io.ibid.core.storage.file.Damage;
 import io.ibid.core.storage.file.DamagedFileException;
 import io.ibid.core.threshold.DiskThreshold;
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -21,6 +22,9 @@ final class Failures {
     /** RocksDB has no status for a lock that is held elsewhere, so these are its messages on POSIX and on Windows. */
     private static final Pattern LOCKED =
             Pattern.compile("While lock file|lock hold by current process|Failed to create lock file");
+
+    /** The messages of RocksDB's file operations on Windows. The system's reason follows in the user's language. */
+    private static final Pattern HELD = Pattern.compile("[Ff]ailed to (delete|rename|create|open|Create/Open)");
 
     private Failures() {}
 
@@ -69,16 +73,33 @@ final class Failures {
 
     /** Returns whether a file is missing. The Java binding has no code for RocksDB's PathNotFound. */
     static boolean isMissingFile(RocksDBException cause) {
-        return String.valueOf(cause.getMessage()).contains("No such file");
+        // Windows words the message differently, and translates it.
+        return isIoError(cause, Status.SubCode.Undefined)
+                || String.valueOf(cause.getMessage()).contains("No such file");
+    }
+
+    /** Returns whether the cause may be another program that holds a file on Windows. */
+    static boolean mayBeHeldFile(RocksDBException cause) {
+        return isIoError(cause, Status.SubCode.None)
+                && HELD.matcher(String.valueOf(cause.getMessage())).find();
+    }
+
+    private static boolean isIoError(RocksDBException cause, Status.SubCode subCode) {
+        Status status = cause.getStatus();
+        return status != null && status.getCode() == Status.Code.IOError && status.getSubCode() == subCode;
     }
 
     /** Returns whether a table file is empty, which is the only reason for mmap to report an invalid argument here. */
     private static boolean isEmptyTable(String message) {
-        return message.contains("mmap file") && message.contains("Invalid argument");
+        return (message.contains("mmap file") && message.contains("Invalid argument"))
+                || message.contains("failed to map empty file"); // on Windows
     }
 
     /** @param action as in {@link #of(Path, String, RocksDBException)} */
     static IbidException of(Path directory, String action, IOException cause) {
+        if (cause instanceof FileSystemException && cause.getCause() instanceof RocksDBException ofHeldFile) {
+            return of(directory, action, ofHeldFile);
+        }
         // The operating system's message is localized, so the free space shows whether the disk is full.
         String reason =
                 DiskThreshold.DISK_FULL_BYTES.isReachedBy(directory.toFile().getUsableSpace())

@@ -19,6 +19,7 @@ import io.ibid.peer.disk.FreeSpace;
 import io.ibid.peer.engine.Profile;
 import java.io.File;
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -114,11 +115,11 @@ public final class RocksStorage implements Storage {
         settings = new Settings(profile);
         freeSpaceToOpen();
         try {
-            database = RocksDB.open(settings.options, pinned.path().toString());
-        } catch (RocksDBException cause) {
+            database = FileOperations.retryWhileHeld(this.directory, this::openRocksDb);
+        } catch (IOException | RuntimeException cause) {
             settings.close();
             pinned.close();
-            throw Failures.of(this.directory, "open", cause);
+            throw cause instanceof IOException e ? Failures.of(this.directory, "open", e) : (RuntimeException) cause;
         }
         size = new StoreSize(database, settings);
         try {
@@ -151,6 +152,20 @@ public final class RocksStorage implements Storage {
 
         eraser = new Eraser(this.directory, database, this::checkpoint);
         eraser.opened();
+    }
+
+    /** RocksDB renames and deletes files as it opens, and does not wait for a virus scanner that holds one. */
+    private RocksDB openRocksDb() throws FileSystemException {
+        try {
+            return RocksDB.open(settings.options, pinned.path().toString());
+        } catch (RocksDBException cause) {
+            if (Failures.mayBeHeldFile(cause)) {
+                FileSystemException held = new FileSystemException(directory.toString());
+                held.initCause(cause);
+                throw held;
+            }
+            throw Failures.of(directory, "open", cause);
+        }
     }
 
     /**

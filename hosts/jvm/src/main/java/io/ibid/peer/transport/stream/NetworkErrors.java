@@ -16,6 +16,7 @@ import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.nio.channels.UnresolvedAddressException;
 import java.security.cert.CertificateException;
+import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -34,6 +35,10 @@ public final class NetworkErrors {
     public static final String CLOSED_BY_REMOTE = "closed by the remote peer";
 
     public static final String CLOSED_DURING_TLS = "the connection was closed during the TLS handshake";
+
+    /** The JDK has no type for a reset. The last two texts are those of Windows. */
+    private static final List<String> RESET_TEXTS =
+            List.of("connection reset", "broken pipe", "forcibly closed", "established connection was aborted");
 
     private NetworkErrors() {}
 
@@ -74,7 +79,7 @@ public final class NetworkErrors {
         if (find(failure, ConnectException.class) != null && (message == null || lowerCase.contains("refused"))) {
             return new ConnectionFailure(Kind.REFUSED, "connection refused");
         }
-        if (lowerCase.contains("connection reset") || lowerCase.contains("broken pipe")) {
+        if (RESET_TEXTS.stream().anyMatch(lowerCase::contains)) {
             return new ConnectionFailure(Kind.CLOSED, CLOSED_BY_REMOTE);
         }
         String cause = Objects.requireNonNullElse(message, failure.getClass().getSimpleName());
