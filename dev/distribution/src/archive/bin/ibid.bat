@@ -18,7 +18,10 @@ if %JAVA_MAJOR% GEQ 23 set "JAVA_OPTIONS=%JAVA_OPTIONS% --sun-misc-unsafe-memory
 if %JAVA_MAJOR% GEQ 25 set "JAVA_OPTIONS=%JAVA_OPTIONS% -XX:+UseCompactObjectHeaders"
 rem A batch file cannot tell whether its streams are a terminal, so the JVM finds out.
 set "JAVA_OPTIONS=%JAVA_OPTIONS% -Djdk.console=java.base -Dibid.detectTerminal=true"
-"%JAVA_EXE%" %JAVA_OPTIONS% %IBID_JAVA_OPTIONS% -cp "%~dp0..\lib\*" io.ibid.cli.Main %*
+rem java.exe loses the characters of its command line that the system's code page lacks. So it gets the arguments in a variable, and the short name of lib.
+set _IBID_ARGUMENTS=%*
+for %%d in ("%~dp0..\lib") do set "JARS=%%~sd"
+"%JAVA_EXE%" %JAVA_OPTIONS% %IBID_JAVA_OPTIONS% -cp "%JARS%\*" io.ibid.cli.Main
 exit /b %ERRORLEVEL%
 
 rem Sets JAVA_MAJOR if JAVA_EXE runs. It prints a line such as: openjdk 21.0.4+7-LTS

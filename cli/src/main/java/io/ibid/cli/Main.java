@@ -37,6 +37,7 @@ import io.ibid.cli.service.ServeCommand;
 import io.ibid.cli.terminal.Console;
 import io.ibid.cli.terminal.Installation;
 import io.ibid.cli.terminal.OutputFailure;
+import io.ibid.cli.terminal.WindowsArguments;
 import io.ibid.core.error.IbidException;
 import io.ibid.peer.transport.stream.ForwardProxy;
 import io.ibid.runtime.version.Release;
@@ -119,7 +120,7 @@ public final class Main implements Runnable {
     /** Runs one command and ends the process with its exit code. */
     public static void main(String... arguments) {
         ForwardProxy.allowConfiguredPassword();
-        int code = run(Console.stdout(), Console.stderr(), arguments);
+        int code = run(Console.stdout(), Console.stderr(), WindowsArguments.orElse(arguments));
         System.exit(code);
     }
 

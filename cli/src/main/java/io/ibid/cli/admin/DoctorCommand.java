@@ -9,6 +9,7 @@ import io.ibid.cli.client.StatementClient;
 import io.ibid.cli.mesh.Findings;
 import io.ibid.cli.options.FormatOption;
 import io.ibid.cli.options.ServerChoice;
+import io.ibid.cli.selftest.SelfTest;
 import io.ibid.cli.terminal.Console;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Value;
@@ -18,6 +19,7 @@ import io.ibid.transfer.message.CommandFailure;
 import io.ibid.transfer.message.Count;
 import io.ibid.transfer.message.Printable;
 import java.io.PrintWriter;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -29,15 +31,19 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code ./ibid doctor}: prints {@code system:sync_diagnosis} of a running peer or server, and a server's backup status. */
+/** {@code ./ibid doctor}: prints {@code system:sync_diagnosis} of a running peer or server, and a server's backup status, or runs the {@link SelfTest}. */
 @Command(
         name = "doctor",
         description = {
             "Say why a running peer or server does not sync, what a server's lost disk would lose, and what to do about it.",
-            "Exit code: 0 if all is well, 1 if it found a cause, 3 if it could not ask."
+            "With --self-test, check that Ibid works on this machine and disk.",
+            "Exit code: 0 if all is well, 1 if it found a cause, 3 if it could not ask or start."
         },
         footerHeading = "%nExample:%n",
-        footer = "  ./ibid doctor --url http://127.0.0.1:4080 --api-key KEY")
+        footer = {
+            "  ./ibid doctor --url http://127.0.0.1:4080 --api-key KEY",
+            "  ./ibid doctor --self-test --data /var/lib/ibid"
+        })
 public final class DoctorCommand implements Callable<Integer> {
     private static final int HEALTHY = 0;
     private static final int FOUND_CAUSE = 1;
@@ -61,6 +67,18 @@ public final class DoctorCommand implements Callable<Integer> {
             description = "Leave out a cause that is intended, such as sync_scope. Repeatable.")
     private List<Cause> ignored = List.of();
 
+    @Option(
+            names = "--self-test",
+            description = "Try locks, renames, kills, encryption, a sync and fsyncs on this machine. Needs no server.")
+    private boolean isSelfTest;
+
+    @Option(
+            names = "--data",
+            paramLabel = "DIR",
+            description =
+                    "For --self-test: a folder on the disk to test. Its files are not touched. Default: the current folder.")
+    private @Nullable Path data;
+
     @Mixin
     private FormatOption format = new FormatOption();
 
@@ -69,6 +87,29 @@ public final class DoctorCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
+        return isSelfTest ? testMachine() : diagnose();
+    }
+
+    private int testMachine() throws InterruptedException {
+        for (String option : List.of("--url", "--api-key", "--ca", "--database", "--ignore")) {
+            if (spec.commandLine().getParseResult().hasMatchedOption(option)) {
+                throw CommandFailure.usage(option + " cannot be used with --self-test, which checks this machine");
+            }
+        }
+        try {
+            Path parent = data == null ? Path.of("") : data;
+            return new SelfTest(parent, spec.commandLine().getOut(), format.isJson()).run() ? HEALTHY : FOUND_CAUSE;
+        } catch (CommandFailure failure) {
+            Console.error(spec.commandLine().getErr(), String.valueOf(failure.getMessage()));
+            return REQUEST_FAILED;
+        }
+    }
+
+    private int diagnose() throws InterruptedException {
+        if (data != null) {
+            throw CommandFailure.usage(
+                    "--data can only be used with --self-test; the command check examines a database");
+        }
         ApiClient api = server.connect(database);
         Watchdog timeout = new Watchdog(DOCTOR_TIMEOUT_MS, api::close);
         try (timeout;

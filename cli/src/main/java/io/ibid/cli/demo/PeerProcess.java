@@ -1,15 +1,14 @@
 package io.ibid.cli.demo;
 
+import io.ibid.cli.terminal.ChildJvm;
 import io.ibid.transfer.message.CommandFailure;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
-import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
@@ -20,19 +19,6 @@ record PeerProcess(Process process, String url, String peerAddress) implements E
     private static final Pattern READY = Pattern.compile("ready http=(\\S+) peer=(\\S+) database=\\S+");
 
     /**
-     * The prefixes of the JVM options that a child inherits: those for finding and sharing classes, and for the JVM's
-     * own log.
-     */
-    private static final List<String> INHERITED = List.of(
-            "--",
-            "-Xlog",
-            "-Xshare",
-            "-XX:SharedArchiveFile",
-            "-XX:AOTCache",
-            "-XX:+VerifySharedSpaces",
-            "-XX:+UseCompactObjectHeaders");
-
-    /**
      * Starts a process, and waits until it is ready.
      *
      * @param arguments the arguments of {@code ibid}, beginning with the command's name
@@ -40,7 +26,7 @@ record PeerProcess(Process process, String url, String peerAddress) implements E
      */
     static PeerProcess start(String name, Path log, List<String> arguments) {
         try {
-            Process process = new ProcessBuilder(command(arguments))
+            Process process = ChildJvm.of("io.ibid.cli.Main", arguments)
                     .redirectError(log.toFile())
                     .start();
             try {
@@ -72,22 +58,6 @@ record PeerProcess(Process process, String url, String peerAddress) implements E
                         .lines()
                         .reduce("", (first, last) -> last)
                         .replaceFirst("^error: ", ""));
-    }
-
-    private static List<String> command(List<String> arguments) {
-        List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        for (String flag : ManagementFactory.getRuntimeMXBean().getInputArguments()) {
-            if (INHERITED.stream().anyMatch(flag::startsWith)) {
-                command.add(flag);
-            }
-        }
-        // The peers share the processors and run only for seconds, so the C2 compiler would cost more than it gains.
-        command.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
-        command.addAll(List.of("-Xmx256m", "-cp", System.getProperty("java.class.path")));
-        command.add("io.ibid.cli.Main");
-        command.addAll(arguments);
-        return command;
     }
 
     @Override

@@ -8,24 +8,25 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.OutputStreamWriter;
 import java.io.PrintWriter;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
 /**
  * The process's standard streams, and what the launcher knows about the terminal. A JVM cannot cheaply tell which of
  * its streams are terminals, so the launcher's shell script passes that in system properties. Output is UTF-8 whatever
- * the locale, because documents are.
+ * the locale, because documents are. Only a console of Windows gets its own code page, since it shows no other.
  */
 public final class Console {
     private Console() {}
 
     /** Returns stdout. A failed write ends the command with an {@link OutputFailure}. */
     public static PrintWriter stdout() {
-        return writer(new StandardOutput());
+        return writer(new StandardOutput(), "stdout");
     }
 
     public static PrintWriter stderr() {
-        return writer(new FileOutputStream(FileDescriptor.err));
+        return writer(new FileOutputStream(FileDescriptor.err), "stderr");
     }
 
     /** Returns the width of the terminal at stdout, or {@link Integer#MAX_VALUE} if stdout is not a terminal. */
@@ -91,8 +92,12 @@ public final class Console {
         return Printable.lines(sentence.substring(0, caret)) + " ".repeat(CellWidth.of(Printable.lines(before))) + "^";
     }
 
-    private static PrintWriter writer(OutputStream stream) {
-        return new PrintWriter(new OutputStreamWriter(stream, StandardCharsets.UTF_8), true);
+    private static PrintWriter writer(OutputStream stream, String name) {
+        // The JDK gives stderr the encoding of stdout if both go to the console.
+        String encoding = System.getProperty(name + ".encoding", "UTF-8");
+        boolean isWindowsConsole = detectsTerminal() && encoding.equals(System.getProperty("stdout.encoding"));
+        Charset charset = isWindowsConsole ? Charset.forName(encoding, StandardCharsets.UTF_8) : StandardCharsets.UTF_8;
+        return new PrintWriter(new OutputStreamWriter(stream, charset), true);
     }
 
     /**

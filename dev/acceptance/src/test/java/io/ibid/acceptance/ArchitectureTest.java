@@ -82,7 +82,8 @@ class ArchitectureTest {
             "postgres", ". wal table",
             "transfer", ". json csv file client message",
             "simulation", ". failover fault scenario workload oracle kernel machine network population disk contract",
-            "cli", ". checkout service admin data demo options mesh shell config results client terminal logging");
+            "cli",
+                    ". checkout service admin data demo selftest options mesh shell config results client terminal logging");
 
     /**
      * The released API, whose packages name each other's types. They count as one package, above all others of
