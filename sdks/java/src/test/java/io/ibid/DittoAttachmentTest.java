@@ -10,6 +10,7 @@ import io.ibid.peer.runtime.folder.Salvage;
 import io.ibid.serialization.DittoCborSerializable;
 import io.ibid.testkit.FreePort;
 import io.ibid.testkit.Wait;
+import io.ibid.testkit.WindowsRules;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -37,6 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Attachments as an application sees them, in both dialects, on real disks and sockets. */
 @DisplayName("Attachments: dedupe, metadata, local fetch instant, progress, deleted, resume, GC respects live "
         + "handles, missing path error.")
+@ExtendWith(WindowsRules.class)
 class DittoAttachmentTest {
     @TempDir
     Path directory;

@@ -18,6 +18,7 @@ import io.ibid.runtime.encryption.DataCipher;
 import io.ibid.runtime.encryption.EncryptionKey;
 import io.ibid.testkit.Command;
 import io.ibid.testkit.Planted;
+import io.ibid.testkit.WindowsRules;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -31,12 +32,14 @@ import java.util.stream.Stream;
 import java.util.zip.CRC32;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Encryption at rest, as an application uses it. */
 @Tag("slow")
+@ExtendWith(WindowsRules.class)
 final class EncryptionTest {
     private static final String SECRET = "planted_secret";
     private static final byte[] PHOTO = SECRET.repeat(21_000).getBytes(UTF_8);

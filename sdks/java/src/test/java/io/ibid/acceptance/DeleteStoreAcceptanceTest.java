@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ibid.Ditto;
 import io.ibid.DittoException;
 import io.ibid.DittoFactory;
+import io.ibid.testkit.WindowsRules;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,7 +15,9 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
+@ExtendWith(WindowsRules.class)
 class DeleteStoreAcceptanceTest extends OneInstance {
     private Path folder;
 

@@ -25,6 +25,7 @@ import io.ibid.server.backup.Restore;
 import io.ibid.server.database.DatabaseArchive;
 import io.ibid.server.database.RestorePoint;
 import io.ibid.testkit.Wait;
+import io.ibid.testkit.WindowsRules;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -50,12 +51,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("slow")
+@ExtendWith(WindowsRules.class)
 final class ArchiveTest {
     private static final EncryptionKey KEY = new EncryptionKey(JcaProvider.INSTANCE, new byte[32]);
 

@@ -26,6 +26,7 @@ import io.ibid.peer.runtime.attachment.HeldBlob;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.folder.FileBlobs;
 import io.ibid.runtime.encryption.DataCipher;
+import io.ibid.testkit.WindowsRules;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -36,8 +37,10 @@ import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
+@ExtendWith(WindowsRules.class)
 class SharedAttachmentsTest {
     private static final byte[] CONTENT = new byte[128 << 10];
     private static final AttachmentId ID;

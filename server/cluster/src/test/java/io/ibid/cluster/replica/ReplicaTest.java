@@ -34,6 +34,7 @@ import io.ibid.peer.runtime.folder.DatabaseDirectory;
 import io.ibid.peer.runtime.folder.Inspection;
 import io.ibid.peer.runtime.folder.ReplicaFolder;
 import io.ibid.testkit.Wait;
+import io.ibid.testkit.WindowsRules;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -49,12 +50,14 @@ import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Replicas with their threads and folders, on a log in memory. */
 @Tag("slow")
+@ExtendWith(WindowsRules.class)
 class ReplicaTest {
     private final MemoryLog log = new MemoryLog();
 

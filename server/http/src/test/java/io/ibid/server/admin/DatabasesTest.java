@@ -22,6 +22,7 @@ import io.ibid.server.RawConnection;
 import io.ibid.server.RealServer;
 import io.ibid.server.TestServer;
 import io.ibid.testkit.Wait;
+import io.ibid.testkit.WindowsRules;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.http.HttpResponse;
@@ -32,10 +33,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Many databases in one server, through their routes. */
 @Tag("slow")
+@ExtendWith(WindowsRules.class)
 final class DatabasesTest {
     private static final String SELECT = "SELECT * FROM notes";
 

@@ -13,6 +13,7 @@ import io.ibid.runtime.link.ServerAddress;
 import io.ibid.runtime.login.Logins;
 import io.ibid.server.RealServer;
 import io.ibid.testkit.Wait;
+import io.ibid.testkit.WindowsRules;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,10 +22,12 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The audit log of a server with several tenants. */
 @Tag("slow")
+@ExtendWith(WindowsRules.class)
 class AuditLogTest {
     private static final String EVICT = "EVICT FROM c WHERE a = '" + "é".repeat(200) + "'";
 

@@ -20,6 +20,7 @@ import io.ibid.peer.runtime.backup.BackupSource;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.runtime.statement.ExecuteOptions;
 import io.ibid.runtime.statement.Execution;
+import io.ibid.testkit.WindowsRules;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -36,10 +37,12 @@ import java.util.zip.ZipInputStream;
 import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Writing, verifying and restoring backups, without a server. */
 @Tag("slow")
+@ExtendWith(WindowsRules.class)
 class BackupTest {
     /** The database {@code shop} in backup format 1. Never change it. */
     private static final String FIXTURE = "format-1.backup";

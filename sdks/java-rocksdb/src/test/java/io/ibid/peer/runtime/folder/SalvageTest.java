@@ -16,6 +16,7 @@ import io.ibid.core.value.Value;
 import io.ibid.peer.engine.Profile;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.testkit.Wait;
+import io.ibid.testkit.WindowsRules;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
@@ -33,6 +34,7 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -42,6 +44,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("slow")
 @ParameterizedClass
 @EnumSource(StoreKind.class)
+@ExtendWith(WindowsRules.class)
 class SalvageTest {
     private static final String ID = "demo";
     private static final String ALL = "SELECT _id, n FROM c ORDER BY _id";
