@@ -13,7 +13,7 @@ complete=$root/.has-$tool
 case $tool in
   swift) packages=(swiftlang swiftlang-dev libc6-dev libstdc++-14-dev libsqlite3-dev) ;;
   wine) packages=(wine wine64) ;;
-  webkit) packages=(webkit2gtk-driver xvfb xauth) ;;
+  webkit) packages=(gir1.2-webkit2-4.1 gjs xvfb) ;;
   *) usage ;;
 esac
 
@@ -31,6 +31,7 @@ bootstrap() {
   [ -x "$root/usr/bin/apt-get" ] && [ ! -d "$root/debootstrap" ] || debootstrap --variant=minbase trixie "$root"
   mount -t proc proc "$root/proc"
   chroot "$root" dpkg --configure --pending
+  awk '$1 == "deb" { print "deb", $2 "-security", "trixie-security main" }' "$root/etc/apt/sources.list" > "$root/etc/apt/sources.list.d/security.list"
   chroot "$root" apt-get update -qq
   chroot "$root" apt-get install -qq --no-install-recommends -o Dpkg::Options::=--force-unsafe-io "${packages[@]}"
   chroot "$root" apt-get clean

@@ -23,7 +23,13 @@ const SYSTEMS = {
   Windows: /windows|win32/i,
   Linux: /linux/i,
 };
-const BROWSERS = { Firefox: /Firefox|FxiOS/, Edge: /Edg/, Chrome: /Chrome|CriOS/, Safari: /Safari/ };
+const BROWSERS = {
+  Firefox: /Firefox|FxiOS/,
+  Edge: /Edg/,
+  Chrome: /Chrome|CriOS/,
+  Safari: /Mac OS.*Safari/,
+  WebKit: /WebKit/,
+};
 
 export function describeMachine(): Machine {
   const node = globalThis.process?.getBuiltinModule?.('node:os');

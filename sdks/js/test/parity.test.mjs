@@ -1,7 +1,7 @@
 // The packed Wasm against the JVM of a real server.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { launch, runtimes } from './support/harness.mjs';
+import { allRuntimes, launch } from './support/harness.mjs';
 import { openNotes } from './support/notes.mjs';
 import { startServer } from './support/server.mjs';
 
@@ -21,7 +21,7 @@ const NESTINGS = [
 
 test('the Wasm agrees with the server', async (t) => {
   const server = await startServer(t);
-  for (const name of runtimes) {
+  for (const name of allRuntimes) {
     await t.test(name, async (t) => {
       const tab = await (await launch(t, name)).tab();
       await openNotes(tab, { url: server.url, token: name });

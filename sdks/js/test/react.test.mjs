@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { build } from 'esbuild';
 import { testDittoHooks } from './support/ditto-hooks.mjs';
-import { browsers, launch } from './support/harness.mjs';
+import { allBrowsers, launch } from './support/harness.mjs';
 import { project, sources } from './support/project.mjs';
 import { copyExample } from './support/react-project.mjs';
 
@@ -75,7 +75,7 @@ test("only React's server components get the directive 'use client', of which Vi
   }
 });
 
-for (const name of browsers) {
+for (const name of allBrowsers) {
   test(`React in ${name}`, async (t) => {
     const tab = await (await launch(t, name)).tab();
     await tab.run(prepare);

@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { gunzipSync } from 'node:zlib';
-import { browsers, isNative, launch, runtimes, until } from '../support/harness.mjs';
+import { allRuntimes, browsers, isNative, launch, until } from '../support/harness.mjs';
 import { addPhoto, awaitNames, notesOnServer, openNotes } from '../support/notes.mjs';
 import { startServer } from '../support/server.mjs';
 import { freeze } from '../support/tabs.mjs';
 
 test('a device and its server', async (t) => {
   const server = await startServer(t);
-  for (const name of runtimes) {
+  for (const name of allRuntimes) {
     await t.test(name, async (t) => {
       const tab = await (await launch(t, name)).tab();
       await t.test('the operator sees it, queries it and gets its log', () => operate(server, tab, name));
@@ -31,7 +31,10 @@ async function operate(server, tab, name) {
   const { _id, ditto_sdk_language, ditto_sdk_platform } = await until(report);
   assert.equal(ditto_sdk_language, 'JavaScript');
   if (!isNative) {
-    assert.match(ditto_sdk_platform, { node: /^Node/, chromium: /^Chrome/, firefox: /^Firefox/ }[name]);
+    assert.match(
+      ditto_sdk_platform,
+      { node: /^Node/, chromium: /^Chrome/, firefox: /^Firefox/, webkit: /^WebKit on Linux/ }[name],
+    );
   }
 
   async function ask(query) {

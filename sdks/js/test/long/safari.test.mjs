@@ -1,4 +1,4 @@
-// Chromium stands in for Safari here. Each stand-in changes the one behaviour in which WebKit differs.
+// Chromium stands in for Safari here, since WebKitGTK has no usable OPFS. Each stand-in changes the one behaviour in which WebKit differs.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { browsers, launch, until } from '../support/harness.mjs';

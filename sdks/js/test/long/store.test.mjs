@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { browsers, launch } from '../support/harness.mjs';
+import { allBrowsers, browsers, launch } from '../support/harness.mjs';
 import { addPhoto, awaitCondition, awaitNames, openNotes, photoHashOnServer } from '../support/notes.mjs';
 import { startServer } from '../support/server.mjs';
 
@@ -62,7 +62,7 @@ for (const name of browsers) {
   });
 }
 
-for (const name of browsers) {
+for (const name of allBrowsers) {
   test(`${name}: a transaction that awaits a write of the store ends with an error`, async (t) => {
     const tab = await openTab(await launch(t, name));
     const [direct, late] = await tab.run(async () => {

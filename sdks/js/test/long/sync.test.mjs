@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import http from 'node:http';
 import { test } from 'node:test';
-import { isNative, launch, runtimes, serve, temporaryFolder, until } from '../support/harness.mjs';
+import { allRuntimes, browsers, isNative, launch, serve, temporaryFolder, until } from '../support/harness.mjs';
 import {
   addOnServer,
   addPhoto,
@@ -185,7 +185,9 @@ const inBrowsers = {
     assert.match(await tryLogin(tab, server.url), new RegExp(`start it with --cors-origin ${origin}`));
     await tab.close();
   },
+};
 
+const withOpfs = {
   async 'a new leader renews the login, and downloads nothing again'({ runtime, tab, server, link, user, options }) {
     const others = [await runtime.tab(), await runtime.tab()];
     await openNotes(tab, { ...options, token: `${user}:10`, query: 'SELECT * FROM notes WHERE tab = 9' });
@@ -263,13 +265,18 @@ const inChromium = {
 };
 
 test('sync under faults', async (t) => {
-  const launched = await Promise.all(runtimes.map((name) => launch(t, name)));
+  const launched = await Promise.all(allRuntimes.map((name) => launch(t, name)));
   const server = await startServer(t, { args: launched.flatMap(({ origin }) => ['--cors-origin', origin]) });
   const untrusted = await startServer(t, { tls: true });
   const peer = new Server(await startIbid(t, ['peer', '--data', temporaryFolder()]));
   for (const runtime of launched) {
     const { name } = runtime;
-    const scenarios = { ...everywhere, ...(name !== 'node' && inBrowsers), ...(name === 'chromium' && inChromium) };
+    const scenarios = {
+      ...everywhere,
+      ...(name !== 'node' && inBrowsers),
+      ...(browsers.includes(name) && withOpfs),
+      ...(name === 'chromium' && inChromium),
+    };
     for (const [i, [title, scenario]] of Object.entries(scenarios).entries()) {
       await t.test(`${name}: ${title}`, async (t) => {
         const [tab, link, user] = [await runtime.tab(), await server.link(t), `${name}-${i}`];

@@ -1,4 +1,4 @@
-// Runs functions against the packed package, in Node, Chromium or Firefox:
+// Runs functions against the packed package, in Node, Chromium, Firefox or WebKit:
 //
 //   const runtime = await launch(t, 'chromium');
 //   const tab = await runtime.tab();
@@ -12,12 +12,17 @@ import { existsSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { until } from './project/scenario.mjs';
 import { findProgram, isNative, project, serve, temporaryFolder } from './project.mjs';
+import { WebKitBrowser } from './webkit.mjs';
 
 export { until } from './project/scenario.mjs';
 export { isNative, project, serve, temporaryFolder } from './project.mjs';
 
 /** The runtimes of this run, from IBID_RUNTIMES. */
-export const runtimes = (process.env.IBID_RUNTIMES ?? 'node,chromium').split(',');
+export const allRuntimes = (process.env.IBID_RUNTIMES ?? 'node,chromium').split(',');
+export const allBrowsers = allRuntimes.filter((name) => name !== 'node');
+
+/** The runtimes that store a database. WebKitGTK has no usable OPFS, so each of its tabs has a database of its own in memory. */
+export const runtimes = allRuntimes.filter((name) => name !== 'webkit');
 export const browsers = runtimes.filter((name) => name !== 'node');
 
 /** The options of a test whose subject the native library lacks, such as a worker thread. */
@@ -28,7 +33,7 @@ const LIMIT_MS = 600_000;
 /**
  * Starts a runtime with a new profile, or for Node a new working directory, and ends it with the test `t`.
  * Options: `ca`, a PEM file to trust; `args`, for the program; `root` and `headers`, for the server of the pages; for Node,
- * `host`, which is `wasm` or `native`, and another `program` that starts it.
+ * `host`, which is `wasm` or `native`, and another `program` that starts it; for WebKit, `hasStorageAPI` and `isPrivate`.
  */
 export async function launch(t, name, options = {}) {
   const runtime =
@@ -127,7 +132,7 @@ class NodeTab extends Tab {
 
 class BrowserRuntime {
   directory = temporaryFolder();
-  /** Puppeteer's, from the first tab on. */
+  /** Puppeteer's or a `WebKitBrowser`, from the first tab on. */
   browser;
   #launching;
 
@@ -158,6 +163,7 @@ class BrowserRuntime {
   }
 
   async #launch() {
+    if (this.name === 'webkit') return new WebKitBrowser(this.directory, this.options);
     const { default: puppeteer } = await import('puppeteer-core');
     const isFirefox = this.name === 'firefox';
     const profile = join(this.directory, 'profile');
@@ -193,7 +199,7 @@ function trust(ca, database) {
 }
 
 class BrowserTab extends Tab {
-  /** `page` is Puppeteer's. */
+  /** `page` is Puppeteer's, or for WebKit has a part of its API. */
   constructor(page) {
     super();
     this.page = page;

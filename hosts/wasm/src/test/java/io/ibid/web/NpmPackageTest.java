@@ -3,6 +3,7 @@ package io.ibid.web;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.runtime.version.Release;
+import io.ibid.testkit.Checkout;
 import io.ibid.testkit.Command;
 import io.ibid.testkit.NpmPackage;
 import io.ibid.testkit.Programs;
@@ -11,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -75,10 +77,9 @@ class NpmPackageTest {
     void passes(Path file) throws Exception {
         List<String> runtimes = new ArrayList<>(List.of("node"));
         TestAbortedException missing = null;
-        for (String browser : IS_LONG ? List.of("chromium", "firefox") : List.of("chromium")) {
+        for (String browser : IS_LONG ? List.of("chromium", "firefox", "webkit") : List.of("chromium")) {
             try {
-                Programs.require(browser.equals("firefox") ? "firefox-esr" : browser);
-                Programs.require("certutil");
+                requireBrowser(browser);
                 runtimes.add(browser);
             } catch (TestAbortedException e) {
                 missing = e;
@@ -97,6 +98,17 @@ class NpmPackageTest {
         assertThat(result.code()).as("%s: %s", file, failures).isZero();
         if (missing != null) {
             throw missing;
+        }
+    }
+
+    private static void requireBrowser(String name) throws IOException, InterruptedException {
+        if (name.equals("webkit")) {
+            Path chroot = Checkout.ROOT.resolve("dev/targets/chroot.sh");
+            boolean isInstalled = Command.of(chroot, "check", name).run().code() == 0;
+            Programs.require(name, isInstalled ? Optional.of(chroot) : Optional.empty());
+        } else {
+            Programs.require(name.equals("firefox") ? "firefox-esr" : name);
+            Programs.require("certutil");
         }
     }
 

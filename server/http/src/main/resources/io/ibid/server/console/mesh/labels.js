@@ -23,7 +23,7 @@ export const describeLink = (link) => LINK_STATES[link.state] ?? transportOf(lin
 /** Returns the icon of a node's platform. Until a browser has reported its platform, its default name shows it. */
 export function iconOf({ role, platform, deviceName, os }) {
   if (role === 'server') return 'server';
-  if (/^(Browser|Chrome|Edge|Firefox|Safari) on /.test(platform ?? deviceName)) return 'browser';
+  if (/^(Browser|Chrome|Edge|Firefox|Safari|WebKit) on /.test(platform ?? deviceName)) return 'browser';
   if (platform?.startsWith('Node ')) return 'terminal';
   if (/android|ios/i.test(os)) return 'device';
   return /linux|mac|windows/i.test(os) ? 'computer' : 'peer';
