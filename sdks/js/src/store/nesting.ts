@@ -2,10 +2,12 @@ import { randomId } from '../protocol.ts';
 
 const MAX_FRAMES = 100;
 
+let callbacksOfAllStores = 0;
+
 /**
  * @internal Knows whether the running code belongs to the callback of a read-write transaction. Browsers have no context for async calls, so
  * there are two partial signs. A flag covers the callback's start, and its continuation after each statement that it awaits directly. Async
- * stack traces, which V8 has, cover the code that the callback awaits.
+ * stack traces, which V8 and WebKit have, cover the code that the callback awaits.
  */
 export class Nesting {
   /** The name of the function that awaits each callback. It is computed, so no minifier changes it. */
@@ -14,17 +16,31 @@ export class Nesting {
   #isFlagged = false;
 
   get isInside(): boolean {
-    return this.#isFlagged || (this.#callbacks > 0 && stackTrace().includes(this.#frame));
+    return this.#isFlagged || (this.#callbacks > 0 && this.#hasFrameIn(stackTrace()));
+  }
+
+  /** WebKit shows only the name that a function has in the source, which is ambiguous while another store runs a callback too. */
+  #hasFrameIn(trace: string): boolean {
+    return (
+      trace.includes(this.#frame) || (this.#callbacks === callbacksOfAllStores && trace.includes('ibidTransaction@'))
+    );
   }
 
   enter<T>(callback: () => T | Promise<T>): Promise<T> {
-    const run = async () => {
-      this.#callbacks++;
-      try {
-        return await callback();
-      } finally {
-        this.#callbacks--;
-      }
+    const count = (change: number) => {
+      this.#callbacks += change;
+      callbacksOfAllStores += change;
+    };
+    // Minifiers keep the name of a method.
+    const { ibidTransaction: run } = {
+      async ibidTransaction() {
+        count(1);
+        try {
+          return await callback();
+        } finally {
+          count(-1);
+        }
+      },
     };
     Object.defineProperty(run, 'name', { value: this.#frame });
     this.#isFlagged = true;

@@ -81,6 +81,21 @@ for (const name of allBrowsers) {
     // Firefox has async stack traces only under a debugger.
     assert.match(late, name === 'firefox' ? /execution|transaction-timeout/ : /execution/);
   });
+
+  test(`${name}: a write from a transaction of another database waits for the lock`, async (t) => {
+    const tab = await openTab(await launch(t, name));
+    const ids = await tab.run(async ({ Ditto, DittoConfig }) => {
+      const other = await Ditto.open(new DittoConfig('other', { mode: 'smallPeersOnly' }));
+      return other.store.transaction(async () => {
+        const { promise: locked, resolve: onLocked } = Promise.withResolvers();
+        // A nested write would fail after 3 s.
+        store.transaction(() => new Promise((resolve) => onLocked(setTimeout(resolve, 5_000))));
+        await locked;
+        return (await store.execute("INSERT INTO c DOCUMENTS ({'_id': 1})")).mutatedDocumentIDs();
+      });
+    });
+    assert.deepEqual(ids, [1]);
+  });
 }
 
 test('a transaction fetches one attachment and creates another, which reaches the server', async (t) => {
