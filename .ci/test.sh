@@ -10,7 +10,7 @@ windows     /windows/                         the commands, the Java SDK and the
 arm         /arm/                             the native image for Linux on arm64, under qemu
 linked      /linked/                          the native library on a linked Java runtime, as a Mac or Alpine gets it
 targets     /MixedTargetsTest                 apps for Windows, Arm and the JVM from the files of a release, with kills
-web         ^hosts/wasm/|/scenarios/js/       the npm package in Chromium, Firefox and Node, and the Wasm against the JVM
+web         ^hosts/wasm/|/scenarios/js/       the npm package in Chromium, Firefox, WebKitGTK and Node, and the Wasm against the JVM
 storms      /FreshStormsTest                  5,000 simulated storms from a random seed, which is printed
 seeds       /SimulationRunTest                10,000 simulation runs with fixed seeds
 fuzz        JazzerTest                        Jazzer on the parsers that face the network, 30 s each
@@ -62,7 +62,7 @@ long_coverage='
 ^server/cluster/                                    cluster
 ^server/postgres/                                   postgres
 ^dev/bench/                                         bench
-^dev/targets/                                       windows arm targets swift
+^dev/targets/                                       windows arm targets swift web
 ^dev/distribution/|(^|/)pom[.]xml$                  archives'
 
 # Reads the paths of changed files, and prints the parts of --long that cover them, in the order of the parts.
@@ -360,6 +360,7 @@ print_missing_programs() {
       dotnet) echo "Tests were skipped for lack of .NET 10. Install its SDK, and put dotnet on the PATH" ;;
       swift) echo "Tests were skipped for lack of Swift 6. Install it, or debootstrap and then: sudo sdks/swift/toolchain.sh install" ;;
       wine) echo "Tests were skipped for lack of Wine. Install debootstrap and micromamba, and then: sudo dev/targets/chroot.sh install wine" ;;
+      webkit) echo "Tests were skipped for lack of WebKitGTK. Install debootstrap, and then: sudo dev/targets/chroot.sh install webkit" ;;
       postgres) echo "Tests were skipped for lack of PostgreSQL. On Debian: sudo apt-get install postgresql. Or set IBID_POSTGRES_BIN" ;;
       dart) echo "Tests were skipped for lack of Dart 3.12. Install its SDK, and put dart on the PATH; .ci/run installs it from conda-forge" ;;
       go) echo "Tests were skipped for lack of Go 1.24 or newer. Put it on the PATH: micromamba install --channel conda-forge go-nocgo" ;;

@@ -61,7 +61,7 @@ async function usableRoot(): Promise<FileSystemDirectoryHandle> {
   return root;
 }
 
-/** WebKitGTK has the whole API, but no backend for its handles. `openDisk` reports any other failure. */
+/** WebKitGTK 2.54 can offer the whole API, but has no backend for its handles. `openDisk` reports any other failure. */
 async function requireHandles(root: FileSystemDirectoryHandle): Promise<void> {
   const name = `ibid-probe-${crypto.randomUUID()}`;
   try {
