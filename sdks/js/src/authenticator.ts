@@ -37,7 +37,7 @@ export class Authenticator {
   readonly #observers = new Set<() => void>();
   #status: AuthenticationStatus = Object.freeze({ isAuthenticated: false, userID: null });
   /** The user for whom the running handler was called, until the next login. That user may leave while the handler fetches a token. */
-  #renews: string | null = null;
+  #renewal: { userID: string | null; readonly hasLogin: boolean } | null = null;
   #handler: AuthenticationExpirationHandler | null = null;
   #questions: Watch | undefined;
 
@@ -98,8 +98,8 @@ export class Authenticator {
         `login needs a token and a provider as strings, but got ${typeof token} and ${typeof provider}`,
       );
     }
-    const args = { token, provider, renews: this.#renews, ...this.#logouts.stamp() };
-    this.#renews = null;
+    const args = { token, provider, renews: this.#renewal?.userID ?? null, ...this.#logouts.stamp() };
+    this.#renewal = null;
     return this.#waits.first<LoginReply>('auth.login', args).then(
       (reply) => ({ clientInfo: reply.clientInfo, error: loginError(reply) }),
       (thrown) => ({ clientInfo: null, error: asDittoError(thrown) }),
@@ -134,13 +134,17 @@ export class Authenticator {
   }
 
   async #answer({ question, leftMs }: Question): Promise<void> {
-    this.#renews = this.#status.userID;
+    const renewal = { userID: this.#status.userID, hasLogin: leftMs > 0 };
+    this.#renewal = renewal;
     try {
       await this.#handler?.(this.#ditto, Math.ceil(leftMs / 1000));
     } catch (thrown) {
       Logger.error(`The expiration handler failed: ${messageOf(thrown)}`);
     }
-    this.#renews = null;
+    // The next call of the handler may have begun.
+    if (this.#renewal === renewal) {
+      this.#renewal = null;
+    }
     await this.#connection
       .request('auth.handled', { question })
       .catch((thrown) => Logger.debug(`The expiration handler has outlasted its engine: ${messageOf(thrown)}`));
@@ -162,6 +166,10 @@ export class Authenticator {
   }
 
   #onStatus({ userID }: AuthenticationStatus): void {
+    // A slow login can be due for renewal before it takes effect.
+    if (this.#renewal?.hasLogin) {
+      this.#renewal.userID ??= userID;
+    }
     if (userID !== this.#status.userID) {
       this.#status = Object.freeze({ isAuthenticated: userID !== null, userID });
       for (const report of [...this.#observers]) {

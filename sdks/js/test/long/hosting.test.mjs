@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { brotliCompressSync } from 'node:zlib';
 import { build, createServer } from 'vite';
-import { allBrowsers, launch, until } from '../support/harness.mjs';
+import { browsers, launch, until } from '../support/harness.mjs';
 import { project, readmeExample, serve, temporaryFolder } from '../support/project.mjs';
 import { incrementIn, openCounter } from '../support/tabs.mjs';
 
@@ -33,7 +33,7 @@ test("a browser's download stays below 1.2 MB with brotli", () => {
   assert(bytes < 1_200_000, `the download has ${bytes} bytes`);
 });
 
-for (const name of allBrowsers) {
+for (const name of browsers) {
   test(`hosting the package for ${name}`, async (t) => {
     const runtime = await launch(t, name);
 

@@ -107,18 +107,19 @@ const everywhere = {
   },
 
   async 'a handler that fetches its token during a logout does not log in again'({ tab, user, options }) {
-    await openNotes(tab, { ...options, token: `${user}:10` });
-    const outcome = await tab.run(async () => {
-      await new Promise((onRenewal) =>
-        ditto.auth.setExpirationHandler((_, seconds) =>
-          seconds > 0 ? new Promise(onRenewal) : ditto.auth.login(token, 'staff'),
-        ),
+    await openNotes(tab, { ...options, token: null });
+    const outcome = await tab.run(async (_, token) => {
+      // The first call of the handler ends only during the second.
+      const { promise: renewing, resolve: onRenewal } = Promise.withResolvers();
+      ditto.auth.setExpirationHandler((_, seconds) =>
+        seconds > 0 ? new Promise(onRenewal) : ditto.auth.login(token, 'staff').then(() => renewing),
       );
+      await renewing;
       await ditto.auth.logout();
       const ofHandler = await ditto.auth.login(token, 'staff');
       const ofUser = await ditto.auth.login(token, 'staff');
       return [ofHandler.error?.code, ofUser.error];
-    });
+    }, `${user}:10`);
     assert.deepEqual(outcome, ['authentication/failed-to-authenticate', null]);
   },
 
