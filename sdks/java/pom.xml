@@ -12,8 +12,6 @@
   <description>Ibid's Java SDK without native code: an embedded, offline-first document database that syncs peer to peer and with a server.</description>
 
   <properties>
-    <!-- The names of local variables would take ibid-lite beyond its 8 MB. Stack traces keep their files and lines. -->
-    <maven.compiler.debuglevel>source,lines</maven.compiler.debuglevel>
     <!-- Many of these tests wait for time limits to pass. -->
     <ibid.test.jvms>3</ibid.test.jvms>
   </properties>
