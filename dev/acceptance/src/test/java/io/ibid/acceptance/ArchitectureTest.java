@@ -118,6 +118,7 @@ class ArchitectureTest {
     private static final Map<Use, String> USES = new HashMap<>();
 
     private static final Set<String> PACKAGES = new TreeSet<>();
+    private static final Set<String> UNREWRITTEN = new TreeSet<>();
 
     private record Use(String from, String to) {}
 
@@ -130,6 +131,9 @@ class ArchitectureTest {
             if (!moduleOf(packageOf(type)).startsWith("dev/") && usesFileOperation(type)) {
                 USERS_OF_FILE_OPERATIONS.add(type.getName());
             }
+            type.getMethods().stream()
+                    .filter(method -> method.isAnnotatedWith("io.ibid.core.error.RetriedOnFullHeap"))
+                    .forEach(method -> UNREWRITTEN.add(method.getFullName()));
             for (Dependency dependency : type.getDirectDependenciesFromSelf()) {
                 Use use = new Use(
                         packageOf(type), packageOf(dependency.getTargetClass().getBaseComponentType()));
@@ -246,6 +250,12 @@ class ArchitectureTest {
             }
         });
         assertThat(violations).isEmpty();
+    }
+
+    /** The rewriting removes the annotation, which would have no effect in a module that is not rewritten. */
+    @Test
+    void every_retried_method_was_rewritten() {
+        assertThat(UNREWRITTEN).isEmpty();
     }
 
     @Test

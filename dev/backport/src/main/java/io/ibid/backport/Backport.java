@@ -68,6 +68,7 @@ public final class Backport {
                 violations.addAll(ApiCheck.violations(runtimes.getLast(), type, exempt));
             }
             PatternSwitches.lower(type);
+            RetryLoops.lower(type);
             UnusedAttributes.removeFrom(type);
         }
         if (violations.isEmpty()) {

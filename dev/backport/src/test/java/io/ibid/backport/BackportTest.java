@@ -16,9 +16,19 @@ import java.util.spi.ToolProvider;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("slow")
 class BackportTest {
+    private static final String RETRY_SUPPORT = """
+            @interface RetriedOnFullHeap {}
+            class HeapWait {
+                static int waits;
+                static void after(OutOfMemoryError full) { waits++; }
+            }
+            """;
+
     @TempDir
     private Path folder;
 
@@ -101,6 +111,49 @@ class BackportTest {
         FileTime written = Files.getLastModifiedTime(file);
         assertThat(Backport.run(true, folder, List.of())).isEmpty();
         assertThat(Files.getLastModifiedTime(file)).isEqualTo(written);
+    }
+
+    @Test
+    void a_retried_method_starts_again_after_each_full_heap() throws Exception {
+        compile(RETRY_SUPPORT + """
+                class Program {
+                    static int calls;
+                    static void allocate() { if (++calls % 3 != 0) throw new OutOfMemoryError(); }
+                    @RetriedOnFullHeap void empty() {}
+                    @RetriedOnFullHeap long wide(long a, double b, float c, boolean d, int[] e) {
+                        synchronized (this) { if (!d) return 0; allocate(); return a + e.length; }
+                    }
+                    @RetriedOnFullHeap static void looping() { while (calls < 6) allocate(); }
+                    @RetriedOnFullHeap static String matching(Object value) {
+                        return new String(switch (value) { case String s -> { allocate(); yield s; } default -> ""; });
+                    }
+                    @RetriedOnFullHeap static void failing() {
+                        try { allocate(); } catch (OutOfMemoryError own) { throw new InternalError("own"); }
+                    }
+                    public static String run() {
+                        String result = new Program().wide(5, 0, 0, true, new int[2]) + " ";
+                        looping();
+                        result += matching("text ");
+                        try { failing(); } catch (InternalError e) { result += e.getMessage(); }
+                        return result + " " + HeapWait.waits;
+                    }
+                }
+                """);
+        assertThat(Backport.run(false, folder, List.of())).isEmpty();
+        assertThat(runProgram()).isEqualTo("7 text own 6");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "Planted() {}, is a constructor",
+        "abstract void run();, has no body",
+        "synchronized void run() {}, holds its lock",
+        "void run(int a) { a++; }, assigns a parameter",
+        "static void run(Object a) { a = null; }, assigns a parameter"
+    })
+    void a_method_that_cannot_start_again_fails_the_build(String method, String reason) throws Exception {
+        compile(RETRY_SUPPORT + "abstract class Planted { @RetriedOnFullHeap " + method + " }");
+        assertThatThrownBy(() -> Backport.run(false, folder, List.of())).hasMessageContainingAll("app/Planted", reason);
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.ibid.runtime;
 
 import io.ibid.core.database.Database;
 import io.ibid.core.database.DatabaseConfig;
+import io.ibid.core.env.CoalescingTimer;
 import io.ibid.core.env.Env;
 import io.ibid.core.env.Logs;
 import io.ibid.core.error.IbidException;
@@ -95,6 +96,8 @@ public final class Engine {
         this.observers = new Observers(runner, env, salvageRetry, host::observerExecutor, host::reportUnhandled);
         this.logins = new Logins(
                 database.databaseId(), host.logins(), LoginTarget.of(database), env.clock(), env.timers(), loop);
+        CoalescingTimer loginRestart = new CoalescingTimer(env.timers(), logins::restartAfterFullHeap);
+        database.readFailures().whenHeapWasFull(cause -> loginRestart.schedule(0));
         this.dialling = new Dialling(database, logins);
         this.mesh = new Mesh(database, loop);
         this.device = new Device(

@@ -2,6 +2,7 @@ package io.ibid.core.database;
 
 import io.ibid.core.env.Offload;
 import io.ibid.core.error.HeapWait;
+import io.ibid.core.error.RetriedOnFullHeap;
 import io.ibid.core.storage.HeapFullException;
 import io.ibid.core.storage.Storage;
 import io.ibid.core.storage.file.DamagedFileException;
@@ -81,55 +82,41 @@ final class CommitPipeline {
             Publisher publisher,
             Consumer<OutOfMemoryError> onFullHeap,
             Consumer<Throwable> onFailure) {
-        this.onFullHeap = onFullHeap;
         this.storage = storage;
         this.fsyncs = fsyncs;
         this.publisher = publisher;
+        this.onFullHeap = onFullHeap;
         this.onFailure = onFailure;
     }
 
     /** Adds a written commit, and calls {@code done} once it is durable and published. */
     void written(Commit commit, Consumer<Decided> done) {
         publisher.written(commit);
-        while (true) {
-            try {
-                enqueue(new Entry(commit, null, new Decided.Committed(commit), done));
-                break;
-            } catch (OutOfMemoryError full) {
-                HeapWait.after(full);
-            }
-        }
+        enqueueCommit(commit, done);
+    }
+
+    @RetriedOnFullHeap
+    private void enqueueCommit(Commit commit, Consumer<Decided> done) {
+        enqueue(new Entry(commit, null, new Decided.Committed(commit), done));
     }
 
     /** Adds a state that has changed without a commit. The pipeline closes the snapshot. */
+    @RetriedOnFullHeap
     void changed(Published state, Consumer<Decided> done) {
-        while (true) {
-            try {
-                enqueue(new Entry(null, state, new Decided.NothingToDo(state.commitId()), done));
-                break;
-            } catch (OutOfMemoryError full) {
-                HeapWait.after(full);
-            }
-        }
+        enqueue(new Entry(null, state, new Decided.NothingToDo(state.commitId()), done));
     }
 
     /**
      * Adds a write that made no commit. It was decided against earlier writes, so {@code done} waits until those are
      * durable.
      */
+    @RetriedOnFullHeap
     void after(long headCommit, boolean wroteBatch, Consumer<Decided> done) {
-        while (true) {
-            try {
-                Entry entry = new Entry(null, null, new Decided.NothingToDo(headCommit), done);
-                if (phase instanceof Phase.Idle && nextGroup.isEmpty() && !wroteBatch) {
-                    report(done, entry.decided);
-                } else {
-                    enqueue(entry);
-                }
-                break;
-            } catch (OutOfMemoryError full) {
-                HeapWait.after(full);
-            }
+        Entry entry = new Entry(null, null, new Decided.NothingToDo(headCommit), done);
+        if (phase instanceof Phase.Idle && nextGroup.isEmpty() && !wroteBatch) {
+            report(done, entry.decided);
+        } else {
+            enqueue(entry);
         }
     }
 
@@ -141,22 +128,15 @@ final class CommitPipeline {
         }
         nextGroup.add(entry);
         if (phase instanceof Phase.Idle) {
-            startFsync();
+            startFsync(nextGroup);
         }
     }
 
-    private void startFsync() {
-        List<Entry> group = nextGroup;
-        while (true) {
-            try {
-                phase = new Phase.Fsyncing(group);
-                nextGroup = new ArrayList<>();
-                fsyncs.run(this::fsync, this::onFsynced);
-                break;
-            } catch (OutOfMemoryError full) {
-                HeapWait.after(full);
-            }
-        }
+    @RetriedOnFullHeap
+    private void startFsync(List<Entry> group) {
+        phase = new Phase.Fsyncing(group);
+        nextGroup = new ArrayList<>();
+        fsyncs.run(this::fsync, this::onFsynced);
     }
 
     /** Runs off the loop. A full heap says nothing about the disk, so it need not leave the writes unconfirmed. */
@@ -181,7 +161,7 @@ final class CommitPipeline {
         if (failure != null) {
             onFailure.accept(failure);
             if (ReadOnlyMode.mayRecoverFrom(failure)) {
-                keepUnconfirmed(group, failure);
+                keepUnconfirmed(group, nextGroup, failure);
             } else {
                 // A caller may repeat a write that has met a damaged file, but these may have taken effect.
                 Throwable cause = failure instanceof DamagedFileException ? ReadOnlyMode.unconfirmed(failure) : failure;
@@ -194,7 +174,7 @@ final class CommitPipeline {
         if (nextGroup.isEmpty()) {
             phase = Phase.IDLE;
         } else {
-            startFsync();
+            startFsync(nextGroup);
         }
         for (int i = 0; i < group.size(); i++) { // an iterator would need memory
             Entry entry = group.get(i);
@@ -208,27 +188,14 @@ final class CommitPipeline {
         }
     }
 
-    private void keepUnconfirmed(List<Entry> group, Throwable failure) {
-        while (true) {
-            try {
-                group.addAll(nextGroup);
-                break;
-            } catch (OutOfMemoryError full) {
-                HeapWait.after(full);
-            }
-        }
+    @RetriedOnFullHeap
+    private void keepUnconfirmed(List<Entry> failed, List<Entry> waiting, Throwable failure) {
+        List<Entry> group = new ArrayList<>(failed);
+        group.addAll(waiting);
         phase = Phase.IDLE;
-        while (true) {
-            try {
-                nextGroup =
-                        new ArrayList<>(group.stream().map(Entry::withoutOwner).toList());
-                Decided unconfirmed = new Decided.Failed(ReadOnlyMode.unconfirmed(failure));
-                group.forEach(entry -> report(entry.done, unconfirmed));
-                break;
-            } catch (OutOfMemoryError full) {
-                HeapWait.after(full);
-            }
-        }
+        nextGroup = new ArrayList<>(group.stream().map(Entry::withoutOwner).toList());
+        Decided unconfirmed = new Decided.Failed(ReadOnlyMode.unconfirmed(failure));
+        group.forEach(entry -> report(entry.done, unconfirmed));
     }
 
     /**

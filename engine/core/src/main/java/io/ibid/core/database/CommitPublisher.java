@@ -1,6 +1,6 @@
 package io.ibid.core.database;
 
-import io.ibid.core.error.HeapWait;
+import io.ibid.core.error.RetriedOnFullHeap;
 import io.ibid.core.store.Commit;
 import io.ibid.core.store.Store;
 import io.ibid.core.store.read.Published;
@@ -63,15 +63,9 @@ sealed class CommitPublisher implements CommitPipeline.Publisher permits Prematu
         }
     }
 
+    @RetriedOnFullHeap
     private void notifyStateListeners() {
-        while (true) {
-            try {
-                stateListeners.forEach(Runnable::run);
-                break;
-            } catch (OutOfMemoryError full) {
-                HeapWait.after(full);
-            }
-        }
+        stateListeners.forEach(Runnable::run);
     }
 
     @Override

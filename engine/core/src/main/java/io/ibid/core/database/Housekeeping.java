@@ -1,5 +1,6 @@
 package io.ibid.core.database;
 
+import io.ibid.core.env.CoalescingTimer;
 import io.ibid.core.env.Logs;
 import io.ibid.core.env.Timers;
 import io.ibid.core.settings.Catalogue;
@@ -22,27 +23,29 @@ final class Housekeeping {
     private static final long DAY_MS = 24 * 3_600_000L;
 
     private final Database database;
-    private final Timers timers;
+    private final CoalescingTimer firstRun;
+    private final CoalescingTimer nextRun;
     private final DatabaseConfig config;
     private boolean isPurging;
 
     Housekeeping(Database database, Timers timers, DatabaseConfig config) {
         this.database = database;
-        this.timers = timers;
+        this.firstRun = new CoalescingTimer(timers, () -> {
+            StoreThreshold.FIRST_PURGE_MS.expired();
+            run();
+        });
+        this.nextRun = new CoalescingTimer(timers, this::run);
         this.config = config;
     }
 
     /** Schedules the first run; each run schedules the next. */
     void start() {
-        timers.after(StoreThreshold.FIRST_PURGE_MS.startTimer(), () -> {
-            StoreThreshold.FIRST_PURGE_MS.expired();
-            run();
-        });
+        firstRun.schedule(StoreThreshold.FIRST_PURGE_MS.startTimer());
     }
 
     private void run() {
         ParameterValues values = database.parameters().current();
-        timers.after(values.get(Catalogue.DAYS_BETWEEN_REAPING) * DAY_MS, this::run);
+        nextRun.schedule(values.get(Catalogue.DAYS_BETWEEN_REAPING) * DAY_MS);
         if (database.sync().peers().doubtsClock()) {
             LOG.warn(
                     "The local clock is more than {} days ahead of the latest time seen from any remote peer. No tombstone and"
@@ -52,7 +55,6 @@ final class Housekeeping {
         }
         database.sync().expirePeers(values.get(Catalogue.PEER_STATE_RETENTION_DAYS) * DAY_MS);
         if (!isPurging) {
-            isPurging = true;
             step(reaper());
         }
     }
@@ -66,9 +68,9 @@ final class Housekeeping {
     private void step(Reaper reaper) {
         Reaper.Guard guard = database.sync().purgeHorizon();
         database.writer().submit(head -> reaper.step(head, guard), decided -> {
+            isPurging = false;
             if (decided instanceof Decided.Failed(Throwable cause)) {
                 LOG.warn("Purging expired tombstones failed and is retried at the next run: {}", cause.getMessage());
-                isPurging = false;
                 return;
             }
             database.sync().peers().onPurged(reaper.lastPurged());
@@ -76,10 +78,10 @@ final class Housekeeping {
                 if (reaper.reaped() > 0) {
                     LOG.info("Purged {} expired tombstones", reaper.reaped());
                 }
-                isPurging = false;
             } else {
                 step(reaper);
             }
         });
+        isPurging = true;
     }
 }

@@ -2,8 +2,8 @@ package io.ibid.core.database;
 
 import io.ibid.core.env.Logs;
 import io.ibid.core.error.ErrorCode;
-import io.ibid.core.error.HeapWait;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.error.RetriedOnFullHeap;
 import io.ibid.core.index.Index;
 import io.ibid.core.query.data.IndexShape;
 import io.ibid.core.store.Decided;
@@ -114,16 +114,13 @@ public final class Indexing {
             done.accept(closed());
             return;
         }
-        while (true) {
-            try {
-                writer.submit(
-                        decision,
-                        decided -> done.accept(decided instanceof Decided.Failed(Throwable cause) ? cause : null));
-                break;
-            } catch (OutOfMemoryError full) {
-                HeapWait.after(full);
-            }
-        }
+        enqueue(decision, done);
+    }
+
+    @RetriedOnFullHeap
+    private void enqueue(Decision decision, Consumer<@Nullable Throwable> done) {
+        writer.submit(
+                decision, decided -> done.accept(decided instanceof Decided.Failed(Throwable cause) ? cause : null));
     }
 
     /** Rejects new full-text and array indexes while the condition holds. Any thread. */

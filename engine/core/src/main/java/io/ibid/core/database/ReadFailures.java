@@ -5,6 +5,9 @@ import io.ibid.core.env.Timers;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.HeapWait;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.error.RetriedOnFullHeap;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 
@@ -23,14 +26,14 @@ public final class ReadFailures {
     private final Consumer<IbidException> endSessions;
     private final Runnable resetState;
     private final Runnable resumeWork;
-    private volatile Consumer<Throwable> fullHeapListener = cause -> {};
+    private final Queue<Consumer<Throwable>> fullHeapListeners = new ConcurrentLinkedQueue<>();
     private boolean isResumptionScheduled;
 
     /** @param resetState discards the state of sessions and observers, which may be half changed. Idempotent */
     ReadFailures(Timers timers, Consumer<IbidException> endSessions, Runnable resetState, Runnable resumeWork) {
-        this.resetState = resetState;
         this.timers = timers;
         this.endSessions = endSessions;
+        this.resetState = resetState;
         this.resumeWork = resumeWork;
     }
 
@@ -78,26 +81,24 @@ public final class ReadFailures {
         }
     }
 
-    /** Sets the listener that the loop calls after a full heap has aborted a task. Any thread. */
+    /** Adds an idempotent listener that the loop calls after a full heap has aborted a task. Any thread. */
     public void whenHeapWasFull(Consumer<Throwable> listener) {
-        fullHeapListener = listener;
+        fullHeapListeners.add(listener);
     }
 
     /** Waits for memory, and then rebuilds from the store what the aborted task may have changed. */
     void recoverFromFullHeap(OutOfMemoryError cause) {
         HeapWait.after(cause);
-        while (true) {
-            try {
-                resetState.run();
-                fullHeapListener.accept(cause);
-                if (!isResumptionScheduled) {
-                    LOG.warn("The heap was full, so sync reconnects and observers run again", cause);
-                    scheduleResumption();
-                }
-                break;
-            } catch (OutOfMemoryError full) {
-                HeapWait.after(full);
-            }
+        rebuild(cause);
+    }
+
+    @RetriedOnFullHeap
+    private void rebuild(OutOfMemoryError cause) {
+        resetState.run();
+        fullHeapListeners.forEach(listener -> listener.accept(cause));
+        if (!isResumptionScheduled) {
+            LOG.warn("The heap was full, so sync reconnects and observers run again", cause);
+            scheduleResumption();
         }
     }
 

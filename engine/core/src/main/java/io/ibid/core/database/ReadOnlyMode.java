@@ -2,8 +2,8 @@ package io.ibid.core.database;
 
 import io.ibid.core.env.Logs;
 import io.ibid.core.error.ErrorCode;
-import io.ibid.core.error.HeapWait;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.error.RetriedOnFullHeap;
 import io.ibid.core.storage.PermanentStorageException;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -58,18 +58,8 @@ final class ReadOnlyMode {
     }
 
     /** Enters the mode because of a failure. A permanent cause is never replaced. */
+    @RetriedOnFullHeap
     void enter(Throwable failure) {
-        while (true) {
-            try {
-                replaceCause(failure);
-                break;
-            } catch (OutOfMemoryError full) {
-                HeapWait.after(full);
-            }
-        }
-    }
-
-    private void replaceCause(Throwable failure) {
         Throwable before = cause.getAndUpdate(known -> known == null || mayRecoverFrom(known) ? failure : known);
         if (mayRecoverFrom(failure)) {
             if (before == null) {
@@ -83,16 +73,10 @@ final class ReadOnlyMode {
     }
 
     /** Ends a temporary cause, after the storage has recovered. */
+    @RetriedOnFullHeap
     void leave() {
-        while (true) {
-            try {
-                if (cause.updateAndGet(known -> known == null || mayRecoverFrom(known) ? null : known) == null) {
-                    LOG.info("The storage has recovered, and the database accepts writes again");
-                }
-                break;
-            } catch (OutOfMemoryError full) {
-                HeapWait.after(full);
-            }
+        if (cause.updateAndGet(known -> known == null || mayRecoverFrom(known) ? null : known) == null) {
+            LOG.info("The storage has recovered, and the database accepts writes again");
         }
     }
 

@@ -1,9 +1,9 @@
 package io.ibid.core.database;
 
 import io.ibid.core.auth.Grant;
+import io.ibid.core.env.CoalescingTimer;
 import io.ibid.core.env.Env;
 import io.ibid.core.env.Logs;
-import io.ibid.core.env.Timers;
 import io.ibid.core.mesh.Connection;
 import io.ibid.core.mesh.PeerDescription;
 import io.ibid.core.mesh.Presence;
@@ -64,7 +64,7 @@ public final class SmallPeerInfo {
     private boolean isEnabled = true;
     private String metadata = PeerDescription.NO_METADATA;
     private @Nullable Reported reported;
-    private Timers.@Nullable Timer next;
+    private final CoalescingTimer next;
 
     /** The values whose change causes a write at once. */
     private record Reported(PeerDescription description, String metadata) {}
@@ -73,6 +73,7 @@ public final class SmallPeerInfo {
         this.database = database;
         this.presence = presence;
         this.env = env;
+        this.next = new CoalescingTimer(env.timers(), this::write);
         presence.whenChanged(this::update);
     }
 
@@ -107,10 +108,10 @@ public final class SmallPeerInfo {
         Reported now = self != null && presence.graph().hasServer() ? new Reported(self, metadata) : null;
         if (!Objects.equals(now, reported)) {
             reported = now;
-            if (next != null) {
-                next.cancel();
+            next.cancel();
+            if (now != null) {
+                next.schedule(GATHER_MS);
             }
-            next = now == null ? null : env.timers().after(GATHER_MS, this::write);
         }
     }
 
@@ -118,7 +119,7 @@ public final class SmallPeerInfo {
         Reported now = reported;
         if (now != null) {
             long seconds = database.parameters().current().get(Catalogue.SMALL_PEER_INFO_PUBLISH_INTERVAL_SECS);
-            next = env.timers().after(seconds * 1_000, this::write);
+            next.schedule(seconds * 1_000);
             List<Connection> connections = presence.graph().connections();
             Grant grant = database.sync().access().login().grant();
             Value.Struct[] document = new Value.Struct[1];

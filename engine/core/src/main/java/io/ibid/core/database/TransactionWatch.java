@@ -3,7 +3,7 @@ package io.ibid.core.database;
 import io.ibid.core.env.Clock;
 import io.ibid.core.env.Logs;
 import io.ibid.core.env.Timers;
-import io.ibid.core.error.HeapWait;
+import io.ibid.core.error.RetriedOnFullHeap;
 import io.ibid.core.settings.Catalogue;
 import io.ibid.core.settings.ParameterValues;
 import io.ibid.core.settings.Parameters;
@@ -63,15 +63,13 @@ public final class TransactionWatch {
 
     private void arm() {
         if (!armed.get() && armed.compareAndSet(false, true)) {
-            while (true) {
-                try {
-                    timers.after(intervalMs(), this::check);
-                    break;
-                } catch (OutOfMemoryError full) {
-                    HeapWait.after(full);
-                }
-            }
+            scheduleCheck();
         }
+    }
+
+    @RetriedOnFullHeap
+    private void scheduleCheck() {
+        timers.after(intervalMs(), this::check);
     }
 
     /** Returns the shortest of the configured intervals, so that no report is late. */
@@ -94,11 +92,14 @@ public final class TransactionWatch {
         long nowMs = clock.monotonicMs();
         long longMs = values.get(Catalogue.TRANSACTION_DURATION_BEFORE_LOGGING_MS);
         long traceMs = values.get(Catalogue.TRANSACTION_TRACE_INTERVAL_MS);
-        logHolder(nowMs, longMs, traceMs);
-        expireHolder(TimeUnit.SECONDS.toMillis(values.get(Catalogue.TRANSACTION_IDLE_TIMEOUT_SECONDS)));
-        logWaiter(nowMs, values.get(Catalogue.WRITE_TXN_TRACE_INTERVAL_MS));
-        logReaders(nowMs, longMs, traceMs);
-        arm();
+        try {
+            logHolder(nowMs, longMs, traceMs);
+            expireHolder(TimeUnit.SECONDS.toMillis(values.get(Catalogue.TRANSACTION_IDLE_TIMEOUT_SECONDS)));
+            logWaiter(nowMs, values.get(Catalogue.WRITE_TXN_TRACE_INTERVAL_MS));
+            logReaders(nowMs, longMs, traceMs);
+        } finally {
+            arm();
+        }
     }
 
     private void logHolder(long nowMs, long longMs, long traceMs) {

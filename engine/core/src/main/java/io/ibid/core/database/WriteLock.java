@@ -1,7 +1,7 @@
 package io.ibid.core.database;
 
 import io.ibid.core.env.Clock;
-import io.ibid.core.error.HeapWait;
+import io.ibid.core.error.RetriedOnFullHeap;
 import io.ibid.core.threshold.StoreThreshold;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -81,6 +81,7 @@ final class WriteLock {
      * Removes the next write for the holder to perform. Returns null if there is none, or if that write must acquire
      * the lock itself. Requires the write lock.
      */
+    @RetriedOnFullHeap
     @Nullable
     Write take() {
         Claim next = waiting.peek();
@@ -107,30 +108,25 @@ final class WriteLock {
     }
 
     private void grant() {
-        Claim next;
-        while (true) {
-            try {
-                next = waiting.poll();
-                break;
-            } catch (OutOfMemoryError full) {
-                HeapWait.after(full);
-            }
-        }
+        Claim next = pollWaiting();
         if (next != null) {
             combined = 0;
             heldSinceMs = clock.monotonicMs();
             holder = next;
-            while (true) {
-                try {
-                    next.write.granted();
-                    break;
-                } catch (OutOfMemoryError full) {
-                    HeapWait.after(full);
-                }
-            }
+            notifyHolder(next.write);
         } else if (!closed) {
             throw new AssertionError("a write was counted that is not in the queue");
         }
+    }
+
+    @RetriedOnFullHeap
+    private @Nullable Claim pollWaiting() {
+        return waiting.poll();
+    }
+
+    @RetriedOnFullHeap
+    private static void notifyHolder(Write write) {
+        write.granted();
     }
 
     /** Removes the waiting writes. The lock is never granted again. Thread-safe. */

@@ -1,12 +1,13 @@
 package io.ibid.core.database;
 
+import io.ibid.core.env.CoalescingTimer;
 import io.ibid.core.env.Env;
 import io.ibid.core.env.Logs;
 import io.ibid.core.env.Offload;
 import io.ibid.core.env.Timers;
 import io.ibid.core.error.ErrorCode;
-import io.ibid.core.error.HeapWait;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.error.RetriedOnFullHeap;
 import io.ibid.core.storage.HeapFullException;
 import io.ibid.core.storage.PermanentStorageException;
 import io.ibid.core.storage.Storage;
@@ -91,8 +92,8 @@ public final class WritePath implements Writer {
     /** Loop only. */
     private Runnable fullDiskListener = () -> {};
 
-    /** Whether a probe is scheduled. Loop only. */
-    private boolean isProbing;
+    /** Loop only. */
+    private final CoalescingTimer probeTimer;
 
     /** Written by the lock holder. */
     private volatile long lastCommit;
@@ -114,6 +115,7 @@ public final class WritePath implements Writer {
         this.storage = env.durable();
         this.offload = env.offload();
         this.timers = env.timers();
+        this.probeTimer = new CoalescingTimer(timers, this::probe);
         this.quota = new DiskQuota(config.identity().databaseId());
         this.reserve = new DiskReserve(config.identity().databaseId(), env.clock());
         this.lock = new WriteLock(env.clock());
@@ -184,36 +186,25 @@ public final class WritePath implements Writer {
             // Finishing a write moves the head, against which a caller may have decided its transaction already.
             if (readOnly.isTemporary() && (write instanceof BackgroundWrite || !store.hasUnfinishedWrite())) {
                 if (!(write instanceof BackgroundWrite) && !readOnly.admitsRemovals()) {
-                    while (true) {
-                        try {
-                            reserve.releaseIfReached(); // a failed storage rejects even a removal until it has space
-                            break;
-                        } catch (OutOfMemoryError full) {
-                            HeapWait.after(full);
-                        }
-                    }
+                    releaseReserve(); // a failed storage rejects even a removal until it has space
                 }
                 tryToRecover(handoff);
             }
             Outcome outcome = perform(write);
-            while (true) {
-                try {
-                    next = lock.take();
-                    break;
-                } catch (OutOfMemoryError full) {
-                    HeapWait.after(full);
-                }
-            }
-            while (true) {
-                try {
-                    Consumer<Decided> done = write::done;
-                    handoff.performed(() -> complete(outcome, done), write == granted && next == null);
-                    break;
-                } catch (OutOfMemoryError full) {
-                    HeapWait.after(full);
-                }
-            }
+            next = lock.take();
+            handOver(handoff, write, outcome, write == granted && next == null);
         }
+    }
+
+    @RetriedOnFullHeap
+    private void releaseReserve() {
+        reserve.releaseIfReached();
+    }
+
+    @RetriedOnFullHeap
+    private void handOver(Handoff handoff, Write write, Outcome outcome, boolean isOnly) {
+        Consumer<Decided> done = write::done;
+        handoff.performed(() -> complete(outcome, done), isOnly);
     }
 
     /**
@@ -246,15 +237,13 @@ public final class WritePath implements Writer {
             isWriting = false;
         }
         readOnly.leave();
-        while (true) {
-            try {
-                Consumer<Decided> done = this::onRecovered;
-                handoff.performed(() -> complete(outcome, done), false);
-                break;
-            } catch (OutOfMemoryError full) {
-                HeapWait.after(full);
-            }
-        }
+        handOverRecovery(handoff, outcome);
+    }
+
+    @RetriedOnFullHeap
+    private void handOverRecovery(Handoff handoff, Outcome outcome) {
+        Consumer<Decided> done = this::onRecovered;
+        handoff.performed(() -> complete(outcome, done), false);
     }
 
     private void onRecovered(Decided decided) {
@@ -265,32 +254,16 @@ public final class WritePath implements Writer {
 
     /** Schedules an empty write, so that the database recovers even if no caller writes. Loop only. */
     private void scheduleProbe() {
-        if (!isProbing && readOnly.isTemporary()) {
-            isProbing = true;
-            while (true) {
-                try {
-                    timers.after(PROBE_INTERVAL_MS, this::probe);
-                    break;
-                } catch (OutOfMemoryError full) {
-                    HeapWait.after(full);
-                }
-            }
+        if (readOnly.isTemporary()) {
+            probeTimer.schedule(PROBE_INTERVAL_MS);
         }
     }
 
     private void probe() {
-        isProbing = false;
-        while (true) {
-            try {
-                if (readOnly.admitsRemovals()) {
-                    fullDiskListener.run();
-                }
-                submit(head -> Change.NOTHING, decided -> scheduleProbe());
-                break;
-            } catch (OutOfMemoryError full) {
-                HeapWait.after(full);
-            }
+        if (readOnly.admitsRemovals()) {
+            fullDiskListener.run();
         }
+        submit(head -> Change.NOTHING, decided -> scheduleProbe());
     }
 
     /** Decides and writes one change, without waiting for the disk. Requires the write lock. */
@@ -343,32 +316,26 @@ public final class WritePath implements Writer {
                 lastCommit = store.head().commitId() + 1;
             }
             boolean mayBeFinished = ReadOnlyMode.mayRecoverFrom(e) || e instanceof DamagedFileException;
-            while (true) {
-                try {
-                    return failed(store.hasUnfinishedWrite() && mayBeFinished ? ReadOnlyMode.unconfirmed(e) : e);
-                } catch (OutOfMemoryError full) {
-                    HeapWait.after(full);
-                }
-            }
+            return store.hasUnfinishedWrite() && mayBeFinished ? unconfirmed(e) : failed(e);
         } finally {
             isWriting = false;
         }
     }
 
+    @RetriedOnFullHeap
+    private static Outcome unconfirmed(Throwable cause) {
+        return failed(ReadOnlyMode.unconfirmed(cause));
+    }
+
+    @RetriedOnFullHeap
     private Outcome withoutCommit(Change change) {
-        while (true) {
-            try {
-                if (change instanceof Change.Indexing
-                        || change instanceof Change.Feeds
-                        || change instanceof Change.Renewal
-                        || change instanceof Change.LocalEntries) {
-                    return new Outcome.NewState(store.written().acquire());
-                }
-                return new Outcome.NoCommit(store.head().commitId(), !change.equals(Change.NOTHING));
-            } catch (OutOfMemoryError full) {
-                HeapWait.after(full);
-            }
+        if (change instanceof Change.Indexing
+                || change instanceof Change.Feeds
+                || change instanceof Change.Renewal
+                || change instanceof Change.LocalEntries) {
+            return new Outcome.NewState(store.written().acquire());
         }
+        return new Outcome.NoCommit(store.head().commitId(), !change.equals(Change.NOTHING));
     }
 
     private void beginWriting() {
@@ -382,26 +349,16 @@ public final class WritePath implements Writer {
         return new IbidException(ErrorCode.STORE_CLOSED, UNCONFIRMED_AT_CLOSE, cause);
     }
 
+    @RetriedOnFullHeap
     private Outcome committed(Commit commit) {
-        while (true) {
-            try {
-                writeListener.accept(commit);
-                return new Outcome.Committed(commit);
-            } catch (OutOfMemoryError full) {
-                HeapWait.after(full);
-            }
-        }
+        writeListener.accept(commit);
+        return new Outcome.Committed(commit);
     }
 
+    @RetriedOnFullHeap
     private static Outcome failed(Throwable cause) {
-        while (true) {
-            try {
-                return new Outcome.Rejected(new Decided.Failed(
-                        cause instanceof OutOfMemoryError lack ? new HeapFullException(lack) : cause));
-            } catch (OutOfMemoryError full) {
-                HeapWait.after(full);
-            }
-        }
+        return new Outcome.Rejected(
+                new Decided.Failed(cause instanceof OutOfMemoryError lack ? new HeapFullException(lack) : cause));
     }
 
     /** Calls {@code done} once the outcome is durable and published. Runs on the loop, in the order of the writes. */

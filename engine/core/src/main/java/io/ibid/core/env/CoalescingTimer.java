@@ -1,10 +1,22 @@
 package io.ibid.core.env;
 
-/** Runs a task once for all requests that are made before it runs. Loop only. */
+import io.ibid.core.error.RetriedOnFullHeap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs a task once for all requests that are made before it runs. A run that a full heap aborts requests another one,
+ * so periodic work never stops. Loop only.
+ */
 public final class CoalescingTimer {
+    private static final long RETRY_MS = 1_000;
+    private static final long RETRY_MS_MAX = 60_000;
+
     private final Timers timers;
     private final Runnable task;
-    private boolean isPending;
+    private Timers.@Nullable Timer pending;
+
+    /** Doubles with each aborted run in a row, because the task itself may be too large for the heap. */
+    private long retryMs = RETRY_MS;
 
     public CoalescingTimer(Timers timers, Runnable task) {
         this.timers = timers;
@@ -12,18 +24,33 @@ public final class CoalescingTimer {
     }
 
     /** Runs the task after the delay, unless a run is already pending. The task may schedule itself again. */
+    @RetriedOnFullHeap
     public void schedule(long delayMs) {
-        if (!isPending) {
+        if (pending == null) {
+            pending = timers.after(delayMs, this::run);
+        }
+    }
 
-            timers.after(delayMs, () -> {
-                isPending = false;
-                task.run();
-            });
-            isPending = true;
+    private void run() {
+        pending = null;
+        try {
+            task.run();
+            retryMs = RETRY_MS;
+        } catch (OutOfMemoryError full) {
+            schedule(retryMs);
+            retryMs = Math.min(2 * retryMs, RETRY_MS_MAX);
+            throw full;
+        }
+    }
+
+    public void cancel() {
+        if (pending != null) {
+            pending.cancel();
+            pending = null;
         }
     }
 
     public boolean isPending() {
-        return isPending;
+        return pending != null;
     }
 }

@@ -3,9 +3,7 @@ package io.ibid.core.error;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Waits for memory, so that a step which must not be lost can be repeated. Such a step needs little memory, and is
- * idempotent or has no effect if it throws. Each caller has its own loop, because a lambda would need memory too.
- * Thread-safe.
+ * Waits for memory, so that a step which must not be lost can be repeated. See {@link RetriedOnFullHeap}. Thread-safe.
  */
 public final class HeapWait {
     /** Static, because all databases of a process share the heap. */

@@ -1,11 +1,11 @@
 package io.ibid.core.mesh;
 
 import io.ibid.core.env.Clock;
+import io.ibid.core.env.CoalescingTimer;
 import io.ibid.core.env.Env;
 import io.ibid.core.env.Logs;
 import io.ibid.core.env.Offload;
 import io.ibid.core.env.Signatures;
-import io.ibid.core.env.Timers;
 import io.ibid.core.mesh.PeerRecord.Version;
 import io.ibid.core.threshold.ChannelThreshold;
 import io.ibid.core.threshold.TransportThreshold;
@@ -38,7 +38,7 @@ final class OwnRecord {
     }
 
     private final Clock clock;
-    private final Timers timers;
+    private final CoalescingTimer updateTimer;
     private final Offload offload;
     private final Signatures signatures;
     private final Function<Version, PeerRecord> current;
@@ -63,7 +63,7 @@ final class OwnRecord {
             Runnable onSigned) {
         this.peersSharingAirtime = peersSharingAirtime;
         this.clock = env.clock();
-        this.timers = env.timers();
+        this.updateTimer = new CoalescingTimer(env.timers(), this::update);
         this.offload = offload;
         this.signatures = env.signatures();
         this.current = current;
@@ -117,9 +117,7 @@ final class OwnRecord {
             isScheduled = true;
             long restMs = ChannelThreshold.PRESENCE_OWN_INTERVAL_MS.value()
                     - ChannelThreshold.PRESENCE_OWN_INTERVAL_MS.cap(clock.monotonicMs() - signedAtMs);
-            timers.after(
-                    Math.max(ChannelThreshold.PRESENCE_BATCH_MS.value(), Math.max(restMs, radioRestMs())),
-                    this::update);
+            updateTimer.schedule(Math.max(ChannelThreshold.PRESENCE_BATCH_MS.value(), Math.max(restMs, radioRestMs())));
         }
     }
 

@@ -2,7 +2,6 @@ package io.ibid.core.salvage;
 
 import io.ibid.core.env.Logs;
 import io.ibid.core.error.ErrorCode;
-import io.ibid.core.error.HeapWait;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.BulkWrite;
@@ -266,15 +265,7 @@ public final class SalvagingStorage implements Storage {
 
     @Override
     public void write(Batch batch) {
-        boolean changesNames;
-        while (true) {
-            try {
-                changesNames = SpareNames.concerns(batch);
-                break;
-            } catch (OutOfMemoryError full) {
-                HeapWait.after(full);
-            }
-        }
+        boolean changesNames = SpareNames.concerns(batch);
         try {
             require().write(batch);
         } catch (IbidException failure) {

@@ -1,5 +1,6 @@
 package io.ibid.core.salvage;
 
+import io.ibid.core.error.RetriedOnFullHeap;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.Cursor;
 import io.ibid.core.storage.Snapshot;
@@ -40,6 +41,7 @@ public final class SpareNames {
     private SpareNames() {}
 
     /** Whether the batch may change the copy. */
+    @RetriedOnFullHeap
     static boolean concerns(Batch batch) {
         for (Batch.Operation operation : batch.operations()) {
             byte[] key = operation.key();

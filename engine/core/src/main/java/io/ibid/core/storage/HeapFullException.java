@@ -1,8 +1,8 @@
 package io.ibid.core.storage;
 
 import io.ibid.core.error.ErrorCode;
-import io.ibid.core.error.HeapWait;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.error.RetriedOnFullHeap;
 import java.util.Objects;
 
 /**
@@ -13,14 +13,9 @@ public final class HeapFullException extends IbidException {
     private static final long serialVersionUID = 1L;
 
     /** Waits if even the exception does not fit, because a bare error would leave the write's effect open. */
+    @RetriedOnFullHeap
     public static HeapFullException of(OutOfMemoryError cause) {
-        while (true) {
-            try {
-                return new HeapFullException(cause);
-            } catch (OutOfMemoryError full) {
-                HeapWait.after(full);
-            }
-        }
+        return new HeapFullException(cause);
     }
 
     public HeapFullException(OutOfMemoryError cause) {

@@ -59,7 +59,6 @@ public final class Commit implements AutoCloseable {
         this.before = before.pin();
         this.after = after.pin();
         this.touched = touched;
-
         this.evicts = evicts;
         this.behindReleasedCopy = behindReleasedCopy;
         this.repairs = repairs;

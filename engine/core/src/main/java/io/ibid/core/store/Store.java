@@ -4,8 +4,8 @@ import io.ibid.core.crdt.HybridClock;
 import io.ibid.core.env.Clock;
 import io.ibid.core.env.Randomness;
 import io.ibid.core.error.ErrorCode;
-import io.ibid.core.error.HeapWait;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.error.RetriedOnFullHeap;
 import io.ibid.core.memory.MemoryAccount;
 import io.ibid.core.memory.MemoryAccounts;
 import io.ibid.core.memory.MemoryUse;
@@ -193,30 +193,20 @@ public final class Store implements AutoCloseable {
         ChangeWrite output = new ChangeWrite(storage, commitId, batchMemory, () -> areWritesCancelled);
         Applied applied = apply(change, before, commitId, output);
         if (!output.hasParts()) {
-            Recent recent;
-            while (true) {
-                try {
-                    recent = output.isOneBatch() ? before.recent().after(applied.batch()) : Recent.NONE;
-                    break;
-                } catch (OutOfMemoryError full) {
-                    HeapWait.after(full);
-                }
-            }
+            Recent recent = output.isOneBatch() ? before.recent().after(applied.batch()) : Recent.NONE;
             return advance(change, commitId, applied, recent);
         }
-        while (true) {
-            try {
-                unfinished = () -> {
-                    output.applyParts();
-                    unfinished = null;
-                    return advance(change, commitId, applied, Recent.NONE);
-                };
-                break;
-            } catch (OutOfMemoryError full) {
-                HeapWait.after(full);
-            }
-        }
+        unfinished = completionOf(change, commitId, applied, output);
         return unfinished.get();
+    }
+
+    @RetriedOnFullHeap
+    private Supplier<@Nullable Commit> completionOf(Change change, long commitId, Applied applied, ChangeWrite output) {
+        return () -> {
+            output.applyParts();
+            unfinished = null;
+            return advance(change, commitId, applied, Recent.NONE);
+        };
     }
 
     /** Runs writes that do not end the open transaction, so that its spilled data is kept. Requires the write lock. */
@@ -285,57 +275,40 @@ public final class Store implements AutoCloseable {
     /** Moves the head to the state after a change that the storage has accepted. Waits if the heap is full. */
     private @Nullable Commit advance(Change change, long commitId, Applied applied, Recent recent) {
         Published previous = head.newest();
-        Image before = previous.image();
-        Snapshot snapshot = null;
-        Published newest;
-        while (true) {
-            try {
-                names.written();
-                snapshot = snapshot == null ? storage.snapshot() : snapshot;
-                newest = new Published(
-                        new Image(
-                                snapshot,
-                                names,
-                                applied.head(),
-                                applied.identity(),
-                                before.version() + 1,
-                                names.collections.size(),
-                                applied.evictions(),
-                                recent,
-                                applied.indexes(),
-                                applied.feeds()),
-                        systemRows);
-                head.moveTo(newest, change);
-                break;
-            } catch (OutOfMemoryError full) {
-                HeapWait.after(full);
-            }
-        }
+        moveHead(change, previous.image(), takeSnapshot(), applied, recent);
         releaseWrite();
-        Commit commit;
-        while (true) {
-            try {
-                commit = change.makesCommit() ? commit(change, commitId, applied, previous) : null;
-                break;
-            } catch (OutOfMemoryError full) {
-                HeapWait.after(full);
-            }
-        }
+        Commit commit = change.makesCommit() ? commit(change, commitId, applied, previous) : null;
         previous.close();
         return commit;
     }
 
+    @RetriedOnFullHeap
+    private Snapshot takeSnapshot() {
+        return storage.snapshot();
+    }
+
+    @RetriedOnFullHeap
+    private void moveHead(Change change, Image before, Snapshot snapshot, Applied applied, Recent recent) {
+        names.written();
+        Image image = new Image(
+                snapshot,
+                names,
+                applied.head(),
+                applied.identity(),
+                before.version() + 1,
+                names.collections.size(),
+                applied.evictions(),
+                recent,
+                applied.indexes(),
+                applied.feeds());
+        head.moveTo(new Published(image, systemRows), change);
+    }
+
+    @RetriedOnFullHeap
     private void releaseWrite() {
-        while (true) {
-            try {
-                batchMemory.release();
-                if (spill != null) {
-                    spill.clear();
-                }
-                break;
-            } catch (OutOfMemoryError full) {
-                HeapWait.after(full);
-            }
+        batchMemory.release();
+        if (spill != null) {
+            spill.clear();
         }
     }
 
@@ -354,16 +327,7 @@ public final class Store implements AutoCloseable {
             output.commit(applied.batch());
             return applied;
         } catch (RuntimeException | Error e) {
-            while (true) {
-                try {
-                    names.discardUnwritten();
-                    head.onWriteRejected();
-                    output.discard(e);
-                    break;
-                } catch (OutOfMemoryError full) {
-                    HeapWait.after(full);
-                }
-            }
+            rollBack(output, e);
             releaseWrite();
             if (e instanceof OutOfMemoryError full) {
                 throw output.mayBeCommitted() ? inDoubt(full) : HeapFullException.of(full);
@@ -372,18 +336,20 @@ public final class Store implements AutoCloseable {
         }
     }
 
-    /** Returns the error for a storage that cannot tell whether it has applied a batch. */
-    private static IbidException inDoubt(OutOfMemoryError cause) {
-        while (true) {
-            try {
-                return new PermanentStorageException(
-                        "the heap was full during a write, which may or may not be stored", cause);
-            } catch (OutOfMemoryError full) {
-                HeapWait.after(full);
-            }
-        }
+    @RetriedOnFullHeap
+    private void rollBack(ChangeWrite output, Throwable cause) {
+        names.discardUnwritten();
+        head.onWriteRejected();
+        output.discard(cause);
     }
 
+    /** Returns the error for a storage that cannot tell whether it has applied a batch. */
+    @RetriedOnFullHeap
+    private static IbidException inDoubt(OutOfMemoryError cause) {
+        return new PermanentStorageException("the heap was full during a write, which may or may not be stored", cause);
+    }
+
+    @RetriedOnFullHeap
     private Commit commit(Change change, long commitId, Applied applied, Published previous) {
         StoreId origin = change instanceof Change.Unit unit ? unit.unit().sender() : null;
         return new Commit(

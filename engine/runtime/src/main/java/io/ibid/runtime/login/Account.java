@@ -132,6 +132,19 @@ final class Account {
         }
     }
 
+    /** See {@link Logins#restartAfterFullHeap}. */
+    void restart(Failed cause) {
+        renewal.stop();
+        handlers.abandon();
+        for (Attempt attempt : List.copyOf(attempts)) {
+            attempts.remove(attempt);
+            attempt.run.end(cause);
+        }
+        if (isDialled) {
+            renewal.start();
+        }
+    }
+
     /** Lets the waiting dials and the renewal react to a change of the login, once the database is notified. */
     void resume() {
         List.copyOf(requests).forEach(TokenRequest::resume);

@@ -4,6 +4,7 @@ import io.ibid.core.env.Clock;
 import io.ibid.core.env.ConnectionFailure;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.env.Timers;
+import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.runtime.link.ServerAddress;
 import java.util.ArrayList;
@@ -215,6 +216,14 @@ public final class Logins {
         for (ServerAddress server : List.copyOf(accounts.keySet())) {
             accountAt(server, false).setDialled(dialled.contains(server.toString()));
         }
+    }
+
+    /** Fails the logins in flight and starts the renewals again, because any may have lost its next step. Loop only. */
+    public void restartAfterFullHeap() {
+        LoginOutcome.Failed cause = LoginOutcome.Failed.of(
+                new IbidException(ErrorCode.AUTHENTICATION_FAILED, "the heap was full during the login; try again"));
+        List.copyOf(accounts.values()).forEach(account -> account.restart(cause));
+        onChanged();
     }
 
     /**

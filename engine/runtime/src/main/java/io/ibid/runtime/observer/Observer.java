@@ -1,7 +1,7 @@
 package io.ibid.runtime.observer;
 
 import io.ibid.core.env.Logs;
-import io.ibid.core.error.HeapWait;
+import io.ibid.core.error.RetriedOnFullHeap;
 import io.ibid.core.live.LiveQuery;
 import io.ibid.core.live.LiveResult;
 import io.ibid.core.memory.MemoryAccount;
@@ -26,6 +26,7 @@ import org.slf4j.Logger;
 public final class Observer implements AutoCloseable {
     private static final Logger LOG = Logs.of(Observer.class);
     private static final long REDELIVERY_MS = 500;
+    private static final long REDELIVERY_MS_MAX = 60_000;
 
     /** Receives the results of one observer. */
     @FunctionalInterface
@@ -73,44 +74,22 @@ public final class Observer implements AutoCloseable {
     }
 
     /** Loop only. */
+    @RetriedOnFullHeap
     void register() {
         if (isClosed) {
             return;
         }
-        while (true) {
-            try {
-                registered = observe();
-                break;
-            } catch (OutOfMemoryError full) {
-                HeapWait.after(full);
-            }
-        }
-    }
-
-    private LiveQuery observe() {
-        return shared.runner.database().liveQueries().observe(select, new LiveQuery.Listener() {
+        registered = shared.runner.database().liveQueries().observe(select, new LiveQuery.Listener() {
             @Override
+            @RetriedOnFullHeap
             public void changed(LiveQuery query) {
-                while (true) {
-                    try {
-                        executor.execute(() -> deliver(query));
-                        break;
-                    } catch (OutOfMemoryError full) {
-                        HeapWait.after(full);
-                    }
-                }
+                executor.execute(() -> deliver(query));
             }
 
             @Override
+            @RetriedOnFullHeap
             public void resume(LiveQuery query) {
-                while (true) {
-                    try {
-                        shared.env.timers().after(0, query::resume);
-                        break;
-                    } catch (OutOfMemoryError full) {
-                        HeapWait.after(full);
-                    }
-                }
+                shared.env.timers().after(0, query::resume);
             }
         });
     }
@@ -121,15 +100,7 @@ public final class Observer implements AutoCloseable {
         }
         LiveResult kept = query.begin();
         if (kept == null || kept.claim()) {
-            Delivery delivery;
-            while (true) {
-                try {
-                    delivery = new Delivery(query, kept);
-                    break;
-                } catch (OutOfMemoryError full) {
-                    HeapWait.after(full);
-                }
-            }
+            Delivery delivery = newDelivery(query, kept);
             try {
                 delivery.attempt(true);
             } catch (OutOfMemoryError full) { // even the report of a failure did not fit
@@ -139,6 +110,11 @@ public final class Observer implements AutoCloseable {
             // The previous delivery fetched this result while the loop was announcing it.
             query.ready();
         }
+    }
+
+    @RetriedOnFullHeap
+    private Delivery newDelivery(LiveQuery query, @Nullable LiveResult kept) {
+        return new Delivery(query, kept);
     }
 
     public boolean isClosed() {
@@ -272,18 +248,16 @@ public final class Observer implements AutoCloseable {
         /** A full heap may pass without a change of the data, so the delivery is then repeated. */
         void endAfter(Throwable failure) {
             if (failure instanceof OutOfMemoryError || failure.getCause() instanceof OutOfMemoryError) {
-                long delayMs = redeliveryMs;
-                redeliveryMs = 2 * delayMs;
-                while (true) {
-                    try {
-                        shared.env.timers().after(delayMs, query::redeliver);
-                        break;
-                    } catch (OutOfMemoryError full) {
-                        HeapWait.after(full);
-                    }
-                }
+                scheduleRedelivery();
             }
             end();
+        }
+
+        @RetriedOnFullHeap
+        private void scheduleRedelivery() {
+            long delayMs = redeliveryMs;
+            shared.env.timers().after(delayMs, query::redeliver);
+            redeliveryMs = Math.min(2 * delayMs, REDELIVERY_MS_MAX);
         }
 
         private void end() {

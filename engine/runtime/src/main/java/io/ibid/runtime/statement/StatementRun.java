@@ -1,7 +1,7 @@
 package io.ibid.runtime.statement;
 
 import io.ibid.core.database.requests.Request;
-import io.ibid.core.error.HeapWait;
+import io.ibid.core.error.RetriedOnFullHeap;
 import io.ibid.core.query.Statement;
 import io.ibid.core.query.data.Source;
 import io.ibid.core.query.execution.Procedures;
@@ -125,16 +125,11 @@ public final class StatementRun {
     }
 
     /** Ends a run whose result is complete and durable. */
+    @RetriedOnFullHeap
     public Execution finish(Result result, long commitId) {
         // The write has taken effect, so a full heap must not fail the statement.
-        while (true) {
-            try {
-                finish();
-                return new Execution(result, commitId, request, () -> {});
-            } catch (OutOfMemoryError full) {
-                HeapWait.after(full);
-            }
-        }
+        finish();
+        return new Execution(result, commitId, request, () -> {});
     }
 
     public void fail(Throwable cause) {

@@ -231,6 +231,22 @@ class LoginsTest {
     }
 
     @Test
+    void a_renewal_resumes_whichever_of_its_steps_a_full_heap_has_aborted() {
+        logins.use(MAIN, "staff", () -> new Logins.Secret("staff", "ann"));
+        logins.setDialled(List.of(MAIN.toString()));
+        dial(MAIN);
+        host.advance(1_000);
+        for (long sinceDueMs = -OFFLOAD_MS / 2; sinceDueMs < 3 * OFFLOAD_MS; sinceDueMs += OFFLOAD_MS) {
+            ServerLogin before = logins.view().current(MAIN);
+            host.advance(before.untilHalf().toMillis() + sinceDueMs);
+            host.tasks.clear();
+            logins.restartAfterFullHeap();
+            host.advance(1_000);
+            assertThat(logins.view().current(MAIN).credential()).isNotEqualTo(before.credential());
+        }
+    }
+
+    @Test
     void a_secret_that_was_replaced_while_it_was_read_does_not_log_its_user_in() {
         logins.use(MAIN, "staff", () -> new Logins.Secret("staff", "ann"));
         dial(MAIN);

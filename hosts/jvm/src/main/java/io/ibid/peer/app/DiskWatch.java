@@ -1,5 +1,6 @@
 package io.ibid.peer.app;
 
+import io.ibid.core.env.CoalescingTimer;
 import io.ibid.core.env.Logs;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.runtime.calls.Offloaded;
@@ -15,6 +16,7 @@ public final class DiskWatch implements Watched.Registration {
 
     private final OpenDatabase database;
     private final Consumer<DiskItem> listener;
+    private final CoalescingTimer nextScan;
     private @Nullable DiskItem reported;
     private boolean isCancelled;
 
@@ -22,6 +24,7 @@ public final class DiskWatch implements Watched.Registration {
     public DiskWatch(OpenDatabase database, Consumer<DiskItem> listener) {
         this.database = database;
         this.listener = listener;
+        this.nextScan = new CoalescingTimer(database.engine().env().timers(), this::scan);
         scan();
     }
 
@@ -36,16 +39,16 @@ public final class DiskWatch implements Watched.Registration {
     }
 
     private void onScanned(DiskItem item) {
+        nextScan.schedule(POLL_MS);
         if (!isCancelled && !item.equals(reported)) {
             reported = item;
             listener.accept(item);
         }
-        database.engine().env().timers().after(POLL_MS, this::scan);
     }
 
     private void onFailed(Throwable cause) {
+        nextScan.schedule(POLL_MS);
         LOG.warn("Cannot measure the disk usage of {}: {}", database.directory(), cause.toString());
-        database.engine().env().timers().after(POLL_MS, this::scan);
     }
 
     @Override

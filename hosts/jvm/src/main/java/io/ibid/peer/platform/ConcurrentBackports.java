@@ -1,6 +1,6 @@
 package io.ibid.peer.platform;
 
-import io.ibid.core.error.HeapWait;
+import io.ibid.core.error.RetriedOnFullHeap;
 import io.ibid.core.platform.StaticOf;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -32,17 +32,13 @@ public final class ConcurrentBackports {
     @StaticOf(CompletableFuture.class)
     public static Executor delayedExecutor(long delay, TimeUnit unit, Executor executor) {
         return task -> {
-            var unused = SharedTimer.schedule(delay, unit, () -> {
-                while (true) {
-                    try {
-                        executor.execute(task);
-                        break;
-                    } catch (OutOfMemoryError full) {
-                        HeapWait.after(full);
-                    }
-                }
-            });
+            var unused = SharedTimer.schedule(delay, unit, () -> handOver(executor, task));
         };
+    }
+
+    @RetriedOnFullHeap
+    private static void handOver(Executor executor, Runnable task) {
+        executor.execute(task);
     }
 
     public static <T> CompletableFuture<T> completeOnTimeout(

@@ -1,6 +1,6 @@
 package io.ibid.peer.platform;
 
-import io.ibid.core.error.HeapWait;
+import io.ibid.core.error.RetriedOnFullHeap;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashSet;
@@ -108,17 +108,13 @@ public final class ThreadPool implements Executor {
         if (delayMs <= 0) {
             tryExecute(task);
         } else {
-            SharedTimer.run(delayMs, () -> {
-                while (true) {
-                    try {
-                        tryExecute(task);
-                        break;
-                    } catch (OutOfMemoryError full) {
-                        HeapWait.after(full);
-                    }
-                }
-            });
+            SharedTimer.run(delayMs, () -> onDue(task));
         }
+    }
+
+    @RetriedOnFullHeap
+    private void onDue(Runnable task) {
+        tryExecute(task);
     }
 
     /** Starts the threads that the queued tasks need. */
@@ -156,17 +152,15 @@ public final class ThreadPool implements Executor {
 
     private void work() {
         try {
-            while (true) {
-                try {
-                    FullHeap.outlast(new Worker()::runUntilIdle);
-                    break;
-                } catch (OutOfMemoryError full) {
-                    HeapWait.after(full);
-                }
-            }
+            runWorker();
         } finally {
             leave();
         }
+    }
+
+    @RetriedOnFullHeap
+    private void runWorker() {
+        FullHeap.outlast(new Worker()::runUntilIdle);
     }
 
     /** Runs one task on the calling standby thread, if the pool still needs a thread. */
@@ -213,14 +207,12 @@ public final class ThreadPool implements Executor {
             threads--;
             notifyAll();
         }
-        while (true) {
-            try {
-                startThreads(); // a task may have relied on this thread
-                break;
-            } catch (OutOfMemoryError full) {
-                HeapWait.after(full);
-            }
-        }
+        replaceThread(); // a task may have relied on this thread
+    }
+
+    @RetriedOnFullHeap
+    private void replaceThread() {
+        startThreads();
     }
 
     /** Returns the number of tasks that have not begun. */

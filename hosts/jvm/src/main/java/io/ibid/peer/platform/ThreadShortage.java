@@ -1,7 +1,7 @@
 package io.ibid.peer.platform;
 
 import io.ibid.core.env.Logs;
-import io.ibid.core.error.HeapWait;
+import io.ibid.core.error.RetriedOnFullHeap;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
@@ -106,27 +106,22 @@ final class ThreadShortage {
     }
 
     private static void retry() {
-        List<ThreadPool> pools;
+        startThreadsOf(takeAwaitingRetry());
+    }
+
+    @RetriedOnFullHeap
+    private static List<ThreadPool> takeAwaitingRetry() {
         synchronized (LOCK) {
-            isActive = false;
-            while (true) {
-                try {
-                    pools = new ArrayList<>(AWAITING_RETRY);
-                    break;
-                } catch (OutOfMemoryError full) {
-                    HeapWait.after(full);
-                }
-            }
+            List<ThreadPool> pools = new ArrayList<>(AWAITING_RETRY);
             AWAITING_RETRY.clear();
+            isActive = false;
+            return pools;
         }
-        while (true) {
-            try {
-                pools.forEach(ThreadPool::startThreads);
-                break;
-            } catch (OutOfMemoryError full) {
-                HeapWait.after(full);
-            }
-        }
+    }
+
+    @RetriedOnFullHeap
+    private static void startThreadsOf(List<ThreadPool> pools) {
+        pools.forEach(ThreadPool::startThreads);
     }
 
     private static void standBy() {

@@ -7,8 +7,8 @@ import io.ibid.core.env.Link;
 import io.ibid.core.env.Links;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.error.ErrorCode;
-import io.ibid.core.error.HeapWait;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.error.RetriedOnFullHeap;
 import io.ibid.core.route.TunnelSecurity;
 import io.ibid.core.value.Value;
 import io.ibid.peer.platform.Host;
@@ -386,19 +386,17 @@ public final class Transport implements Links, AutoCloseable {
             } catch (IOException | RuntimeException | OutOfMemoryError failed) {
                 // The dialer retries only after a reported failure.
                 CONNECT_TIMEOUT_MS.observe(failed instanceof SocketTimeoutException);
-                while (true) {
-                    try {
-                        ConnectionFailure failure = NetworkErrors.classify(failed);
-                        links.onLoop(() -> dialler.failed(failure));
-                        break;
-                    } catch (OutOfMemoryError full) {
-                        HeapWait.after(full);
-                    }
-                }
+                reportFailure(dialler, failed);
             } finally {
                 endWork.run();
             }
         });
+    }
+
+    @RetriedOnFullHeap
+    private void reportFailure(Dialler dialler, Throwable failed) {
+        ConnectionFailure failure = NetworkErrors.classify(failed);
+        links.onLoop(() -> dialler.failed(failure));
     }
 
     private void dialStream(String address, Dialler dialler) throws IOException {

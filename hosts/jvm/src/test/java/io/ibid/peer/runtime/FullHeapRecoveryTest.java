@@ -2,6 +2,7 @@ package io.ibid.peer.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.core.env.CoalescingTimer;
 import io.ibid.core.storage.Storage;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
@@ -73,6 +74,20 @@ class FullHeapRecoveryTest {
                 Wait.until(
                         () -> armed.isEmpty() && run(dialling, "SELECT * FROM c") == run(listening, "SELECT * FROM c"));
             }
+        }
+    }
+
+    @Test
+    void an_aborted_run_of_periodic_work_is_repeated() {
+        try (OpenDatabase database = OpenDatabase.open(DatabaseOptions.peer(null, "t"))) {
+            AtomicInteger runs = new AtomicInteger();
+            CoalescingTimer timer = new CoalescingTimer(database.engine().env().timers(), () -> {
+                runs.incrementAndGet();
+                reach("timer");
+            });
+            armed.add("timer");
+            database.loop().execute(() -> timer.schedule(1));
+            Wait.until(() -> runs.get() == 2);
         }
     }
 

@@ -1,8 +1,8 @@
 package io.ibid.peer.rocksdb;
 
 import io.ibid.core.env.Logs;
-import io.ibid.core.error.HeapWait;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.error.RetriedOnFullHeap;
 import io.ibid.core.threshold.DiskThreshold;
 import io.ibid.peer.disk.FreeSpace;
 import io.ibid.peer.platform.ThreadPool;
@@ -135,16 +135,13 @@ final class Reclaimer implements AutoCloseable {
 
     private void setTimer() {
         if (!isTimerSet.get() && isTimerSet.compareAndSet(false, true)) {
-            long writtenBefore = writtenBytes.get();
-            while (true) {
-                try {
-                    thread.schedule(DiskThreshold.RECLAIM_DELAY_MS.startTimer(), () -> timerExpired(writtenBefore));
-                    break;
-                } catch (OutOfMemoryError full) {
-                    HeapWait.after(full);
-                }
-            }
+            schedule(writtenBytes.get());
         }
+    }
+
+    @RetriedOnFullHeap
+    private void schedule(long writtenBefore) {
+        thread.schedule(DiskThreshold.RECLAIM_DELAY_MS.startTimer(), () -> timerExpired(writtenBefore));
     }
 
     private void timerExpired(long writtenBefore) {

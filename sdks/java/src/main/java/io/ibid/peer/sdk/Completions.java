@@ -2,7 +2,7 @@ package io.ibid.peer.sdk;
 
 import static io.ibid.runtime.threshold.SdkThreshold.SLOW_CONTINUATION_NS;
 
-import io.ibid.core.error.HeapWait;
+import io.ibid.core.error.RetriedOnFullHeap;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -37,32 +37,24 @@ final class Completions {
         Run starting = null;
         boolean watches;
         synchronized (this) {
-            parts.add(part);
             if (current == null || current.isHeldUp()) {
-                while (true) {
-                    try {
-                        starting = current = new Run();
-                        break;
-                    } catch (OutOfMemoryError full) {
-                        HeapWait.after(full);
-                    }
-                }
+                starting = new Run();
             }
+            parts.add(part);
+            current = starting == null ? current : starting;
             watches = watches(starting != null);
         }
         if (watches) {
             checkSoon();
         }
         if (starting != null) {
-            while (true) {
-                try {
-                    threads.execute(starting);
-                    break;
-                } catch (OutOfMemoryError full) {
-                    HeapWait.after(full);
-                }
-            }
+            start(starting);
         }
+    }
+
+    @RetriedOnFullHeap
+    private void start(Run run) {
+        threads.execute(run);
     }
 
     /**
@@ -77,20 +69,21 @@ final class Completions {
 
     /** Takes over from a delayed thread, unless another thread has already done so. */
     private void check() {
+        Run next = takeOver();
+        if (next != null) {
+            next.run();
+        }
+    }
+
+    @RetriedOnFullHeap
+    private @Nullable Run takeOver() {
         Run next = null;
         boolean watches = false;
         synchronized (this) {
             isWatched = false;
             if (current != null && !parts.isEmpty()) {
                 if (current.isHeldUp()) {
-                    while (true) {
-                        try {
-                            next = current = new Run();
-                            break;
-                        } catch (OutOfMemoryError full) {
-                            HeapWait.after(full);
-                        }
-                    }
+                    next = current = new Run();
                 }
                 watches = watches(next != null);
             }
@@ -98,20 +91,12 @@ final class Completions {
         if (watches) {
             checkSoon();
         }
-        if (next != null) {
-            next.run();
-        }
+        return next;
     }
 
+    @RetriedOnFullHeap
     private void checkSoon() {
-        while (true) {
-            try {
-                soon.execute(this::check);
-                break;
-            } catch (OutOfMemoryError full) {
-                HeapWait.after(full);
-            }
-        }
+        soon.execute(this::check);
     }
 
     private synchronized @Nullable Runnable next(Run asking) {

@@ -2,7 +2,7 @@ package io.ibid.peer.sdk;
 
 import static io.ibid.runtime.threshold.SdkThreshold.STAGE_THREADS;
 
-import io.ibid.core.error.HeapWait;
+import io.ibid.core.error.RetriedOnFullHeap;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -42,15 +42,13 @@ final class StageThreads implements Executor {
     @Override
     public void execute(Runnable part) {
         if (admit(part)) {
-            while (true) {
-                try {
-                    threads.execute(() -> runFrom(part));
-                    break;
-                } catch (OutOfMemoryError full) {
-                    HeapWait.after(full);
-                }
-            }
+            start(part);
         }
+    }
+
+    @RetriedOnFullHeap
+    private void start(Runnable part) {
+        threads.execute(() -> runFrom(part));
     }
 
     private synchronized boolean admit(Runnable part) {
@@ -58,37 +56,35 @@ final class StageThreads implements Executor {
             running++;
             return true;
         }
-        waiting.add(part);
         if (!isWatched) {
             watch();
         }
+        waiting.add(part);
         return false;
     }
 
     private void watch() {
+        later.execute(() -> runFrom(takeIfStalled()));
         isWatched = true;
         hasMoved = false;
-        while (true) {
-            try {
-                later.execute(() -> runFrom(takeIfStalled()));
-                break;
-            } catch (OutOfMemoryError full) {
-                HeapWait.after(full);
-            }
-        }
     }
 
-    private synchronized @Nullable Runnable takeIfStalled() {
-        Runnable part = hasMoved ? null : waiting.poll();
-        if (part != null) {
-            running++;
-            extra++;
+    @RetriedOnFullHeap
+    private @Nullable Runnable takeIfStalled() {
+        synchronized (this) {
+            boolean isStalled = !hasMoved;
+            if (waiting.size() > (isStalled ? 1 : 0)) {
+                watch();
+            } else {
+                isWatched = false;
+            }
+            Runnable part = isStalled ? waiting.poll() : null;
+            if (part != null) {
+                running++;
+                extra++;
+            }
+            return part;
         }
-        isWatched = false;
-        if (!waiting.isEmpty()) {
-            watch();
-        }
-        return part;
     }
 
     private void runFrom(@Nullable Runnable first) {

@@ -2,8 +2,8 @@ package io.ibid.peer.sdk;
 
 import static io.ibid.runtime.threshold.SdkThreshold.IDLE_THREAD_MS;
 
-import io.ibid.core.error.HeapWait;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.error.RetriedOnFullHeap;
 import io.ibid.peer.platform.Headroom;
 import io.ibid.peer.platform.ThreadPool;
 import io.ibid.peer.platform.Uninterruptibly;
@@ -67,23 +67,25 @@ public final class Stages implements AutoCloseable {
             return stage;
         }
         BiConsumer<@Nullable T, @Nullable Throwable> outcome = (result, failure) -> {
-            while (true) {
-                try {
-                    completions.add(
-                            failure != null
-                                    ? () -> fail(stage, failure)
-                                    : () -> complete(Objects.requireNonNull(result), then, stage));
-                    break;
-                } catch (OutOfMemoryError full) {
-                    HeapWait.after(full);
-                }
-            }
+            completeSoon(result, failure, then, stage);
             exit();
         };
         if (enter(stage)) {
             Work.start(work, outcome);
         }
         return stage;
+    }
+
+    @RetriedOnFullHeap
+    private <T, R> void completeSoon(
+            @Nullable T result,
+            @Nullable Throwable failure,
+            Continuation<? super T, ? extends R> then,
+            CompletableFuture<R> stage) {
+        completions.add(
+                failure != null
+                        ? () -> fail(stage, failure)
+                        : () -> complete(Objects.requireNonNull(result), then, stage));
     }
 
     /** Runs the application's code on a callback thread. */
@@ -113,15 +115,9 @@ public final class Stages implements AutoCloseable {
         }
     }
 
+    @RetriedOnFullHeap
     private static void fail(CompletableFuture<?> stage, Throwable failure) {
-        while (true) {
-            try {
-                stage.completeExceptionally(failure);
-                break;
-            } catch (OutOfMemoryError full) {
-                HeapWait.after(full);
-            }
-        }
+        stage.completeExceptionally(failure);
     }
 
     private synchronized boolean enter(CompletableFuture<?> stage) {

@@ -3,7 +3,7 @@ package io.ibid.peer.sdk;
 import static io.ibid.runtime.threshold.SdkThreshold.IDLE_THREAD_MS;
 import static io.ibid.runtime.threshold.SdkThreshold.PIPELINED_WRITES;
 
-import io.ibid.core.error.HeapWait;
+import io.ibid.core.error.RetriedOnFullHeap;
 import io.ibid.peer.platform.ThreadPool;
 import io.ibid.peer.platform.Uninterruptibly;
 import io.ibid.peer.runtime.thread.StatementThread;
@@ -40,48 +40,32 @@ public final class StatementQueue {
 
     /** As {@link #inTurn}, but the work gets an action that ends its turn early. */
     public <T> Work<T> inTurnUntil(Access access, Function<Runnable, Work<T>> work) {
-        return outcome -> submit(access, finished -> {
-            while (true) {
-                try {
-                    thread.execute(() -> takeTurn(work, outcome, finished));
-                    break;
-                } catch (OutOfMemoryError full) {
-                    HeapWait.after(full);
-                }
-            }
-        });
+        return outcome -> submit(access, finished -> enqueueTurn(work, outcome, finished));
     }
 
-    private <T> void takeTurn(
+    /** Allocates all that the turn needs, so that a full heap cannot keep it from ending. */
+    @RetriedOnFullHeap
+    private <T> void enqueueTurn(
             Function<Runnable, Work<T>> work,
             BiConsumer<? super @Nullable T, ? super @Nullable Throwable> outcome,
             Runnable finished) {
-        while (true) {
-            try {
-                if (PIPELINED_WRITES.observe(!pipeline.tryAcquire())) {
-                    pipeline.acquireUninterruptibly();
-                }
-                break;
-            } catch (OutOfMemoryError full) {
-                HeapWait.after(full);
-            }
+        Runnable endTurn = endOfTurn(finished);
+        Work<T> turn = work.apply(endTurn);
+        BiConsumer<@Nullable T, @Nullable Throwable> ended = (result, failure) -> {
+            outcome.accept(result, failure);
+            endTurn.run();
+        };
+        thread.execute(() -> {
+            enterPipeline();
+            Work.start(turn, ended);
+        });
+    }
+
+    @RetriedOnFullHeap
+    private void enterPipeline() {
+        if (PIPELINED_WRITES.observe(!pipeline.tryAcquire())) {
+            pipeline.acquireUninterruptibly();
         }
-        Work<T> prepared;
-        BiConsumer<@Nullable T, @Nullable Throwable> ended;
-        while (true) {
-            try {
-                Runnable endTurn = endOfTurn(finished);
-                prepared = work.apply(endTurn);
-                ended = (result, failure) -> {
-                    outcome.accept(result, failure);
-                    endTurn.run();
-                };
-                break;
-            } catch (OutOfMemoryError full) {
-                HeapWait.after(full);
-            }
-        }
-        Work.start(prepared, ended);
     }
 
     /** Returns the action that ends the turn, which may run several times and on any thread. */

@@ -1,7 +1,7 @@
 package io.ibid.core.attachment.store;
 
+import io.ibid.core.env.CoalescingTimer;
 import io.ibid.core.env.Logs;
-import io.ibid.core.env.Timers;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.store.Decided;
@@ -71,7 +71,9 @@ public final class Collector {
     private final boolean isServer;
     private LongSupplier graceMs = () -> Long.MAX_VALUE;
     private long scheduledForGraceMs;
-    private Timers.@Nullable Timer nextSearch;
+    private final CoalescingTimer nextSearch;
+
+    private long intervalMs;
     private boolean isExpiring;
 
     /** The number of backups that are reading the blobs. */
@@ -87,6 +89,7 @@ public final class Collector {
             Predicate<AttachmentId> isFetching,
             boolean isServer) {
         this.inventory = inventory;
+        this.nextSearch = new CoalescingTimer(inventory.env.timers(), this::searchRepeatedly);
         this.published = published;
         this.writer = writer;
         this.pins = pins;
@@ -103,7 +106,7 @@ public final class Collector {
 
     /** Reschedules the search if the setting has changed. */
     public void graceChanged() {
-        if (nextSearch != null && graceMs.getAsLong() != scheduledForGraceMs) {
+        if (nextSearch.isPending() && graceMs.getAsLong() != scheduledForGraceMs) {
             nextSearch.cancel();
             searchSoon();
         }
@@ -112,20 +115,19 @@ public final class Collector {
     private void searchSoon() {
         scheduledForGraceMs = graceMs.getAsLong();
         long soonMs = Math.min(scheduledForGraceMs, USUAL_INTERVAL_MS);
-        searchRepeatedly(soonMs, Math.max(soonMs, scheduledForGraceMs / SEARCHES_PER_GRACE));
+        intervalMs = Math.max(soonMs, scheduledForGraceMs / SEARCHES_PER_GRACE);
+        nextSearch.schedule(soonMs);
     }
 
-    private void searchRepeatedly(long delayMs, long intervalMs) {
-        nextSearch = inventory.env.timers().after(delayMs, () -> {
-            searchRepeatedly(intervalMs, intervalMs);
-            if (!isServer) {
-                search();
-            } else if (!isExpiring && !inventory.table.heads(null, 1).isEmpty()) {
-                search();
-                isExpiring = true;
-                unreferenced.expire(graceMs.getAsLong(), () -> isExpiring = false);
-            }
-        });
+    private void searchRepeatedly() {
+        nextSearch.schedule(intervalMs);
+        if (!isServer) {
+            search();
+        } else if (!isExpiring && !inventory.table.heads(null, 1).isEmpty()) {
+            search();
+            isExpiring = true;
+            unreferenced.expire(graceMs.getAsLong(), () -> isExpiring = false);
+        }
     }
 
     /** Begins no further deletion until {@link #resume}, and calls back when none is in flight. */

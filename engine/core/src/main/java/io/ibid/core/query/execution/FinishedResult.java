@@ -1,6 +1,6 @@
 package io.ibid.core.query.execution;
 
-import io.ibid.core.error.HeapWait;
+import io.ibid.core.error.RetriedOnFullHeap;
 import io.ibid.core.query.data.ResultRow;
 import io.ibid.core.query.data.Warning;
 import io.ibid.core.query.expression.Warnings;
@@ -39,19 +39,16 @@ final class FinishedResult implements Result {
 
     @Override
     public List<ResultRow> rest() {
-        List<ResultRow> rest;
-        while (true) {
-            try {
-                rest = new ArrayList<>();
-                break;
-            } catch (OutOfMemoryError full) {
-                HeapWait.after(full);
-            }
-        }
+        List<ResultRow> rest = newRowList();
         while (rows.hasNext()) {
             rest.add(rows.next());
         }
         return rest;
+    }
+
+    @RetriedOnFullHeap
+    private static List<ResultRow> newRowList() {
+        return new ArrayList<>();
     }
 
     @Override

@@ -1,6 +1,5 @@
 package io.ibid.core.storage.cache;
 
-import io.ibid.core.error.HeapWait;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.memory.MemoryAccount;
 import io.ibid.core.storage.Batch;
@@ -77,15 +76,7 @@ public final class CachedStorage implements Storage {
 
         @Override
         public void commit() {
-            Pages after;
-            while (true) {
-                try {
-                    after = cache.beginBulkWrite();
-                    break;
-                } catch (OutOfMemoryError full) {
-                    HeapWait.after(full);
-                }
-            }
+            Pages after = cache.beginBulkWrite();
             bulk.commit();
             cache.end(after);
         }

@@ -1,6 +1,6 @@
 package io.ibid.core.storage.cache;
 
-import io.ibid.core.error.HeapWait;
+import io.ibid.core.error.RetriedOnFullHeap;
 import io.ibid.core.memory.MemoryAccount;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.threshold.QueryThreshold;
@@ -113,22 +113,17 @@ final class PageCache {
     }
 
     /** As {@link #begin}, for a write whose keys are unknown. */
+    @RetriedOnFullHeap
     Pages beginBulkWrite() {
         state.set(new State(WRITING, Pages.none()));
         lastBulkWrite = ++newest;
         return Pages.none();
     }
 
+    @RetriedOnFullHeap
     void end(Pages after) {
-        while (true) {
-            try {
-                state.set(new State(newest, after));
-                memory.set(after.bytes());
-                break;
-            } catch (OutOfMemoryError full) {
-                HeapWait.after(full);
-            }
-        }
+        state.set(new State(newest, after));
+        memory.set(after.bytes());
     }
 
     /** Whether a page that a scan reads anyway should be kept. */

@@ -1,6 +1,5 @@
 package io.ibid.core.storage.journal;
 
-import io.ibid.core.error.HeapWait;
 import io.ibid.core.storage.file.DamageReport;
 import io.ibid.core.storage.file.Folder;
 import io.ibid.core.storage.file.KeptFiles;
@@ -297,14 +296,12 @@ public final class Journal implements AutoCloseable {
             reserve(paddedBytes);
         }
         synchronized (this) {
-            accept.accept(end + bytes);
-            while (true) {
-                try {
-                    waiting.add(entry);
-                    break;
-                } catch (OutOfMemoryError full) {
-                    HeapWait.after(full);
-                }
+            waiting.add(entry); // first, because a full heap must not fail an accepted entry
+            try {
+                accept.accept(end + bytes);
+            } catch (RuntimeException | Error rejection) {
+                waiting.remove(waiting.size() - 1);
+                throw rejection;
             }
             waitingBytes += entry.length;
             end += bytes;

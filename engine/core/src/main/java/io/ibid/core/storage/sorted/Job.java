@@ -1,6 +1,6 @@
 package io.ibid.core.storage.sorted;
 
-import io.ibid.core.error.HeapWait;
+import io.ibid.core.error.RetriedOnFullHeap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
@@ -25,15 +25,13 @@ final class Job {
      */
     void schedule(long delayMs) {
         if (task != null && !isScheduled.get() && isScheduled.compareAndSet(false, true)) {
-            while (true) {
-                try {
-                    background.schedule(delayMs, this::run);
-                    break;
-                } catch (OutOfMemoryError full) {
-                    HeapWait.after(full);
-                }
-            }
+            submit(delayMs);
         }
+    }
+
+    @RetriedOnFullHeap
+    private void submit(long delayMs) {
+        background.schedule(delayMs, this::run);
     }
 
     private void run() {

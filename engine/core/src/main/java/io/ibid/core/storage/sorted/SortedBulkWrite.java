@@ -1,6 +1,6 @@
 package io.ibid.core.storage.sorted;
 
-import io.ibid.core.error.HeapWait;
+import io.ibid.core.error.RetriedOnFullHeap;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.BulkWrite;
 import io.ibid.core.storage.HeapFullException;
@@ -58,17 +58,10 @@ final class SortedBulkWrite implements BulkWrite {
     }
 
     @Override
+    @RetriedOnFullHeap
     public void close() {
-        while (true) {
-            try {
-                while (!uncommitted.isEmpty()) {
-                    tables.discard(uncommitted.removeLast());
-                }
-                tables.deleteDiscarded();
-                break;
-            } catch (OutOfMemoryError full) {
-                HeapWait.after(full);
-            }
-        }
+        uncommitted.forEach(tables::discard);
+        uncommitted.clear();
+        tables.deleteDiscarded();
     }
 }

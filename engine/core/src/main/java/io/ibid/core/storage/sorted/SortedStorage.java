@@ -1,8 +1,8 @@
 package io.ibid.core.storage.sorted;
 
 import io.ibid.core.error.ErrorCode;
-import io.ibid.core.error.HeapWait;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.error.RetriedOnFullHeap;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.BulkWrite;
 import io.ibid.core.storage.HeapFullException;
@@ -158,17 +158,15 @@ public final class SortedStorage implements Storage {
                 throw HeapFullException.of(full);
             }
             if (options.isOversized(head.view().active())) {
-                while (true) {
-                    try {
-                        tryInBackground(this::flushOversized);
-                        break;
-                    } catch (OutOfMemoryError full) {
-                        HeapWait.after(full);
-                    }
-                }
+                tryFlushOversized();
             }
         }
         maintenance.onWritten(batch.bytes());
+    }
+
+    @RetriedOnFullHeap
+    private void tryFlushOversized() {
+        tryInBackground(this::flushOversized);
     }
 
     /** Does all the work that can fail before the batch has any effect. */
@@ -332,7 +330,6 @@ public final class SortedStorage implements Storage {
                             + earlier,
                     earlier);
         }
-
         try {
             work.run();
         } catch (OutOfMemoryError failure) {

@@ -1,5 +1,6 @@
 package io.ibid.core.store.image;
 
+import io.ibid.core.error.RetriedOnFullHeap;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.store.record.Keys;
 import io.ibid.core.threshold.QueryThreshold;
@@ -33,6 +34,7 @@ public final class Recent {
     }
 
     /** Returns the cache as it is after a batch. */
+    @RetriedOnFullHeap
     public Recent after(Batch batch) {
         if (QueryThreshold.RECENT_BATCH_OPERATIONS.isExceededBy(
                 batch.operations().size())) {

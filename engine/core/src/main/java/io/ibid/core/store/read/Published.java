@@ -1,8 +1,8 @@
 package io.ibid.core.store.read;
 
 import io.ibid.core.error.ErrorCode;
-import io.ibid.core.error.HeapWait;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.error.RetriedOnFullHeap;
 import io.ibid.core.query.data.Modification;
 import io.ibid.core.query.data.Source;
 import io.ibid.core.query.data.SystemTarget;
@@ -289,16 +289,14 @@ public final class Published implements AutoCloseable {
     /** As {@link #close}, for a holder with a pin. Without pins the state may expire under its remaining readers. */
     public void unpin() {
         if (pins.decrementAndGet() == 0 && holders.get() > 1) {
-            while (true) {
-                try {
-                    image.snapshot().allowExpiry();
-                    break;
-                } catch (OutOfMemoryError full) {
-                    HeapWait.after(full);
-                }
-            }
+            allowExpiry();
         }
         close();
+    }
+
+    @RetriedOnFullHeap
+    private void allowExpiry() {
+        image.snapshot().allowExpiry();
     }
 
     private IbidException closed() {
@@ -312,15 +310,13 @@ public final class Published implements AutoCloseable {
             throw new AssertionError("the snapshot of commit " + commitId() + " was closed more often than acquired");
         }
         if (left == 0) {
-            while (true) {
-                try {
-                    image.snapshot().close();
-                    break;
-                } catch (OutOfMemoryError full) {
-                    HeapWait.after(full);
-                }
-            }
+            closeSnapshot();
         }
+    }
+
+    @RetriedOnFullHeap
+    private void closeSnapshot() {
+        image.snapshot().close();
     }
 
     /**

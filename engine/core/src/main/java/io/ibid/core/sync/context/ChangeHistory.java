@@ -22,7 +22,6 @@ public final class ChangeHistory {
     private long from;
 
     void add(Commit commit) {
-
         if (commit.isLarge()) {
             add(commit.id(), ANY);
         } else {
@@ -39,10 +38,12 @@ public final class ChangeHistory {
     private void add(long commit, int hash) {
         if (size == commits.length) {
             int dropped = SyncThreshold.CHANGE_HISTORY_ENTRIES.isReachedBy(size) ? size / 2 : 0;
+            // Both copies come first, so that a full heap changes nothing.
+            long[] keptCommits = Arrays.copyOfRange(commits, dropped, dropped + Math.max(2, 2 * (size - dropped)));
+            hashes = Arrays.copyOfRange(hashes, dropped, dropped + keptCommits.length);
             from = dropped == 0 ? from : commits[dropped - 1];
             size -= dropped;
-            commits = Arrays.copyOfRange(commits, dropped, dropped + Math.max(2, 2 * size));
-            hashes = Arrays.copyOfRange(hashes, dropped, dropped + commits.length);
+            commits = keptCommits;
         }
         commits[size] = commit;
         hashes[size++] = hash;

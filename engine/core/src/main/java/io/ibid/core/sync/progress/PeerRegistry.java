@@ -360,11 +360,11 @@ public final class PeerRegistry {
 
     void onProgressChanged(PeerProgress peer) {
         if (!isSaveScheduled) {
-            isSaveScheduled = true;
             env.timers().after(SyncThreshold.PEER_STATE_SAVE_MS.startTimer(), () -> {
                 SyncThreshold.PEER_STATE_SAVE_MS.expired();
                 save();
             });
+            isSaveScheduled = true;
         }
         onStatusChanged(peer);
     }

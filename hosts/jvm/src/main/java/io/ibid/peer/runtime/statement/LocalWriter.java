@@ -3,7 +3,7 @@ package io.ibid.peer.runtime.statement;
 import io.ibid.core.database.Database;
 import io.ibid.core.database.Write;
 import io.ibid.core.database.WritePath;
-import io.ibid.core.error.HeapWait;
+import io.ibid.core.error.RetriedOnFullHeap;
 import io.ibid.core.store.Decided;
 import io.ibid.core.store.change.Proposal;
 import io.ibid.core.store.decision.Decision;
@@ -24,7 +24,6 @@ import org.jspecify.annotations.Nullable;
  * thread does. A caller whose statement an earlier lock holder has run only waits for the outcome.
  */
 public final class LocalWriter {
-
     private final Database database;
     private final Loop loop;
     private final FsyncExecutor fsyncs;
@@ -93,42 +92,37 @@ public final class LocalWriter {
             Proposal proposal = decision.decide(database.store().head());
             return head -> proposal;
         } catch (Throwable e) { // thrown by the callback; the lock must still be released
-            while (true) {
-                try {
-                    return head -> {
-                        throw Thrown.again(e);
-                    };
-                } catch (OutOfMemoryError full) {
-                    HeapWait.after(full);
-                }
-            }
+            return failingWith(e);
         }
+    }
+
+    @RetriedOnFullHeap
+    private static Decision failingWith(Throwable failure) {
+        return head -> {
+            throw Thrown.again(failure);
+        };
     }
 
     /** @param waits whether the caller is going to wait for the disk, and may as well run the fsync */
     private void lead(Waiter waiter, boolean waits) {
         // The interrupt of this caller must not disturb the statements that it runs for other callers.
         boolean interrupted = Thread.interrupted();
-        WritePath.Handoff handoff;
-        while (true) {
-            try {
-                handoff = (settle, isOnly) -> {
-                    if (isOnly && waits) {
-                        fsyncs.settleAndLead(settle);
-                    } else {
-                        loop.runSoon(settle);
-                    }
-                };
-                break;
-            } catch (OutOfMemoryError full) {
-                HeapWait.after(full);
-            }
-        }
-        database.writer().serve(waiter, handoff);
+        database.writer().serve(waiter, handoff(waits));
         database.writer().release();
         if (interrupted) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    @RetriedOnFullHeap
+    private WritePath.Handoff handoff(boolean waits) {
+        return (settle, isOnly) -> {
+            if (isOnly && waits) {
+                fsyncs.settleAndLead(settle);
+            } else {
+                loop.runSoon(settle);
+            }
+        };
     }
 
     /**
@@ -148,9 +142,7 @@ public final class LocalWriter {
         private final @Nullable Consumer<Outcome> ended;
         private final @Nullable WriteDelegate delegate;
         private Decision decision;
-
         private volatile boolean granted;
-
         private volatile @Nullable Outcome outcome;
 
         Waiter(
@@ -223,28 +215,24 @@ public final class LocalWriter {
 
         @Override
         public void done(Decided decided) {
-            Outcome known;
-            while (true) {
-                try {
-                    known = switch (decided) {
-                        case Decided.Committed committed ->
-                            new Outcome(committed.commit().id(), null);
-                        case Decided.NothingToDo nothing -> new Outcome(nothing.headCommit(), null);
-                        case Decided.Needed needed ->
-                            new Outcome(0, new AssertionError("a local write was answered like a unit: " + needed));
-                        case Decided.Failed failed -> new Outcome(0, failed.cause());
-                    };
-
-                    break;
-                } catch (OutOfMemoryError full) {
-                    HeapWait.after(full);
-                }
-            }
+            Outcome known = outcomeOf(decided);
             outcome = known;
             wake();
             if (ended != null) {
                 ended.accept(known);
             }
+        }
+
+        @RetriedOnFullHeap
+        private static Outcome outcomeOf(Decided decided) {
+            return switch (decided) {
+                case Decided.Committed committed ->
+                    new Outcome(committed.commit().id(), null);
+                case Decided.NothingToDo nothing -> new Outcome(nothing.headCommit(), null);
+                case Decided.Needed needed ->
+                    new Outcome(0, new AssertionError("a local write was answered like a unit: " + needed));
+                case Decided.Failed failed -> new Outcome(0, failed.cause());
+            };
         }
 
         private void wake() {

@@ -2,8 +2,8 @@ package io.ibid.peer.runtime.statement;
 
 import io.ibid.core.crdt.Sibling;
 import io.ibid.core.database.Database;
-import io.ibid.core.error.HeapWait;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.error.RetriedOnFullHeap;
 import io.ibid.core.query.Statement;
 import io.ibid.core.query.data.Source;
 import io.ibid.core.query.execution.Result;
@@ -137,24 +137,26 @@ public final class Statements {
         try {
             writer.begin("A statement", writing, outcome -> {
                 calls.exit();
-                Throwable failure = outcome.failure();
-                while (true) {
-                    try {
-                        if (failure == null) {
-                            ended.accept(run.finish(Objects.requireNonNull(writing.value), outcome.commitId()), null);
-                        } else {
-                            run.fail(failure);
-                            ended.accept(null, failure);
-                        }
-                        break;
-                    } catch (OutOfMemoryError full) {
-                        HeapWait.after(full);
-                    }
-                }
+                report(run, writing, outcome, ended);
             });
         } catch (OutOfMemoryError notBegun) {
             calls.exit();
             throw notBegun;
+        }
+    }
+
+    @RetriedOnFullHeap
+    private static void report(
+            StatementRun run,
+            Writing<Result> writing,
+            LocalWriter.Outcome outcome,
+            BiConsumer<? super @Nullable Execution, ? super @Nullable Throwable> ended) {
+        Throwable failure = outcome.failure();
+        if (failure == null) {
+            ended.accept(run.finish(Objects.requireNonNull(writing.value), outcome.commitId()), null);
+        } else {
+            run.fail(failure);
+            ended.accept(null, failure);
         }
     }
 
@@ -305,16 +307,15 @@ public final class Statements {
             Writing<T> writing = new Writing<>(body);
             LocalWriter.Outcome outcome = writer.apply(writing);
             rethrow(outcome.failure());
-            while (true) {
-                try {
-                    return new Committed<>(writing.value, outcome.commitId());
-                } catch (OutOfMemoryError full) {
-                    HeapWait.after(full);
-                }
-            }
+            return committed(writing, outcome);
         } finally {
             calls.exit();
         }
+    }
+
+    @RetriedOnFullHeap
+    private static <T> Committed<T> committed(Writing<T> writing, LocalWriter.Outcome outcome) {
+        return new Committed<>(writing.value, outcome.commitId());
     }
 
     /** Runs a body in a transaction, which it rolls back by returning {@link TransactionScope#ROLLBACK}. */

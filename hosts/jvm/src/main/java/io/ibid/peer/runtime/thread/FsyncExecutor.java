@@ -1,7 +1,7 @@
 package io.ibid.peer.runtime.thread;
 
 import io.ibid.core.env.Offload;
-import io.ibid.core.error.HeapWait;
+import io.ibid.core.error.RetriedOnFullHeap;
 import io.ibid.peer.platform.Host;
 import io.ibid.peer.platform.Threads;
 import io.ibid.peer.platform.Uninterruptibly;
@@ -51,15 +51,7 @@ public final class FsyncExecutor implements Offload, AutoCloseable {
             } catch (Throwable e) { // handed to the core, which makes the database read-only
                 failure = e;
             }
-            Throwable outcome = failure;
-            while (true) {
-                try {
-                    loop.runSoon(() -> done.accept(outcome));
-                    break;
-                } catch (OutOfMemoryError full) {
-                    HeapWait.after(full);
-                }
-            }
+            report(done, failure);
         };
         Thread current = Thread.currentThread();
         Thread runner = helper == current ? current : null;
@@ -71,22 +63,25 @@ public final class FsyncExecutor implements Offload, AutoCloseable {
         }
     }
 
+    @RetriedOnFullHeap
+    private void report(Consumer<@Nullable Throwable> done, @Nullable Throwable outcome) {
+        loop.runSoon(() -> done.accept(outcome));
+    }
+
     private void wake() {
         if (thread != null) {
             LockSupport.unpark(thread);
             return;
         }
-        while (true) {
-            try {
-                thread = Threads.tryStart(factory, this::serve);
-                break;
-            } catch (OutOfMemoryError full) {
-                HeapWait.after(full);
-            }
-        }
+        thread = tryStartThread();
         if (thread == null) {
             runWaiting();
         }
+    }
+
+    @RetriedOnFullHeap
+    private @Nullable Thread tryStartThread() {
+        return Threads.tryStart(factory, this::serve);
     }
 
     /**

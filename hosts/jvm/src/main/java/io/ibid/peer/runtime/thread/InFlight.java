@@ -1,6 +1,6 @@
 package io.ibid.peer.runtime.thread;
 
-import io.ibid.core.error.HeapWait;
+import io.ibid.core.error.RetriedOnFullHeap;
 import io.ibid.peer.platform.Uninterruptibly;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
@@ -36,15 +36,9 @@ public final class InFlight {
     }
 
     /** Ends a call that {@link #enter} began. */
+    @RetriedOnFullHeap
     public void exit() {
-        while (true) {
-            try {
-                lock.lock();
-                break;
-            } catch (OutOfMemoryError full) {
-                HeapWait.after(full);
-            }
-        }
+        lock.lock();
         try {
             calls--;
             ended.signalAll();

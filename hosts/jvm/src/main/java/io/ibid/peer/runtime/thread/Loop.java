@@ -2,7 +2,7 @@ package io.ibid.peer.runtime.thread;
 
 import static io.ibid.runtime.threshold.SdkThreshold.BORROWED_LOOP_TASKS;
 
-import io.ibid.core.error.HeapWait;
+import io.ibid.core.error.RetriedOnFullHeap;
 import io.ibid.peer.platform.DaemonThread;
 import io.ibid.peer.platform.Headroom;
 import io.ibid.peer.platform.Host;
@@ -177,7 +177,6 @@ public final class Loop implements Executor, AutoCloseable {
     }
 
     private void run(Runnable task) {
-
         try {
             task.run();
         } catch (Throwable e) { // the boundary of the loop: nothing above could name it better
@@ -188,20 +187,18 @@ public final class Loop implements Executor, AutoCloseable {
     /** A full heap must not end the loop's thread, so the report is then repeated. */
     private void report(Throwable failure) {
         try {
-            while (true) {
-                try {
-                    failed.accept(failure);
-                    break;
-                } catch (OutOfMemoryError full) {
-                    HeapWait.after(full);
-                }
-            }
+            notifyOwner(failure);
         } catch (RuntimeException | AssertionError broken) {
             if (!(failure instanceof OutOfMemoryError)) {
                 throw broken;
             }
             report(broken); // the recovery has failed
         }
+    }
+
+    @RetriedOnFullHeap
+    private void notifyOwner(Throwable failure) {
+        failed.accept(failure);
     }
 
     /** Ends the thread once all tasks queued so far have run. Waits for that, unless the loop itself is the caller. */

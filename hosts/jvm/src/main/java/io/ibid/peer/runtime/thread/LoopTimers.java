@@ -1,7 +1,7 @@
 package io.ibid.peer.runtime.thread;
 
 import io.ibid.core.env.Timers;
-import io.ibid.core.error.HeapWait;
+import io.ibid.core.error.RetriedOnFullHeap;
 import io.ibid.peer.platform.SharedTimer;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -47,6 +47,7 @@ public final class LoopTimers implements Timers, AutoCloseable {
     /**
      * Fires a timer. The power profile is read now, because most timers of an idle device were set in the foreground.
      */
+    @RetriedOnFullHeap
     private void onDue(Pending pending, long delayMs) {
         if (!isInBackground.getAsBoolean()) {
             open.remove(pending);
@@ -63,16 +64,7 @@ public final class LoopTimers implements Timers, AutoCloseable {
     }
 
     private void schedule(Pending pending, long delayMs) {
-        pending.scheduled = SharedTimer.schedule(delayMs, TimeUnit.MILLISECONDS, () -> {
-            while (true) {
-                try {
-                    onDue(pending, delayMs);
-                    break;
-                } catch (OutOfMemoryError full) {
-                    HeapWait.after(full);
-                }
-            }
-        });
+        pending.scheduled = SharedTimer.schedule(delayMs, TimeUnit.MILLISECONDS, () -> onDue(pending, delayMs));
         if (closed) { // a concurrent close may have missed this timer
             pending.unschedule();
         }

@@ -4,7 +4,7 @@ import static io.ibid.runtime.threshold.SdkThreshold.IDLE_THREAD_MS;
 import static io.ibid.runtime.threshold.SdkThreshold.LISTENER_WATCHDOG_IDLE_CHECKS;
 import static io.ibid.runtime.threshold.SdkThreshold.SLOW_LISTENER_NS;
 
-import io.ibid.core.error.HeapWait;
+import io.ibid.core.error.RetriedOnFullHeap;
 import io.ibid.peer.platform.DaemonThread;
 import io.ibid.peer.platform.Headroom;
 import io.ibid.peer.platform.Threads;
@@ -90,17 +90,18 @@ public final class ObserverThreads implements Executor, AutoCloseable {
     }
 
     private void start() {
-        Worker worker = null;
-        while (true) {
-            try {
-                worker = worker == null ? new Worker() : worker;
-                workers.add(worker);
-                Threads.start(factory, worker);
-                break;
-            } catch (OutOfMemoryError full) {
-                HeapWait.after(full);
-            }
-        }
+        start(newWorker());
+    }
+
+    @RetriedOnFullHeap
+    private void start(Worker worker) {
+        workers.add(worker);
+        Threads.start(factory, worker);
+    }
+
+    @RetriedOnFullHeap
+    private Worker newWorker() {
+        return new Worker();
     }
 
     private void wakeWatch() {
@@ -108,15 +109,13 @@ public final class ObserverThreads implements Executor, AutoCloseable {
             watch.unpark();
         } else {
             hasWatchStarted = true;
-            while (true) {
-                try {
-                    watch.start();
-                    break;
-                } catch (OutOfMemoryError full) {
-                    HeapWait.after(full);
-                }
-            }
+            startWatch();
         }
+    }
+
+    @RetriedOnFullHeap
+    private void startWatch() {
+        watch.start();
     }
 
     private void watch() {
@@ -124,14 +123,7 @@ public final class ObserverThreads implements Executor, AutoCloseable {
         while (!closed) {
             empty = deliveries.isEmpty() ? empty + 1 : 0;
             if (!LISTENER_WATCHDOG_IDLE_CHECKS.isReachedBy(empty)) {
-                while (true) {
-                    try {
-                        replaceStuck();
-                        break;
-                    } catch (OutOfMemoryError full) {
-                        HeapWait.after(full);
-                    }
-                }
+                replaceStuck();
                 LockSupport.parkNanos(this, SLOW_LISTENER_NS.value());
             } else {
                 empty = 0;
@@ -143,6 +135,7 @@ public final class ObserverThreads implements Executor, AutoCloseable {
         }
     }
 
+    @RetriedOnFullHeap
     private void replaceStuck() {
         long now = System.nanoTime();
         for (Worker worker : workers) {
@@ -214,21 +207,14 @@ public final class ObserverThreads implements Executor, AutoCloseable {
         }
 
         /** Waits for the next delivery, and returns null after the idle timeout. */
+        @RetriedOnFullHeap
         private @Nullable Runnable next() {
             Runnable soon = linger();
             if (soon != null) {
                 return soon;
             }
             try {
-                Runnable delivery;
-                while (true) {
-                    try {
-                        delivery = deliveries.poll(IDLE_THREAD_MS.startTimer(), TimeUnit.MILLISECONDS);
-                        break;
-                    } catch (OutOfMemoryError full) {
-                        HeapWait.after(full);
-                    }
-                }
+                Runnable delivery = deliveries.poll(IDLE_THREAD_MS.startTimer(), TimeUnit.MILLISECONDS);
                 IDLE_THREAD_MS.observe(delivery == null);
                 return delivery;
             } catch (InterruptedException e) { // then another thread takes over

@@ -5,8 +5,8 @@ import static io.ibid.runtime.threshold.SdkThreshold.IDLE_THREAD_MS;
 
 import io.ibid.core.env.Offload;
 import io.ibid.core.error.ErrorCode;
-import io.ibid.core.error.HeapWait;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.error.RetriedOnFullHeap;
 import io.ibid.peer.platform.ThreadPool;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
@@ -50,18 +50,16 @@ public final class WorkerPool implements Offload, AutoCloseable {
     private void execute(Runnable work) {
         Consumer<Runnable> taker = TAKER.get();
         if (taker == null) {
-            while (true) {
-                try {
-                    threads.execute(work);
-                    break;
-                } catch (OutOfMemoryError full) {
-                    HeapWait.after(full);
-                }
-            }
+            enqueue(work);
         } else {
             TAKER.remove();
             taker.accept(work);
         }
+    }
+
+    @RetriedOnFullHeap
+    private void enqueue(Runnable work) {
+        threads.execute(work);
     }
 
     @Override
@@ -79,15 +77,7 @@ public final class WorkerPool implements Offload, AutoCloseable {
                 } catch (Throwable e) { // the submitter of the work receives the failure
                     failure = e;
                 }
-                Throwable outcome = failure;
-                while (true) {
-                    try {
-                        syncs.settleAndLead(() -> done.accept(outcome));
-                        break;
-                    } catch (OutOfMemoryError full) {
-                        HeapWait.after(full);
-                    }
-                }
+                report(done, failure);
                 release.run();
                 syncs.help();
             });
@@ -98,6 +88,11 @@ public final class WorkerPool implements Offload, AutoCloseable {
                 release.run();
             });
         }
+    }
+
+    @RetriedOnFullHeap
+    private void report(Consumer<@Nullable Throwable> done, @Nullable Throwable outcome) {
+        syncs.settleAndLead(() -> done.accept(outcome));
     }
 
     /** Rejects new work, and waits a limited time for the running work. */

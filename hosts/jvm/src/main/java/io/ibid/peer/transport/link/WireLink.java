@@ -12,7 +12,7 @@ import io.ibid.core.env.Link;
 import io.ibid.core.env.LinkProfile;
 import io.ibid.core.env.Logs;
 import io.ibid.core.env.PeerKey;
-import io.ibid.core.error.HeapWait;
+import io.ibid.core.error.RetriedOnFullHeap;
 import io.ibid.core.threshold.Threshold;
 import io.ibid.core.value.Value;
 import io.ibid.peer.platform.Host;
@@ -110,20 +110,14 @@ final class WireLink implements Link {
     }
 
     /** Starts reading and writing, and passes all further events to the handler. Call it once, on the loop. */
+    @RetriedOnFullHeap
     void start(Handler receiver) {
         handler = receiver;
-        while (true) {
-            try {
-                String name = "ibid-read-" + remoteAddress;
-                if (dialler) {
-                    Threads.start(name, this::read);
-                } else {
-                    Platform.current().startReader(name, this::read);
-                }
-                break;
-            } catch (OutOfMemoryError full) {
-                HeapWait.after(full);
-            }
+        String name = "ibid-read-" + remoteAddress;
+        if (dialler) {
+            Threads.start(name, this::read);
+        } else {
+            Platform.current().startReader(name, this::read);
         }
     }
 
@@ -179,15 +173,13 @@ final class WireLink implements Link {
 
     private void startWriter() {
         if (!queue.isEmpty() && writing.compareAndSet(false, true)) {
-            while (true) {
-                try {
-                    Platform.current().startIo("ibid-write", this::write);
-                    break;
-                } catch (OutOfMemoryError full) {
-                    HeapWait.after(full);
-                }
-            }
+            startWritingThread();
         }
+    }
+
+    @RetriedOnFullHeap
+    private void startWritingThread() {
+        Platform.current().startIo("ibid-write", this::write);
     }
 
     @Override
@@ -218,15 +210,13 @@ final class WireLink implements Link {
             reason = why;
         }
         resumeReading();
-        while (true) {
-            try {
-                enqueue(END);
-                Platform.current().startIo("ibid-close-" + remoteAddress, this::closeInOrder);
-                break;
-            } catch (OutOfMemoryError full) {
-                HeapWait.after(full);
-            }
-        }
+        startClosing();
+    }
+
+    @RetriedOnFullHeap
+    private void startClosing() {
+        enqueue(END);
+        Platform.current().startIo("ibid-close-" + remoteAddress, this::closeInOrder);
     }
 
     /** Loop. See {@link Handler#renewed}. */
@@ -322,16 +312,14 @@ final class WireLink implements Link {
                 writing.set(false);
             } while (!queue.isEmpty() && writing.compareAndSet(false, true));
         } catch (IOException | OutOfMemoryError failed) {
-            while (true) {
-                try {
-                    cut(NetworkErrors.describe(failed));
-                    break;
-                } catch (OutOfMemoryError full) {
-                    HeapWait.after(full);
-                }
-            }
+            cutAfter(failed);
             written.countDown();
         }
+    }
+
+    @RetriedOnFullHeap
+    private void cutAfter(Throwable failed) {
+        cut(NetworkErrors.describe(failed));
     }
 
     /** Writes all queued frames. Returns false if it has reached the end marker. */
@@ -402,14 +390,7 @@ final class WireLink implements Link {
         } catch (InterruptedException stopped) {
             end = "the reading thread was interrupted";
         } finally {
-            while (true) {
-                try {
-                    end(end);
-                    break;
-                } catch (OutOfMemoryError full) {
-                    HeapWait.after(full);
-                }
-            }
+            end(end);
         }
     }
 
@@ -456,6 +437,7 @@ final class WireLink implements Link {
                 !latch.await(timeoutMs.value() * profile().keepalivePercent() / 100, TimeUnit.MILLISECONDS));
     }
 
+    @RetriedOnFullHeap
     private void end(String why) {
         ended.countDown();
         cut(why);
