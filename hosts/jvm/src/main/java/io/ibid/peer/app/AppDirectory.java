@@ -5,6 +5,7 @@ import io.ibid.core.error.IbidException;
 import io.ibid.peer.runtime.folder.DatabaseDirectory;
 import io.ibid.runtime.DatabaseConfigs;
 import java.io.File;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +32,13 @@ public final class AppDirectory {
             }
             directory = new File(root, directory.getPath());
         }
-        return directory.toPath().toAbsolutePath().normalize();
+        try {
+            return directory.toPath().toAbsolutePath().normalize();
+        } catch (InvalidPathException e) {
+            throw new IbidException(
+                    ErrorCode.VALIDATION,
+                    "The directory \"" + directory + "\" is not a valid path on this system: " + e.getReason(),
+                    e);
+        }
     }
 }
