@@ -1,6 +1,6 @@
 package io.ibid.transfer;
 
-import io.ibid.peer.disk.DurableFile;
+import io.ibid.core.env.Logs;
 import io.ibid.peer.disk.FileOperations;
 import io.ibid.transfer.csv.CsvDocumentWriter.Destination;
 import io.ibid.transfer.file.FileName;
@@ -106,7 +106,21 @@ final class OutputFile implements AutoCloseable {
         if (partial != null) {
             FileOperations.fsync(channel);
             writer.close();
-            DurableFile.move(partial, target);
+            FileOperations.rename(partial, target);
+            fsyncName();
+        }
+    }
+
+    /** The export is complete by now, and a write-only folder or a network drive may refuse this fsync. */
+    private void fsyncName() {
+        try {
+            FileOperations.fsyncName(target);
+        } catch (IOException e) {
+            Logs.of(OutputFile.class)
+                    .warn(
+                            "Cannot fsync the folder of {}, so a power cut may undo the export: {}",
+                            target,
+                            e.toString());
         }
     }
 

@@ -3,6 +3,7 @@ package io.ibid.transfer;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.AttachmentToken;
@@ -14,6 +15,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -160,6 +162,20 @@ class ExportTest {
         }
         assertThat(file).hasContent("complete");
         assertThat(file.getParent()).isDirectoryNotContaining("glob:**.partial");
+    }
+
+    @Test
+    void an_export_succeeds_in_a_folder_that_cannot_be_listed() throws IOException {
+        Path file = db.write("c.jsonl", "old");
+        Path folder = Files.setPosixFilePermissions(file.getParent(), PosixFilePermissions.fromString("-wx------"));
+        try (OutputFile output = new OutputFile(file, true)) {
+            assumeFalse(Files.isReadable(folder), "root can list every folder");
+            output.writer().write("new");
+            output.commit();
+        } finally {
+            Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwx------"));
+        }
+        assertThat(file).hasContent("new");
     }
 
     @Test
