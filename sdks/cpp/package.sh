@@ -1,9 +1,11 @@
 #!/usr/bin/env bash
 # Writes the archive of the C++ SDK: the native archive, with the SDK and nlohmann::json added.
-# `./ibid package --sdk cpp` runs this. CXX and CXXFLAGS choose the compiler and its options.
+# `./ibid package --sdk cpp` runs this. CXX chooses the compiler for this machine's platform, and CXXFLAGS the options for all.
 # requires: c++ ar tar pkg-config
 # libraries: nlohmann_json
 set -euo pipefail
+# shellcheck source=../packaging.sh
+. ../packaging.sh
 
 if ! json=$(PKG_CONFIG_ALLOW_SYSTEM_CFLAGS=1 pkg-config --cflags-only-I "nlohmann_json >= 3.11"); then
   echo "The C++ SDK needs nlohmann::json 3.11 or newer. On Debian, install nlohmann-json3-dev." >&2
@@ -11,10 +13,20 @@ if ! json=$(PKG_CONFIG_ALLOW_SYSTEM_CFLAGS=1 pkg-config --cflags-only-I "nlohman
 fi
 read -r json <<< "${json#-I}"
 
+case $IBID_PLATFORM/$(uname -m) in
+  windows-x64/*) compiler=x86_64-w64-mingw32-g++-posix archiver=x86_64-w64-mingw32-ar debian=g++-mingw-w64-x86-64-posix ;;
+  linux-arm64/x86_64) compiler=aarch64-linux-gnu-g++ archiver=aarch64-linux-gnu-ar debian=g++-aarch64-linux-gnu ;;
+  *) compiler=${CXX:-c++} archiver=ar debian=g++ ;;
+esac
+if ! command -v "$compiler" > /dev/null; then
+  echo "The C++ SDK for $IBID_PLATFORM needs $compiler. On Debian, install $debian." >&2
+  exit 2
+fi
+
 name=ibid-cpp-$IBID_VERSION-$IBID_PLATFORM
 root=$IBID_WORK/$name
 mkdir -p "$root"/{include/ibid-cpp-json,lib/cmake/ibid-cpp,licenses,share/ibid-cpp}
-cp -RL "$IBID_NATIVE"/. "$root"
+cp -RLp "$IBID_NATIVE"/. "$root"
 chmod -R u+w "$root"
 cp -R include "$root/include/ibid-cpp"
 cp -R src "$root/share/ibid-cpp/src"
@@ -26,7 +38,7 @@ cp "$root/lib/cmake/ibid/ibid-config-version.cmake" "$root/lib/cmake/ibid-cpp/ib
 sed "s/@VERSION@/$IBID_VERSION/" package/ibid-cpp.pc > "$root/lib/pkgconfig/ibid-cpp.pc"
 
 read -ra options <<< "${CXXFLAGS:--O2}"
-"${CXX:-c++}" -std=c++11 -fPIC -pthread "${options[@]}" -I include -I "$root/include" -isystem "$root/include/ibid-cpp-json" \
+"$compiler" -std=c++11 -fPIC -pthread "${options[@]}" -I include -I "$root/include" -isystem "$root/include/ibid-cpp-json" \
   -c src/all.cpp -o "$IBID_WORK/ibid-cpp.o"
-ar rcsD "$root/lib/libibid-cpp.a" "$IBID_WORK/ibid-cpp.o"
-tar -C "$IBID_WORK" --owner=0 --group=0 --sort=name -czf "$IBID_OUT/$name.tar.gz" "$name"
+"$archiver" rcs "$root/lib/libibid-cpp.a" "$IBID_WORK/ibid-cpp.o"
+write_archive "$name" "$name.tar.gz"

@@ -7,3 +7,5 @@ environment:
 
 platforms:
   linux:
+  macos:
+  windows:

@@ -5,8 +5,9 @@ const koffi = require('koffi');
 
 const IBID_REPLY = 0;
 
+const file = process.platform === 'darwin' ? 'libibid.dylib' : 'libibid.so';
 // The system cannot load a library from Electron's archive.
-const path = join(__dirname, 'libibid.so').replace(/\.asar\//, '.asar.unpacked/');
+const path = join(__dirname, file).replace(/\.asar\//, '.asar.unpacked/');
 if (!existsSync(path)) {
   throw new Error(`${path} is missing. Deploy the whole package, and in Electron list it in asarUnpack`);
 }

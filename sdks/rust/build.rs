@@ -5,6 +5,9 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::{env, fs, io};
 
+/// The folder beside a library that runs on a linked runtime.
+const RUNTIME: &str = "ibid-runtime";
+
 fn main() {
     println!("cargo::rerun-if-changed=build.rs");
     println!("cargo::rerun-if-env-changed=IBID_NATIVE");
@@ -38,16 +41,21 @@ impl Source {
         let out = PathBuf::from(variable("OUT_DIR"));
         let programs = out.ancestors().find(|folder| folder.ends_with("build")).and_then(Path::parent);
         let programs = programs.ok_or_else(|| io::Error::other("the folder of the programs is unknown"))?;
-        let (scratch, copy) = (out.join("library"), programs.join(self.library.file_name().unwrap_or_default()));
-        // The rename spares a running program. The old time keeps Cargo from taking the copy for a change.
-        let mut file = fs::File::create(&scratch)?;
-        io::copy(&mut fs::File::open(&self.library)?, &mut file)?;
-        file.set_modified(self.library.metadata()?.modified()?)?;
-        fs::rename(scratch, &copy)?;
+        let (scratch, copy) = (out.join("copy"), programs.join(self.library.file_name().unwrap_or_default()));
+        let (runtime, runtime_copy) = (self.library.with_file_name(RUNTIME), programs.join(RUNTIME));
+        if runtime.is_dir() {
+            // The files of an earlier release must not remain among the new ones.
+            if runtime_copy.exists() {
+                fs::remove_dir_all(&runtime_copy)?;
+            }
+            copy_tree(&runtime, &runtime_copy, &scratch)?;
+            println!("cargo::rerun-if-changed={}", runtime.display());
+        }
+        copy_tree(&self.library, &copy, &scratch)?;
         println!("cargo::rerun-if-changed={}", self.library.display());
         println!("cargo::rerun-if-changed={}", copy.display());
         if self.licences.is_dir() {
-            copy_folder(&self.licences, &programs.join("ibid-licenses"))?;
+            copy_tree(&self.licences, &programs.join("ibid-licenses"), &scratch)?;
         }
         Ok(())
     }
@@ -68,10 +76,11 @@ fn chosen() -> Option<Source> {
     source
 }
 
-/// The crate among the files of a release has the library for one platform. That of a registry has none.
+/// The crate among the files of a release has the library for each of its platforms. That of a registry has none.
 fn packaged() -> Option<Source> {
-    let folder = Path::new(&variable("CARGO_MANIFEST_DIR")).join("native");
-    fs::read_to_string(folder.join("platform")).ok().filter(|name| name.trim() == platform())?;
+    let native = Path::new(&variable("CARGO_MANIFEST_DIR")).join("native");
+    let fits = |folder: &PathBuf| fs::read_to_string(folder.join("platform")).is_ok_and(|it| it.trim() == platform());
+    let folder = [native.join(platform()), native].into_iter().find(fits)?;
     Source::new(&folder, folder.join("licenses"))
 }
 
@@ -88,20 +97,31 @@ fn installed() -> Option<Source> {
 fn platform() -> String {
     let libc = if variable("CARGO_CFG_TARGET_ENV") == "musl" { "-musl" } else { "" };
     let processor = variable("CARGO_CFG_TARGET_ARCH").replace("x86_64", "x64").replace("aarch64", "arm64");
-    format!("{}{libc}-{processor}", variable("CARGO_CFG_TARGET_OS"))
+    format!("{}-{processor}{libc}", variable("CARGO_CFG_TARGET_OS"))
 }
 
 fn variable(name: &str) -> String {
     env::var(name).unwrap_or_default()
 }
 
-/// The copies are writable, so that a later build can replace them.
-fn copy_folder(from: &Path, to: &Path) -> io::Result<()> {
-    fs::create_dir_all(to)?;
-    for entry in fs::read_dir(from)? {
-        let name = entry?.file_name();
-        let (from, to) = (from.join(&name), to.join(&name));
-        if from.is_dir() { copy_folder(&from, &to)? } else { fs::write(to, fs::read(from)?)? }
+/// Copies a file or a folder. The copies are writable, so that a later build can replace them.
+fn copy_tree(from: &Path, to: &Path, scratch: &Path) -> io::Result<()> {
+    if from.is_dir() {
+        fs::create_dir_all(to)?;
+        return fs::read_dir(from)?.try_for_each(|entry| {
+            let name = entry?.file_name();
+            copy_tree(&from.join(&name), &to.join(&name), scratch)
+        });
     }
-    Ok(())
+    // The rename spares a running program. The old time keeps Cargo from taking the copy for a change.
+    let mut file = fs::File::create(scratch)?;
+    io::copy(&mut fs::File::open(from)?, &mut file)?;
+    file.set_modified(from.metadata()?.modified()?)?;
+    #[cfg(unix)]
+    {
+        use std::os::unix::fs::PermissionsExt;
+        file.set_permissions(fs::Permissions::from_mode(from.metadata()?.permissions().mode() | 0o200))?;
+    }
+    drop(file);
+    fs::rename(scratch, to)
 }

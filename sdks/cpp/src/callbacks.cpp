@@ -6,9 +6,12 @@
 #include <cassert>
 #include <chrono>
 #include <cstdlib>
-#include <pthread.h>
 #include <system_error>
 #include <thread>
+
+#ifndef _WIN32
+#include <pthread.h>
+#endif
 
 namespace ditto {
 namespace detail {
@@ -56,7 +59,9 @@ private:
     enum class Lifetime { lasting, until_idle };
 
     CallbackPool() {
+#ifndef _WIN32
         pthread_atfork(nullptr, nullptr, [] { has_forked = true; });
+#endif
     }
 
     static void stop_at_exit() {
@@ -134,6 +139,11 @@ void dispatch(const Listener &listener, const Message &message) {
 
 } // namespace
 
+#ifdef _WIN32
+// Windows sends no signal to an existing thread.
+BlockedSignals::BlockedSignals() = default;
+BlockedSignals::~BlockedSignals() = default;
+#else
 BlockedSignals::BlockedSignals() {
     sigset_t blocked;
     sigfillset(&blocked);
@@ -144,6 +154,7 @@ BlockedSignals::BlockedSignals() {
 }
 
 BlockedSignals::~BlockedSignals() { pthread_sigmask(SIG_SETMASK, &before_, nullptr); }
+#endif
 
 void start_callback_pool() {
     if (!is_forked()) {

@@ -30,8 +30,10 @@ public:
     BlockedSignals &operator=(const BlockedSignals &) = delete;
     ~BlockedSignals();
 
+#ifndef _WIN32
 private:
     sigset_t before_{};
+#endif
 };
 
 /// Starts the one thread of the pool that never ends, so that callbacks also run while no thread can start.

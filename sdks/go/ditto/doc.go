@@ -14,7 +14,7 @@
 //
 // # The library
 //
-// The package needs cgo, and loads libibid.so at its first use. It looks beside the executable, then in the folder of
+// The package needs cgo, and loads the library at its first use. It looks beside the executable, then in the folder of
 // its own sources unless it was built with -trimpath, and then asks the system's loader.
 //
 // # Errors

@@ -9,7 +9,17 @@ import (
 
 // This package imports no other package of its module, and so builds under any module path that a go.mod gives it.
 
-const libraryFile = "libibid.so"
+// libraryFile is the name of the library on this system, and loaderVariable lists the folders that its loader searches.
+var libraryFile, loaderVariable = func() (string, string) {
+	switch runtime.GOOS {
+	case "windows":
+		return "ibid.dll", "PATH"
+	case "darwin":
+		return "libibid.dylib", "DYLD_LIBRARY_PATH"
+	default:
+		return "libibid.so", "LD_LIBRARY_PATH"
+	}
+}()
 
 // A status is the kind of a message. It has the numbers of ibid.h.
 type status int32
@@ -52,8 +62,8 @@ func loadLibrary() error {
 	}
 	if err := library.load(path); err != nil {
 		return newError(ErrSDKUnsupported,
-			"Loading Ibid has failed. Copy %s for %s/%s beside the executable, or name its folder in LD_LIBRARY_PATH. %v",
-			libraryFile, runtime.GOOS, runtime.GOARCH, err)
+			"Loading Ibid has failed. Copy %s for %s/%s beside the executable, or name its folder in %s. %v",
+			libraryFile, runtime.GOOS, runtime.GOARCH, loaderVariable, err)
 	}
 	loading.path = path
 	return nil

@@ -1,4 +1,4 @@
-//go:build cgo && unix
+//go:build cgo && (unix || windows)
 
 package ditto
 
@@ -9,10 +9,7 @@ package ditto
 #cgo noescape ibid_send
 #cgo nocallback ibid_send
 
-#include <dlfcn.h>
-#include <pthread.h>
-#include <stdint.h>
-#include <stdio.h>
+#include "system.h"
 
 // These declarations repeat those of ibid.h, which a module from a proxy lacks.
 typedef struct {
@@ -33,16 +30,16 @@ static struct {
 	void (*free)(void *);
 } ibid;
 
-#define FIND(name) (ibid.name = dlsym(library, "ibid_" #name))
+#define FIND(name) (ibid.name = find_function(library, "ibid_" #name))
 
 // The failure is copied here, because it belongs to the thread, and a goroutine may change its thread.
 static int load(const char *path, char *failure, size_t capacity) {
-	void *library = dlopen(path, RTLD_NOW | RTLD_LOCAL);
+	void *library = open_library(path);
 	if (library && FIND(set_heap_limit) && FIND(queue_open) && FIND(queue_close) && FIND(call) && FIND(send) &&
 			FIND(watch) && FIND(cancel) && FIND(next) && FIND(free)) {
 		return 1;
 	}
-	snprintf(failure, capacity, "%s", dlerror());
+	describe_failure(path, failure, capacity);
 	return 0;
 }
 
@@ -66,8 +63,6 @@ static int32_t ibid_watch(uint64_t queue, uint64_t id, const char *method, const
 		ibid_bytes *out) {
 	return ibid.watch(queue, id, method, request, length, out);
 }
-
-static uintptr_t current_thread(void) { return (uintptr_t)pthread_self(); }
 */
 import "C"
 

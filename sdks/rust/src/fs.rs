@@ -54,9 +54,9 @@ impl TempRoot {
     fn create() -> io::Result<Self> {
         let name = format!("ibid-{:016x}", RandomState::new().hash_one(process::id()));
         let folder = std::path::absolute(env::temp_dir().join(name))?;
-        let mut builder = fs::DirBuilder::new();
+        let builder = &mut fs::DirBuilder::new();
         #[cfg(unix)]
-        std::os::unix::fs::DirBuilderExt::mode(&mut builder, 0o700);
+        std::os::unix::fs::DirBuilderExt::mode(builder, 0o700);
         builder.create(&folder)?;
         Ok(Self(folder))
     }
@@ -87,12 +87,21 @@ impl Drop for TempRoot {
 
 /// A temporary file that has no name on the disk, so the system deletes it with the process. Its path is a link to its
 /// descriptor. The link ends with this value, and so never leads to a later file with the same descriptor.
-pub(crate) struct UnlinkedFile {
+#[cfg(target_os = "linux")]
+pub(crate) struct TempFile {
     folder: TempRoot,
     pub file: fs::File,
 }
 
-impl UnlinkedFile {
+/// A temporary file. Windows deletes it with the process, and other systems only with this value.
+#[cfg(not(target_os = "linux"))]
+pub(crate) struct TempFile {
+    // The file is dropped first, because Windows deletes no folder with an open file.
+    pub file: fs::File,
+    folder: TempRoot,
+}
+
+impl TempFile {
     const NAME: &str = "attachment";
 
     #[cfg(target_os = "linux")]
@@ -115,7 +124,15 @@ impl UnlinkedFile {
 
     #[cfg(not(target_os = "linux"))]
     pub fn create() -> io::Result<Self> {
-        Err(io::Error::new(io::ErrorKind::Unsupported, "only Linux has such a file; use copy_to_path"))
+        let folder = TempRoot::create()?;
+        let mut options = fs::File::options();
+        #[cfg(windows)]
+        {
+            const FILE_FLAG_DELETE_ON_CLOSE: u32 = 0x0400_0000;
+            std::os::windows::fs::OpenOptionsExt::custom_flags(&mut options, FILE_FLAG_DELETE_ON_CLOSE);
+        }
+        let file = options.write(true).create_new(true).open(folder.root_path().join(Self::NAME))?;
+        Ok(Self { file, folder })
     }
 
     pub fn path(&self) -> PathBuf {

@@ -68,7 +68,9 @@ internal static unsafe partial class Native
         }
         catch (DllNotFoundException cause)
         {
-            string problem = $"Loading libibid.so on {RuntimeInformation.RuntimeIdentifier} failed. The package has it for linux-x64";
+            string file = OperatingSystem.IsWindows() ? "ibid.dll" : OperatingSystem.IsMacOS() ? "libibid.dylib" : "libibid.so";
+            string problem = $"Loading {file} on {RuntimeInformation.RuntimeIdentifier} failed. "
+                + "Use a package that was built for this platform, and ship the whole output of dotnet publish";
             throw Errors.Of("sdk/unsupported", $"{problem}: {cause.Message}", cause);
         }
     }

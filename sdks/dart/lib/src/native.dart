@@ -53,7 +53,12 @@ final class Library implements Finalizable {
   /// The isolate's instance. Throws if the library cannot be loaded.
   static final Library instance = Library._(_load());
 
-  static const _fileName = 'libibid.so';
+  static final String _fileName = switch (Platform.operatingSystem) {
+    'linux' => 'libibid.so',
+    'macos' => 'libibid.dylib',
+    'windows' => 'ibid.dll',
+    final system => throw DittoException('sdk/unsupported', 'Ibid has no native library for $system'),
+  };
 
   /// Exceeds the length of each method's name.
   static const _methodBytes = 40;
@@ -61,7 +66,8 @@ final class Library implements Finalizable {
   /// A longer request gets memory of its own.
   static const _requestBytes = 4096;
 
-  static final _system = DynamicLibrary.process();
+  /// A process on Windows may have several C libraries, each with a heap of its own.
+  static final _system = Platform.isWindows ? DynamicLibrary.open('ucrtbase.dll') : DynamicLibrary.process();
   static final _malloc = _system.lookupFunction<_Bytes Function(Size), _Bytes Function(int)>('malloc');
   static final _memoryReleaser = NativeFinalizer(_system.lookup('free'));
   static final _free = _system.lookupFunction<Void Function(_Bytes), void Function(_Bytes)>('free');
@@ -112,9 +118,6 @@ final class Library implements Finalizable {
 
   /// Looks beside the executable, in the bundle of a Flutter app, in this package, and then asks the system's loader.
   static DynamicLibrary _load() {
-    if (Abi.current() != Abi.linuxX64) {
-      throw DittoException('sdk/unsupported', 'Ibid has no native library for ${Abi.current()}, only for Linux x64');
-    }
     final executable = Uri.file(Platform.resolvedExecutable);
     final files = [
       executable.resolve(_fileName),
@@ -127,7 +130,8 @@ final class Library implements Finalizable {
     } on ArgumentError catch (error) {
       throw DittoException(
         'sdk/unsupported',
-        'Loading Ibid has failed. Copy native/$_fileName of the package ibid beside the executable. ${error.message}',
+        'Loading Ibid has failed. Copy native/$_fileName of the package ibid beside the executable. '
+            'The package must be the one for ${Abi.current()}. ${error.message}',
       );
     }
   }

@@ -1,6 +1,6 @@
 part of '../ibid.dart';
 
-/// The platforms of Ditto's API, for [Ditto.currentPlatform]. Ibid has a library for [linux] only.
+/// The platforms of Ditto's API, for [Ditto.currentPlatform]. Ibid has no library for phones or browsers.
 enum SupportedPlatform {
   /// A browser.
   web,

@@ -13,7 +13,7 @@ use crate::client::{Client, LATEST, Watch};
 use crate::codec::{Bytes, Fields};
 use crate::error::{DittoError, Result};
 use crate::executor::{lock, oneshot};
-use crate::fs::UnlinkedFile;
+use crate::fs::TempFile;
 use crate::logger::logged;
 use crate::observer::Observer;
 
@@ -103,7 +103,8 @@ impl DittoAttachment {
     }
 
     /// The path of a temporary copy of the content, which is **not encrypted**. The copy ends when the database closes,
-    /// or with the process, also after a kill. Until then it counts as an open file.
+    /// or with the process, also after a kill. Until then it counts as an open file. On macOS a kill leaves the copy
+    /// behind. On Windows a reader must share writing and deletion, as `std::fs` does.
     ///
     /// The first call blocks while it copies. If that fails, it is logged, and the path is empty. So prefer
     /// [`Self::data`] or [`Self::copy_to_path`].
@@ -113,10 +114,10 @@ impl DittoAttachment {
 
     fn temporary_copy(&self) -> Result<PathBuf> {
         let mut copies = lock(&self.handle.store.copies);
-        if let Some(path) = copies.get(&self.id).map(UnlinkedFile::path).filter(|path| path.exists()) {
+        if let Some(path) = copies.get(&self.id).map(TempFile::path).filter(|path| path.exists()) {
             return Ok(path);
         }
-        let mut copy = UnlinkedFile::create()?;
+        let mut copy = TempFile::create()?;
         for part in self.parts() {
             copy.file.write_all(self.handle.client().call(c"attachments.read", part)?.decode()?)?;
         }
@@ -133,7 +134,7 @@ impl DittoAttachment {
 }
 
 /// The files of [`DittoAttachment::path`], by the ids of their contents.
-pub(super) type Copies = Mutex<HashMap<String, UnlinkedFile>>;
+pub(super) type Copies = Mutex<HashMap<String, TempFile>>;
 
 impl std::ops::Deref for DittoAttachment {
     type Target = DittoAttachmentToken;

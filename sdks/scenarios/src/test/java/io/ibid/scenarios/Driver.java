@@ -19,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /** The process of a driver, and the commands that it has been sent. One thread may use it. */
@@ -42,6 +43,7 @@ public final class Driver implements AutoCloseable {
             "onExpiration", Map.of("provider", ShopServer.PROVIDER),
             "attach", Map.of("metadata", Map.of()));
 
+    private final Function<Path, String> pathNames;
     private final Process process;
     private final Writer commands;
     private final Path log;
@@ -55,6 +57,7 @@ public final class Driver implements AutoCloseable {
 
     /** Starts a driver, whose stderr goes to a new file in the folder. */
     public Driver(DriverProgram program, Path folder) throws IOException {
+        pathNames = program.pathNames();
         log = Files.createTempFile(folder, "driver-", ".log");
         process = Command.of(program.words())
                 .with(program.environment())
@@ -144,6 +147,9 @@ public final class Driver implements AutoCloseable {
         command.putAll(fields);
         DEFAULTS.getOrDefault(op, Map.of()).forEach(command::putIfAbsent);
         command.computeIfPresent("args", (name, args) -> Notation.tag(args));
+        for (String field : List.of("directory", "path", "caFile")) {
+            command.computeIfPresent(field, (name, file) -> pathNames.apply(Path.of(file.toString())));
+        }
         calls.add(new Call(command));
         return calls.getLast();
     }

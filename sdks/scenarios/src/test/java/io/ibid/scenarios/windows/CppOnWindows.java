@@ -1,0 +1,33 @@
+package io.ibid.scenarios.windows;
+
+import io.ibid.testkit.Programs;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** The C++ SDK, compiled with MinGW and installed by CMake. */
+public final class CppOnWindows extends WindowsSdk {
+    public CppOnWindows() {
+        super("cpp");
+    }
+
+    @Override
+    void buildFromPackage(Path folder) throws Exception {
+        Programs.require("cmake");
+        Files.writeString(folder.resolve("CMakeLists.txt"), """
+                cmake_minimum_required(VERSION 3.16)
+                project(driver CXX)
+                find_package(ibid-cpp CONFIG REQUIRED)
+                add_executable(driver "$ENV{SDK}/test/driver.cpp")
+                target_link_libraries(driver PRIVATE ibid::cpp)
+                ibid_install(driver .)
+                """);
+        shell(folder, """
+                mkdir ibid && tar -xzf ibid-cpp-*-windows-x64.tar.gz -C ibid --strip-components=1
+                cmake -B build -DCMAKE_PREFIX_PATH="$PWD/ibid" -DCMAKE_SYSTEM_NAME=Windows -DCMAKE_EXE_LINKER_FLAGS=-static
+                cmake --build build
+                cmake --install build --prefix dist
+                """)
+                .with("CXX", Programs.require("x86_64-w64-mingw32-g++-posix"))
+                .output();
+    }
+}
