@@ -2,6 +2,8 @@
 # Writes the archive of the C++ SDK: the native archive, with the SDK and nlohmann::json added.
 # `./ibid package --sdk cpp` runs this. CXX chooses the compiler for this machine's platform, and CXXFLAGS the options for all.
 # requires: c++ ar tar pkg-config
+# requires for windows-x64: x86_64-w64-mingw32-g++-posix
+# requires for linux-arm64: aarch64-linux-gnu-g++
 # libraries: nlohmann_json
 set -euo pipefail
 # shellcheck source=../packaging.sh
@@ -14,14 +16,10 @@ fi
 read -r json <<< "${json#-I}"
 
 case $IBID_PLATFORM/$(uname -m) in
-  windows-x64/*) compiler=x86_64-w64-mingw32-g++-posix archiver=x86_64-w64-mingw32-ar debian=g++-mingw-w64-x86-64-posix ;;
-  linux-arm64/x86_64) compiler=aarch64-linux-gnu-g++ archiver=aarch64-linux-gnu-ar debian=g++-aarch64-linux-gnu ;;
-  *) compiler=${CXX:-c++} archiver=ar debian=g++ ;;
+  windows-x64/*) compiler=x86_64-w64-mingw32-g++-posix archiver=x86_64-w64-mingw32-ar ;;
+  linux-arm64/x86_64) compiler=aarch64-linux-gnu-g++ archiver=aarch64-linux-gnu-ar ;;
+  *) compiler=${CXX:-c++} archiver=ar ;;
 esac
-if ! command -v "$compiler" > /dev/null; then
-  echo "The C++ SDK for $IBID_PLATFORM needs $compiler. On Debian, install $debian." >&2
-  exit 2
-fi
 
 name=ibid-cpp-$IBID_VERSION-$IBID_PLATFORM
 root=$IBID_WORK/$name

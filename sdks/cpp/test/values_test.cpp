@@ -169,6 +169,26 @@ TEST_CASE("values do not depend on the global locale") {
     std::locale::global(former);
 }
 
+TEST_CASE("a timestamp has the date of the C library in the years 0 to 9999") {
+    const auto at = [](std::int64_t ms) { return Timestamp{decltype(Timestamp::time)(std::chrono::milliseconds(ms))}; };
+    const std::int64_t first = -62167219200000, last = 253402300799999;
+    for (std::int64_t ms = first; ms <= last; ms += 97531246801) {
+        const Json text = at(ms);
+        std::tm utc{};
+        REQUIRE(strptime(text.get<std::string>().c_str(), "%Y-%m-%dT%H:%M:%S", &utc) != nullptr);
+        CHECK(timegm(&utc) * 1000 + (ms - first) % 1000 == ms);
+        CHECK(text.get<Timestamp>().time == at(ms).time);
+    }
+    CHECK(Json(at(-1)) == "1969-12-31T23:59:59.999Z");
+    CHECK(Json(at(951782400000)) == "2000-02-29T00:00:00.000Z");
+    CHECK(Json(at(last)) == "9999-12-31T23:59:59.999Z");
+    CHECK_FAILS("query/arguments-invalid", Json(at(first - 1)).dump());
+    CHECK_FAILS("query/arguments-invalid", Json(at(last + 1)).dump());
+    for (const char *text : {"", "2026", "1900-02-29T00:00:00Z", "2026-13-01T00:00:00Z", "2026-03-15 10:30:45Z"}) {
+        CHECK_FAILS("validation/type-mismatch", Json(text).get<Timestamp>());
+    }
+}
+
 TEST_CASE("a value that cannot be stored is rejected with its path") {
     const auto ditto = open_database();
     for (const Json &value : {Json(std::numeric_limits<std::uint64_t>::max()), Json("\xff"), Json({{"\xff", 1}})}) {

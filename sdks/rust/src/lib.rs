@@ -27,6 +27,7 @@
 //! The build copies `libibid.so` and `ibid-licenses` into the folder of the program, such as `target/release`. Ship the
 //! three together. It takes them from the unpacked archive `ibid-native` that the variable `IBID_NATIVE` names, or else
 //! from this crate's folder `native`, which only the crate among the files of a release has, or else from pkg-config.
+//! The library is `ibid.dll` on Windows and `libibid.dylib` on macOS. If there is a folder `ibid-runtime`, ship it too.
 //!
 //! At run time, the variable `IBID_LIBRARY` may name another file.
 

@@ -1,5 +1,6 @@
 package io.ibid.scenarios.windows;
 
+import io.ibid.scenarios.GuidePage;
 import io.ibid.testkit.Programs;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,13 +22,8 @@ public final class CppOnWindows extends WindowsSdk {
                 target_link_libraries(driver PRIVATE ibid::cpp)
                 ibid_install(driver .)
                 """);
-        shell(folder, """
-                mkdir ibid && tar -xzf ibid-cpp-*-windows-x64.tar.gz -C ibid --strip-components=1
-                cmake -B build -DCMAKE_PREFIX_PATH="$PWD/ibid" -DCMAKE_SYSTEM_NAME=Windows -DCMAKE_EXE_LINKER_FLAGS=-static
-                cmake --build build
-                cmake --install build --prefix dist
-                """)
-                .with("CXX", Programs.require("x86_64-w64-mingw32-g++-posix"))
-                .output();
+        Programs.require("x86_64-w64-mingw32-g++-posix");
+        shell(folder, "mkdir ibid && tar -xzf ibid-cpp-*-windows-x64.tar.gz -C ibid --strip-components=1").output();
+        shell(folder, GuidePage.of("cpp").script("CMAKE_SYSTEM_NAME=Windows")).output();
     }
 }

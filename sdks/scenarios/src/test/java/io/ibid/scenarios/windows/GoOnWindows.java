@@ -21,7 +21,7 @@ public final class GoOnWindows extends WindowsSdk {
                 cp -R vendor/ibid/ditto/ibid.dll vendor/ibid/ditto/ibid-runtime dist
                 """)
                 .with(Map.of("GOOS", "windows", "GOARCH", "amd64", "CGO_ENABLED", "1"))
-                .with("CC", Programs.require(GCC))
+                .with("CC", Programs.require("x86_64-w64-mingw32-gcc-posix"))
                 .output();
     }
 }

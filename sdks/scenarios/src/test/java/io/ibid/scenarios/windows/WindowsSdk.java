@@ -16,8 +16,6 @@ import java.util.stream.Stream;
 
 /** An SDK whose driver is shipped to Windows as an app is. Neither its package nor its build remains. */
 abstract class WindowsSdk extends Sdk {
-    static final String GCC = "x86_64-w64-mingw32-gcc-posix";
-
     private static final String NATIVE = System.getProperty("ibid.native.windows", "");
 
     WindowsSdk(String name) {
