@@ -35,7 +35,8 @@ public final class CsharpApp {
                 """.formatted(Release.VERSION));
         Files.writeString(Files.createDirectory(folder.resolve("app")).resolve("app.csproj"), """
                 <Project Sdk="Microsoft.NET.Sdk">
-                  <PropertyGroup><OutputType>Exe</OutputType></PropertyGroup>
+                  <!-- Under this name, the driver of the scenarios sees the SDK's internals. -->
+                  <PropertyGroup><OutputType>Exe</OutputType><AssemblyName>IbidSDK.Tests</AssemblyName></PropertyGroup>
                   <ItemGroup><ProjectReference Include="../model/model.csproj" /></ItemGroup>
                 </Project>
                 """);

@@ -30,6 +30,6 @@ public final class CsharpOnWindows extends WindowsSdk {
 
     @Override
     List<Path> start(Path shipped) throws Exception {
-        return List.of(Wine.fetch("dotnet-runtime=10").resolve("dotnet/dotnet.exe"), shipped.resolve("app.dll"));
+        return List.of(Wine.fetch("dotnet-runtime=10").resolve("dotnet/dotnet.exe"), shipped.resolve("IbidSDK.Tests.dll"));
     }
 }
