@@ -27,7 +27,8 @@ public final class SdkPackages {
         Stream<String> runtime = Stream.of("release", "lib/modules", "bin/server/jvm.dll", "lib/ibid.jar")
                 .filter(name -> isLinked)
                 .map(name -> "lib/ibid-runtime/" + name);
-        for (String name : Stream.concat(runtime, Stream.of("LICENSE", "licenses/README.md", "lib/" + library)).toList()) {
+        for (String name : Stream.concat(runtime, Stream.of("LICENSE", "licenses/README.md", "lib/" + library))
+                .toList()) {
             Files.createDirectories(folder.resolve(name).getParent());
             Files.writeString(folder.resolve(name), platform);
         }
@@ -36,6 +37,7 @@ public final class SdkPackages {
 
     /** Demands that the folder has an exact copy of the runtime of this native folder. */
     public static void assertHasRuntime(Path folder, Path nativeFolder) throws IOException, InterruptedException {
-        Command.of("diff", "-r", nativeFolder.resolve("lib/ibid-runtime"), folder.resolve("ibid-runtime")).output();
+        Command.of("diff", "-r", nativeFolder.resolve("lib/ibid-runtime"), folder.resolve("ibid-runtime"))
+                .output();
     }
 }

@@ -28,7 +28,8 @@ final class SdkPackagesTest {
         "node, macos-arm64, package, libibid.dylib",
         "swift, macos-arm64, IbidSwift/Native/lib, libibid.dylib"
     })
-    void a_linked_library_has_its_runtime_beside_it(String sdk, String platform, String place, String library) throws Exception {
+    void a_linked_library_has_its_runtime_beside_it(String sdk, String platform, String place, String library)
+            throws Exception {
         Path source = SdkPackages.fakeNative(folder, platform, library, true);
         unpack(sdk, platform, source);
         assertThat(folder.resolve(place).resolve(library)).hasContent(platform);
@@ -41,10 +42,15 @@ final class SdkPackagesTest {
         "linux-x64-musl, libibid.so, linux, x64, musl",
         "macos-arm64, libibid.dylib, darwin, arm64,"
     })
-    void the_package_for_node_names_its_platform(String platform, String library, String os, String cpu, String libc) throws Exception {
+    void the_package_for_node_names_its_platform(String platform, String library, String os, String cpu, String libc)
+            throws Exception {
         unpack("node", platform, SdkPackages.fakeNative(folder, platform, library, false));
-        Map<String, Object> manifest = Notation.fields(Notation.parse(Files.readString(folder.resolve("package/package.json"))));
-        assertThat(manifest).containsEntry("version", Release.VERSION).containsEntry("os", List.of(os)).containsEntry("cpu", List.of(cpu));
+        Map<String, Object> manifest =
+                Notation.fields(Notation.parse(Files.readString(folder.resolve("package/package.json"))));
+        assertThat(manifest)
+                .containsEntry("version", Release.VERSION)
+                .containsEntry("os", List.of(os))
+                .containsEntry("cpu", List.of(cpu));
         assertThat(manifest.get("libc")).isEqualTo(libc == null ? null : List.of(libc));
     }
 
@@ -65,7 +71,12 @@ final class SdkPackagesTest {
     }
 
     private void unpack(String sdk, String platform, Path source) throws Exception {
-        SdkPackages.script(sdk, folder).with("IBID_PLATFORM", platform).with("IBID_NATIVE", source).output();
-        Command.shell("tar -xzf ibid-%s-%s-%s.t*gz".formatted(sdk, Release.VERSION, platform)).in(folder).output();
+        SdkPackages.script(sdk, folder)
+                .with("IBID_PLATFORM", platform)
+                .with("IBID_NATIVE", source)
+                .output();
+        Command.shell("tar -xzf ibid-%s-%s-%s.t*gz".formatted(sdk, Release.VERSION, platform))
+                .in(folder)
+                .output();
     }
 }

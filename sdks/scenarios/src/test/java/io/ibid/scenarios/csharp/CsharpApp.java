@@ -1,7 +1,6 @@
 package io.ibid.scenarios.csharp;
 
 import io.ibid.runtime.version.Release;
-import io.ibid.scenarios.Sdk;
 import io.ibid.testkit.Command;
 import io.ibid.testkit.Programs;
 import java.io.IOException;
@@ -28,7 +27,8 @@ public final class CsharpApp {
                   </PropertyGroup>
                 </Project>
                 """);
-        Files.writeString(Files.createDirectory(folder.resolve("model")).resolve("model.csproj"), """
+        Files.writeString(
+                Files.createDirectory(folder.resolve("model")).resolve("model.csproj"), """
                 <Project Sdk="Microsoft.NET.Sdk">
                   <ItemGroup><PackageReference Include="IbidSDK" Version="%s" /></ItemGroup>
                 </Project>

@@ -2,7 +2,6 @@ package io.ibid.scenarios.csharp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.runtime.version.Release;
 import io.ibid.scenarios.SdkPackages;
 import io.ibid.testkit.Programs;
 import java.nio.file.Files;
@@ -52,17 +51,22 @@ final class CsharpPlatformsTest {
     @Test
     void an_app_for_windows_has_only_that_runtime() throws Exception {
         CsharpApp.dotnet(folder, "build", "-c", "Release", "-r", "win-x64").output();
-        CsharpApp.dotnet(folder, "publish", "--no-build", "-r", "win-x64", "--output", "windows").output();
+        CsharpApp.dotnet(folder, "publish", "--no-build", "-r", "win-x64", "--output", "windows")
+                .output();
         for (String output : List.of("windows", "app/bin/Release/net10.0/win-x64")) {
             SdkPackages.assertHasRuntime(folder.resolve(output), windows);
-            assertThat(folder.resolve(output).toFile().list()).contains("ibid.dll").doesNotContain("runtimes", "jvm.dll");
+            assertThat(folder.resolve(output).toFile().list())
+                    .contains("ibid.dll")
+                    .doesNotContain("runtimes", "jvm.dll");
         }
-        assertThat(CsharpApp.dotnet(folder, "msbuild", "-getProperty:CETCompat").output()).isEqualTo("false\n");
+        assertThat(CsharpApp.dotnet(folder, "msbuild", "-getProperty:CETCompat").output())
+                .isEqualTo("false\n");
     }
 
     @Test
     void an_app_on_an_image_has_no_runtime() throws Exception {
-        CsharpApp.dotnet(folder, "publish", "-r", "linux-arm64", "--output", "arm").output();
+        CsharpApp.dotnet(folder, "publish", "-r", "linux-arm64", "--output", "arm")
+                .output();
         assertThat(folder.resolve("arm/libibid.so")).hasContent("linux-arm64");
         assertThat(folder.resolve("arm")).isDirectoryNotContaining(Files::isDirectory);
     }

@@ -23,7 +23,8 @@ public final class CppOnWindows extends WindowsSdk {
                 ibid_install(driver .)
                 """);
         Programs.require("x86_64-w64-mingw32-g++-posix");
-        shell(folder, "mkdir ibid && tar -xzf ibid-cpp-*-windows-x64.tar.gz -C ibid --strip-components=1").output();
+        shell(folder, "mkdir ibid && tar -xzf ibid-cpp-*-windows-x64.tar.gz -C ibid --strip-components=1")
+                .output();
         shell(folder, GuidePage.of("cpp").script("CMAKE_SYSTEM_NAME=Windows")).output();
     }
 }

@@ -1,7 +1,6 @@
 package io.ibid.scenarios.windows;
 
 import io.ibid.scenarios.csharp.CsharpApp;
-import io.ibid.testkit.Command;
 import io.ibid.testkit.Wine;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,13 +22,16 @@ public final class CsharpOnWindows extends WindowsSdk {
                 IbidSDK.Tests.Command.Serve();
                 """);
         for (String file : List.of("Command.cs", "UiThread.cs")) {
-            Files.copy(sources().resolve("tests").resolve(file), folder.resolve("app").resolve(file));
+            Files.copy(
+                    sources().resolve("tests").resolve(file),
+                    folder.resolve("app").resolve(file));
         }
         CsharpApp.dotnet(folder, "publish", "-r", "win-x64", "--output", "dist").output();
     }
 
     @Override
     List<Path> start(Path shipped) throws Exception {
-        return List.of(Wine.fetch("dotnet-runtime=10").resolve("dotnet/dotnet.exe"), shipped.resolve("IbidSDK.Tests.dll"));
+        return List.of(
+                Wine.fetch("dotnet-runtime=10").resolve("dotnet/dotnet.exe"), shipped.resolve("IbidSDK.Tests.dll"));
     }
 }

@@ -49,7 +49,8 @@ abstract class WindowsSdk extends Sdk {
         SdkPackages.assertHasRuntime(shipped, Path.of(NATIVE));
         // On the drive C:, the program does not see /proc.
         Stream<String> wine = Stream.of("env", "--chdir=" + Wine.drive(), Wine.SCRIPT.toString(), "run");
-        return new DriverProgram(Stream.concat(wine, start(shipped).stream().map(Wine::nameOf)).toList(), Map.of(), Wine::nameOf);
+        return new DriverProgram(
+                Stream.concat(wine, start(shipped).stream().map(Wine::nameOf)).toList(), Map.of(), Wine::nameOf);
     }
 
     /** Returns a script that runs in the folder, with the SDK's folder in {@code SDK}. */
