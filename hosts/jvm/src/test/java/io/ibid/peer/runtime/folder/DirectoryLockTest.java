@@ -89,7 +89,13 @@ final class DirectoryLockTest {
 
     @Test
     void a_dead_owner_or_a_reused_process_id_keeps_nobody_out() throws IOException {
-        long living = ProcessHandle.current().parent().orElseThrow().pid();
+        ProcessHandle self = ProcessHandle.current();
+        long living = self.parent() // under Wine, a process may have none
+                .or(() -> ProcessHandle.allProcesses()
+                        .filter(other -> !other.equals(self))
+                        .findAny())
+                .orElseThrow()
+                .pid();
         for (String text : List.of(living + "\n", living + " 12345 (dev=1,ino=2)", "999999999999", "rubbish", "")) {
             Files.writeString(folder.resolve("__ditto_lock"), text);
             DirectoryLock.acquire(folder).close();
@@ -123,6 +129,7 @@ final class DirectoryLockTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "symbolic links need a privilege, and Wine creates none")
     void a_directory_reached_through_a_link_is_the_same_directory() throws IOException {
         Path directory = Files.createDirectory(folder.resolve("database"));
         Path link = Files.createSymbolicLink(folder.resolve("link"), directory);

@@ -9,6 +9,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A folder recognizes its own marker, and a copy does not. */
@@ -45,7 +46,7 @@ class FolderResidenceTest {
         assertThat(residence.isAt(first)).isFalse();
         assertThat(new FolderResidence(folder()).isAt(second)).isTrue();
         try (Stream<Path> files = Files.list(folder())) {
-            assertThat(files).hasSize(1);
+            assertThat(files).hasSize(OS.WINDOWS.isCurrentOs() ? 2 : 1); // there, the mark has a second hard link
         }
     }
 

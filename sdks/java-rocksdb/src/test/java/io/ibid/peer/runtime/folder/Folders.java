@@ -64,7 +64,10 @@ final class Folders {
                 if (Files.isDirectory(file)) {
                     Files.createDirectories(target);
                 } else {
-                    Files.copy(file, target, StandardCopyOption.COPY_ATTRIBUTES, StandardCopyOption.REPLACE_EXISTING);
+                    if (!file.endsWith("LOCK")) { // on Windows, nobody can read this empty file while RocksDB is open
+                        Files.copy(
+                                file, target, StandardCopyOption.COPY_ATTRIBUTES, StandardCopyOption.REPLACE_EXISTING);
+                    }
                 }
             }
         }
