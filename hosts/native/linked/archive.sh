@@ -62,11 +62,12 @@ unpack_jars() {
   find classes -name '*jnidispatch*' ! -path '*/linux-*' -exec rm {} +
 }
 
-# The image's metadata lists the services that the code looks for.
+# The image's metadata lists the services that the code looks for, except those of dbus-java.
 describe_module() {
   local name
   echo "open module ibid {"
   for name in $modules; do echo "requires $name;"; done
+  [ $headers != linux ] || echo "uses org.freedesktop.dbus.spi.message.ISocketProvider;"
   { ls services && sed -n 's|.*"META-INF/services/\(.*\)".*|\1|p' "$host/image/metadata/reachability-metadata.json"; } | sort -u |
     while read -r name; do
       [ ! -f "classes/${name//.//}.class" ] || echo "uses $name;"

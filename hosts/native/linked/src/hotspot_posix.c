@@ -13,7 +13,9 @@
 #include "hotspot.h"
 
 #ifdef __APPLE__
+#include <crt_externs.h>
 #include <xlocale.h>
+#define environ (*_NSGetEnviron())
 #define LIBRARY(name) "lib" name ".dylib"
 #else
 #define LIBRARY(name) "lib" name ".so"
@@ -76,7 +78,8 @@ const char *hotspot_load(hotspot_create_function *create) {
     return *create == NULL ? hotspot_message("Ibid cannot load its runtime: %s", dlerror()) : NULL;
 }
 
-static const char *const JAVA_VARIABLES[] = {"JAVA_TOOL_OPTIONS", "_JAVA_OPTIONS"};
+static const char *const JAVA_VARIABLES[] = {"JAVA_TOOL_OPTIONS=", "_JAVA_OPTIONS="};
+static char *const PLACEHOLDERS[] = {"IBID_HIDDEN_1=", "IBID_HIDDEN_2="};
 
 static struct {
     char *variables[COUNT(JAVA_VARIABLES)];
@@ -93,13 +96,22 @@ static void admit_jvm_signal(void) {
     ibid_admit_jvm_signal();
 }
 
-void hotspot_save_process(void) {
-    /* Unlike removing a variable, emptying it does not move the others, which another thread may be reading. */
-    for (size_t i = 0; i < COUNT(JAVA_VARIABLES); i++) {
-        const char *value = getenv(JAVA_VARIABLES[i]);
-        if (value != NULL && (saved.variables[i] = strdup(value)) != NULL) {
-            setenv(JAVA_VARIABLES[i], "", true);
+/* Replaces the variable that begins with a prefix, and returns it or NULL. Unlike unsetenv and setenv, this neither
+ * moves nor frees the others, which another thread may be reading. */
+static char *swap_variable(const char *prefix, char *replacement) {
+    for (char **entry = environ; entry != NULL && *entry != NULL; entry++) {
+        char *variable = *entry;
+        if (strncmp(variable, prefix, strlen(prefix)) == 0) {
+            *entry = replacement;
+            return variable;
         }
+    }
+    return NULL;
+}
+
+void hotspot_save_process(void) {
+    for (size_t i = 0; i < COUNT(JAVA_VARIABLES); i++) {
+        saved.variables[i] = swap_variable(JAVA_VARIABLES[i], PLACEHOLDERS[i]);
     }
     /* HotSpot sets the locale of the process, and takes the encoding of file names from that of the thread. */
     saved.locale = strdup(setlocale(LC_ALL, NULL));
@@ -141,8 +153,7 @@ static void initialize_processes(JNIEnv *env) {
 void hotspot_restore_process(JNIEnv *env) {
     for (size_t i = 0; i < COUNT(JAVA_VARIABLES); i++) {
         if (saved.variables[i] != NULL) {
-            setenv(JAVA_VARIABLES[i], saved.variables[i], true);
-            free(saved.variables[i]);
+            swap_variable(PLACEHOLDERS[i], saved.variables[i]);
         }
     }
     restore_locale();

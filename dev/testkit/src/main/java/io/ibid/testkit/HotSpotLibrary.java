@@ -69,7 +69,7 @@ final class HotSpotLibrary {
 
     /** These follow the options of a linked runtime. A test ends too soon for the optimizing compiler to pay. */
     private static final List<String> JVM_OPTIONS =
-            List.of("-XX:TieredStopAtLevel=1", "--enable-native-access=ALL-UNNAMED");
+            List.of("-XX:TieredStopAtLevel=1", "-XX:CompileThresholdScaling=1", "--enable-native-access=ALL-UNNAMED");
 
     private HotSpotLibrary() {}
 

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
  * own, with a folder for an adapter and without a network.
  */
 @Tag("long")
-class ImageBluezTest {
+public class ImageBluezTest {
     private static final String ADAPTER = "/org/bluez/hci0";
     private static final DBusPath DEVICE = new DBusPath(ADAPTER + "/dev_00_00_00_00_00_02");
     private static final String WITH_ADAPTER =
@@ -123,9 +123,13 @@ class ImageBluezTest {
         }
     }
 
+    protected Path archive() throws Exception {
+        return CallsProgram.archive();
+    }
+
     @Test
-    void the_image_advertises_scans_and_serves_gatt() throws Exception {
-        Path calls = CallsProgram.build(CallsProgram.archive(), folder);
+    protected void the_image_advertises_scans_and_serves_gatt() throws Exception {
+        Path calls = CallsProgram.build(archive(), folder);
         String address = "unix:path=" + folder.resolve("bus");
         Process bus = startBus(address);
         Process app = null;

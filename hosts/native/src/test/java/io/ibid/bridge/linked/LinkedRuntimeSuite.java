@@ -10,6 +10,7 @@ import io.ibid.bridge.image.TestAuthority;
 import io.ibid.core.value.Json;
 import io.ibid.testkit.Command;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -117,7 +118,7 @@ public abstract class LinkedRuntimeSuite extends CTargetSuite {
     /** Returns whether a login reaches a server with this certificate. Otherwise its error must name the certificate. */
     protected static boolean trusts(Command login, TestAuthority authority) throws Exception {
         AtomicBoolean isReached = new AtomicBoolean();
-        HttpsServer server = HttpsServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        HttpsServer server = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.setHttpsConfigurator(new HttpsConfigurator(authority.serverContext()));
         server.createContext("/", exchange -> {
             isReached.set(true);
