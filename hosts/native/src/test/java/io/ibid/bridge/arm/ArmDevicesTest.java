@@ -165,10 +165,11 @@ class ArmDevicesTest {
             assertThat(arm.call("store.execute", Map.of("query", "SELECT * FROM system:system_info"))
                             .toString())
                     .contains("Linux aarch64");
+            arm.call("log.write", Map.of("level", "Warning", "message", "the till has no paper"));
             arm.call("log.export", Map.of("path", log.toString()));
         }
         try (InputStream lines = new GZIPInputStream(Files.newInputStream(log))) {
-            assertThat(lines).asString(UTF_8).contains("shop");
+            assertThat(lines).asString(UTF_8).contains("the till has no paper");
         }
     }
 
