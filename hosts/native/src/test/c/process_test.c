@@ -338,7 +338,7 @@ enum { TRAPS = FE_OVERFLOW | FE_INVALID | FE_DIVBYZERO, FLUSH_TO_ZERO = 0x8040 }
 
 static void floating_point(void) {
     CHECK(feclearexcept(FE_ALL_EXCEPT) == 0 && fesetround(FE_UPWARD) == 0 && feenableexcept(TRAPS) == 0);
-    CHECK(feraiseexcept(FE_UNDERFLOW) == 0);
+    CHECK(feraiseexcept(FE_UNDERFLOW) == 0 && feclearexcept(FE_INEXACT) == 0); /* Arm raises both */
     unsigned control = GET_CONTROL() | FLUSH_TO_ZERO;
     SET_CONTROL(control);
     open_database();
