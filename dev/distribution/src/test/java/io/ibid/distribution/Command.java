@@ -54,8 +54,7 @@ final class Command {
                     .isTrue();
             return new Result(process.exitValue(), Files.readString(output));
         } finally {
-            process.descendants().forEach(ProcessHandle::destroyForcibly);
-            process.destroyForcibly();
+            end(process);
         }
     }
 
@@ -66,5 +65,11 @@ final class Command {
                 .as("%s printed:%n%s", builder.command(), result.output())
                 .isZero();
         return result.output();
+    }
+
+    /** Kills a process and its descendants. */
+    static void end(Process process) throws InterruptedException {
+        process.descendants().forEach(ProcessHandle::destroyForcibly);
+        process.destroyForcibly().waitFor();
     }
 }

@@ -2,7 +2,6 @@ package io.ibid.distribution;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ibid.testkit.Programs;
 import java.io.File;
@@ -23,7 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * A user has only the files of {@code ./ibid package --all}, and follows the READMEs of the archive's examples.
- * {@code -Dibid.release=DIR} takes the files of an earlier run. {@code GradleBuildTest} builds the Android example.
+ * {@code GradleBuildTest} builds the Android example.
  */
 @Tag("long")
 class ReleaseTest {
@@ -38,23 +37,7 @@ class ReleaseTest {
 
     @BeforeAll
     static void buildInAClone(@TempDir Path shared) throws Exception {
-        String earlier = System.getProperty("ibid.release");
-        if (earlier != null) {
-            release = Path.of(earlier).toAbsolutePath();
-            return;
-        }
-        assumeTrue(Files.exists(Project.ROOT.resolve(".git")), "the sources are not in a Git repository");
-        List.of("cargo", "dotnet", "c++", "npm").forEach(Programs::require);
-        Path clone = shared.resolve("clone");
-        release = shared.resolve("the release");
-        new Command(shared, "git", "clone", "--depth=1", Project.ROOT.toUri(), clone).output();
-        Process build = new Command(shared, clone.resolve("ibid"), "package", "--all", "--out", release).start();
-        try {
-            assertThat(build.waitFor()).isZero();
-        } finally {
-            end(build);
-        }
-        new Command(shared, "rm", "-rf", clone).output();
+        release = ReleaseFiles.buildIn(shared);
     }
 
     /** The folder's name has no blanks, which the output of pkg-config cannot carry through a shell. */
@@ -101,7 +84,7 @@ class ReleaseTest {
                     .as("the list shows the task")
                     .isTrue();
         } finally {
-            end(list);
+            Command.end(list);
         }
     }
 
@@ -149,10 +132,5 @@ class ReleaseTest {
         return new Command(example(example), "bash", "-e", "-c", script.replace("~/ibid-release", "\"$RELEASE\""))
                 .with("RELEASE", release)
                 .with("NUGET_PACKAGES", folder.resolve("nuget"));
-    }
-
-    private static void end(Process process) throws InterruptedException {
-        process.descendants().forEach(ProcessHandle::destroyForcibly);
-        process.destroyForcibly().waitFor();
     }
 }
