@@ -15,15 +15,17 @@ public final class Till {
                 .persistenceDirectory("data")
                 .build();
         try (Ditto ditto = DittoFactory.create(config)) {
-            ditto.getAuth().setExpirationHandler((it, timeLeft) -> it.getAuth()
-                    .login(arguments[1], DittoAuthenticationProvider.custom("staff"))
-                    .thenRun(() -> {}));
+            ditto.getAuth()
+                    .setExpirationHandler((it, timeLeft) -> it.getAuth()
+                            .login(arguments[1], DittoAuthenticationProvider.custom("staff"))
+                            .thenRun(() -> {}));
             ditto.sync.registerSubscription("SELECT * FROM notes");
             ditto.sync.start();
             Scanner lines = new Scanner(System.in);
             while (lines.hasNextLine()) {
                 var rows = ditto.store.execute(lines.nextLine()).getItems();
-                System.out.println("ok " + rows.stream().map(DittoQueryResultItem::getJsonString).toList());
+                System.out.println("ok "
+                        + rows.stream().map(DittoQueryResultItem::getJsonString).toList());
             }
         }
     }

@@ -62,7 +62,9 @@ class MixedTargetsTest {
             }
         }
         for (Process till : startAndConverge(apps)) {
-            assertThat(execute(till, "SELECT _id FROM notes")).contains("\"red\"").doesNotContain("\"blue\"");
+            assertThat(execute(till, "SELECT _id FROM notes"))
+                    .contains("\"red\"")
+                    .doesNotContain("\"blue\"");
         }
         assertThat(onServer(whetherComplete())).contains("true");
         assertThat(acknowledged).as("the kills have interrupted writes").hasSizeLessThan(sentWrites);
@@ -108,7 +110,8 @@ class MixedTargetsTest {
 
     private String whetherComplete() {
         String numbers = acknowledged.stream().map(String::valueOf).collect(Collectors.joining(","));
-        return "SELECT COUNT(*) = " + acknowledged.size() + " AS isComplete FROM notes WHERE _id.number IN [" + numbers + "]";
+        return "SELECT COUNT(*) = " + acknowledged.size() + " AS isComplete FROM notes WHERE _id.number IN [" + numbers
+                + "]";
     }
 
     private static String execute(Process till, String statement) throws IOException {
@@ -131,15 +134,24 @@ class MixedTargetsTest {
         int webhookPort = Project.freePort();
         Process webhook = start(archive.ibid(folder, "example", "logins", webhookPort));
         assertThat(webhook.inputReader().readLine()).contains("listening");
-        Process server = start(archive.ibid(folder, "serve", "--data=server", "--database=notes", "--tls", "--api-key=" + API_KEY,
-                "--auth-webhook=staff=http://127.0.0.1:" + webhookPort + "/login", "--http=127.0.0.1:0", "--peer=127.0.0.1:0"));
+        Process server = start(archive.ibid(
+                folder,
+                "serve",
+                "--data=server",
+                "--database=notes",
+                "--tls",
+                "--api-key=" + API_KEY,
+                "--auth-webhook=staff=http://127.0.0.1:" + webhookPort + "/login",
+                "--http=127.0.0.1:0",
+                "--peer=127.0.0.1:0"));
         String ready = server.inputReader().readLine();
         assertThat(ready).startsWith("ready http=https:");
         url = ready.split("[ =]")[2];
     }
 
     private String onServer(String statement) throws Exception {
-        return archive.ibid(folder, "dql", "--url", url, "--ca=server/ca.pem", "--api-key", API_KEY, statement).output();
+        return archive.ibid(folder, "dql", "--url", url, "--ca=server/ca.pem", "--api-key", API_KEY, statement)
+                .output();
     }
 
     private Command csharpUnderWine() throws Exception {
@@ -156,7 +168,19 @@ class MixedTargetsTest {
         Path app = createApp("till.c");
         Path library = release.resolve("ibid-native-" + Project.VERSION + "-linux-arm64.tar.gz");
         new Command(app, "tar", "-xzf", library, "--strip-components=1").output();
-        new Command(app, "aarch64-linux-gnu-gcc", "-Wall", "-Werror", "till.c", "-Iinclude", "-Llib", "-libid", "-Wl,-rpath,$ORIGIN/lib", "-o", "till").output();
+        new Command(
+                        app,
+                        "aarch64-linux-gnu-gcc",
+                        "-Wall",
+                        "-Werror",
+                        "till.c",
+                        "-Iinclude",
+                        "-Llib",
+                        "-libid",
+                        "-Wl,-rpath,$ORIGIN/lib",
+                        "-o",
+                        "till")
+                .output();
         return new Command(app, Project.ROOT.resolve("dev/targets/arm64.sh"), "run", "./till", url, "bob");
     }
 
@@ -164,7 +188,15 @@ class MixedTargetsTest {
         Path app = createApp("Till.java");
         String jars = archive.ibid(app, "classpath", "--lite").output().strip();
         new Command(app, Command.JDK.resolve("bin/javac"), "-cp", jars, "Till.java").output();
-        return new Command(app, Command.JDK.resolve("bin/java"), "-XX:TieredStopAtLevel=1", "-cp", ".:" + jars, "Till", url, "ann");
+        return new Command(
+                app,
+                Command.JDK.resolve("bin/java"),
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                ".:" + jars,
+                "Till",
+                url,
+                "ann");
     }
 
     /** Returns a new folder with the source and the server's CA. */
