@@ -37,31 +37,14 @@ bool ibid_on_fork(void (*in_child)(void)) {
     return true;
 }
 
-/* The callback of a fiber-local slot runs outside the loader's lock, for which a thread of HotSpot may wait. */
-static DWORD armed_slot;
-
-/* This slot is set once the callback has run. The app's own destructors come later, and may still call the library. */
-static DWORD ended_slot;
-
-static void (*thread_destructor)(void);
-
-static void WINAPI on_thread_end(void *armed_thread) {
-    if ((uintptr_t)armed_thread == GetCurrentThreadId() && !ibid_is_process_ending()) {
-        TlsSetValue(ended_slot, armed_thread);
-        thread_destructor();
-    }
-}
-
+/* A thread's destructors run under a lock of the whole process: the loader's or, on Wine, that of the fiber-local
+ * slots. Detaching there can deadlock with a thread that starts. So none is armed, and each call detaches itself. */
 bool ibid_set_thread_destructor(void (*destructor)(void)) {
-    thread_destructor = destructor;
-    armed_slot = FlsAlloc(on_thread_end);
-    ended_slot = TlsAlloc();
-    return armed_slot != FLS_OUT_OF_INDEXES && ended_slot != TLS_OUT_OF_INDEXES;
+    (void)destructor;
+    return true;
 }
 
-bool ibid_arm_thread_destructor(void) {
-    return TlsGetValue(ended_slot) == NULL && FlsSetValue(armed_slot, (void *)(uintptr_t)GetCurrentThreadId());
-}
+bool ibid_arm_thread_destructor(void) { return false; }
 
 bool ibid_is_process_ending(void) { return RtlDllShutdownInProgress(); }
 
