@@ -218,7 +218,7 @@ run_part() {
 # --- Which sources are checked --------------------------------------------------------------------------------------
 
 # All sources of this commit have passed the formatter and Error Prone. Any later commit that has passed the suite may replace it.
-checked_commit=5d1d12025d34c3ee6b72c9a80c5982533483c6e6
+checked_commit=4d9d4a7193fd97b7ddaa90ecbacfda8d21a12ca0
 
 # Prints the files that differ from the checked commit. Fails if the clone lacks that commit.
 changed_files() {
