@@ -421,6 +421,9 @@ int32_t ibid_queue_open(ibid_queue *queue, ibid_bytes *error) {
         return ibid_fail((ibid_problem){"validation/invalid", "The pointer to the queue is NULL"}, true, error);
     }
     *queue = 0;
+    if (ibid_is_process_ending()) {
+        return ibid_fail((ibid_problem){"store/closed", "No queue can be opened while the process ends"}, true, error);
+    }
     if (is_forked) {
         return ibid_fail(FORKED, true, error);
     }
