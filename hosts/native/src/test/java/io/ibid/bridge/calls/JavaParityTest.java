@@ -34,7 +34,7 @@ class JavaParityTest {
     private Path directory;
 
     static Stream<Named<Value>> scenarios() throws IOException {
-        return CallScenariosTest.scenarios()
+        return CallScenario.all()
                 .filter(scenario ->
                         Devices.field(scenario.getPayload(), "alsoJava").equals(Value.TRUE));
     }
