@@ -7,6 +7,7 @@ import io.ibid.core.env.Logs;
 import io.ibid.core.env.Timers;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.error.RetriedOnFullHeap;
 import io.ibid.core.redelivery.Trimming;
 import io.ibid.core.store.Decided;
 import io.ibid.core.store.decision.Decision;
@@ -127,6 +128,7 @@ final class LoginChanges {
         }
     }
 
+    @RetriedOnFullHeap
     private void updateAdmission() {
         try (Published now = database.published()) {
             LoginTable.User present = LoginTable.present(now.image());
@@ -151,8 +153,13 @@ final class LoginChanges {
         Queued next = queue.peek();
         if (next == null) {
             releaseWaiting();
-            return;
+        } else {
+            start(next);
         }
+    }
+
+    @RetriedOnFullHeap
+    private void start(Queued next) {
         Rights rights = next.rights;
         if (mayHaveLostChange) {
             deliveries.expectRemotePeer();
@@ -206,10 +213,15 @@ final class LoginChanges {
 
     private Consumer<@Nullable Throwable> unlessFailed(Runnable next) {
         return failure -> {
-            if (failure == null) {
-                next.run();
-            } else {
-                retryLater(failure);
+            try {
+                if (failure == null) {
+                    next.run();
+                } else {
+                    retryLater(failure);
+                }
+            } catch (OutOfMemoryError full) {
+                retryAbortedStep();
+                throw full;
             }
         };
     }
@@ -249,12 +261,25 @@ final class LoginChanges {
 
     private void submit(Decision step, Consumer<Decided> next) {
         database.writer().submit(step, decided -> {
-            if (decided instanceof Decided.Failed(Throwable cause)) {
-                retryLater(cause);
-            } else {
-                next.accept(decided);
+            try {
+                if (decided instanceof Decided.Failed(Throwable cause)) {
+                    retryLater(cause);
+                } else {
+                    next.accept(decided);
+                }
+            } catch (OutOfMemoryError full) {
+                retryAbortedStep();
+                throw full;
             }
         });
+    }
+
+    /** Each step starts the next one last, so none is in flight after a full heap has aborted one. */
+    @RetriedOnFullHeap
+    private void retryAbortedStep() {
+        if (retryTimer == null && !queue.isEmpty()) {
+            retryTimer = env.timers().after(RETRY_DELAY_MS, this::retryNow);
+        }
     }
 
     private void retryLater(Throwable cause) {

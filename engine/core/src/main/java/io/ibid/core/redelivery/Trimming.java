@@ -5,6 +5,7 @@ import io.ibid.core.env.CoalescingTimer;
 import io.ibid.core.env.Env;
 import io.ibid.core.env.Logs;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.error.RetriedOnFullHeap;
 import io.ibid.core.store.Commit;
 import io.ibid.core.store.Decided;
 import io.ibid.core.store.Writer;
@@ -125,6 +126,7 @@ public final class Trimming {
      * If the totals cannot be read, some copies are assumed, so that a pass meets the failure and reports it to its
      * caller.
      */
+    @RetriedOnFullHeap
     private Totals totals() {
         try (Published now = published.get()) {
             return new DeliveredEvictions(now.image()).totals();
@@ -178,6 +180,7 @@ public final class Trimming {
             this.done = done;
         }
 
+        @RetriedOnFullHeap
         void start() {
             env.offload().run(this::plan, failure -> {
                 if (failure == null) {
@@ -234,8 +237,13 @@ public final class Trimming {
         private void writeFrom(int first) {
             if (first == steps.size()) {
                 eraseAndEnd();
-                return;
+            } else {
+                writePage(first);
             }
+        }
+
+        @RetriedOnFullHeap
+        private void writePage(int first) {
             List<Step> page = steps.subList(first, Math.min(steps.size(), first + PAGE_DOCUMENTS));
             writer.submit(head -> write(head, page), decided -> {
                 if (decided instanceof Decided.Failed(Throwable cause)) {
@@ -243,15 +251,25 @@ public final class Trimming {
                     return;
                 }
                 if (reason == Reason.FULL_DISK) {
-                    page.forEach(step -> step.before.copy().blobs().forEach(discard));
+                    discardBlobs(page);
                 }
                 writeFrom(first + page.size());
             });
         }
 
+        @RetriedOnFullHeap
+        private void discardBlobs(List<Step> page) {
+            page.forEach(step -> step.before.copy().blobs().forEach(discard));
+        }
+
+        @RetriedOnFullHeap
+        private void erase() {
+            env.offload().run(() -> env.durable().erase(List.of(new byte[] {RetainedKeys.TABLE})), this::end);
+        }
+
         private void eraseAndEnd() {
             if (mustErase) {
-                env.offload().run(() -> env.durable().erase(List.of(new byte[] {RetainedKeys.TABLE})), this::end);
+                erase();
             } else {
                 end(null);
             }

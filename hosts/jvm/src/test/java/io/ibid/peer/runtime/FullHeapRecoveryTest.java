@@ -2,7 +2,11 @@ package io.ibid.peer.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.core.auth.Grant;
+import io.ibid.core.auth.Login;
+import io.ibid.core.auth.Permissions;
 import io.ibid.core.env.CoalescingTimer;
+import io.ibid.core.storage.Snapshot;
 import io.ibid.core.storage.Storage;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
@@ -12,6 +16,7 @@ import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
@@ -91,6 +96,26 @@ class FullHeapRecoveryTest {
         }
     }
 
+    @Test
+    void a_login_takes_effect_although_one_of_its_steps_was_aborted(@TempDir Path folder) {
+        DatabaseOptions options = DatabaseOptions.server(folder, "t");
+        try (OpenDatabase database =
+                OpenDatabase.open(options.recordedBy((store, path, spool, cipher) -> failing(store)))) {
+            Grant grant = new Grant("ann", Permissions.ALL, Value.Struct.EMPTY, false, 1, Grant.NEVER);
+            CompletableFuture<Void> applied = new CompletableFuture<>();
+            armed.add("read in updateAdmission");
+            database.loop()
+                    .execute(() -> database.engine()
+                            .database()
+                            .setLogin(
+                                    new Login(grant, List.of()),
+                                    () -> applied.complete(null),
+                                    applied::completeExceptionally));
+            assertThat(applied).succeedsWithin(Wait.LIMIT);
+            assertThat(armed).isEmpty();
+        }
+    }
+
     private void reach(String step) {
         if (armed.remove(step)) {
             throw new OutOfMemoryError("planted");
@@ -101,7 +126,16 @@ class FullHeapRecoveryTest {
         return (Storage) Proxy.newProxyInstance(
                 Storage.class.getClassLoader(), new Class<?>[] {Storage.class}, (proxy, method, arguments) -> {
                     reach(method.getName());
-                    return method.invoke(store, arguments);
+                    Object result = method.invoke(store, arguments);
+                    return result instanceof Snapshot snapshot ? failing(snapshot) : result;
+                });
+    }
+
+    private Snapshot failing(Snapshot snapshot) {
+        return (Snapshot) Proxy.newProxyInstance(
+                Snapshot.class.getClassLoader(), new Class<?>[] {Snapshot.class}, (proxy, method, arguments) -> {
+                    StackWalker.getInstance().forEach(frame -> reach("read in " + frame.getMethodName()));
+                    return method.invoke(snapshot, arguments);
                 });
     }
 
