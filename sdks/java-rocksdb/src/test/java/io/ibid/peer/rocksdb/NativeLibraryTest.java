@@ -3,6 +3,7 @@ package io.ibid.peer.rocksdb;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.env.Logs;
+import io.ibid.peer.disk.FileOperations;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.net.URL;
@@ -64,7 +65,8 @@ final class NativeLibraryTest {
     void a_second_class_loader_loads_the_library_too() throws Exception {
         NativeLibrary.load();
         List<URL> classPath = new ArrayList<>();
-        for (Class<?> type : List.of(NativeLibrary.class, Logs.class, RocksDB.class, Logger.class)) {
+        for (Class<?> type :
+                List.of(NativeLibrary.class, FileOperations.class, Logs.class, RocksDB.class, Logger.class)) {
             classPath.add(type.getProtectionDomain().getCodeSource().getLocation());
         }
         try (URLClassLoader loader =
