@@ -53,13 +53,6 @@ final class Library implements Finalizable {
   /// The isolate's instance. Throws if the library cannot be loaded.
   static final Library instance = Library._(_load());
 
-  static final String _fileName = switch (Platform.operatingSystem) {
-    'linux' => 'libibid.so',
-    'macos' => 'libibid.dylib',
-    'windows' => 'ibid.dll',
-    final system => throw DittoException('sdk/unsupported', 'Ibid has no native library for $system'),
-  };
-
   /// Exceeds the length of each method's name.
   static const _methodBytes = 40;
 
@@ -221,3 +214,11 @@ final class Library implements Finalizable {
     }
   }
 }
+
+/// This is no member of [Library], because Dart 3.12 crashes on a `throw` in a static initializer of a [Finalizable].
+final String _fileName = switch (Platform.operatingSystem) {
+  'linux' => 'libibid.so',
+  'macos' => 'libibid.dylib',
+  'windows' => 'ibid.dll',
+  final system => throw DittoException('sdk/unsupported', 'Ibid has no native library for $system'),
+};
