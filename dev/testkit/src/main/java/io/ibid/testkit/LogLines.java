@@ -14,10 +14,14 @@ public final class LogLines implements AutoCloseable {
     private final Logger logger;
     private final @Nullable Level level;
     private final List<String> lines = new CopyOnWriteArrayList<>();
+    private final List<String> failing = new CopyOnWriteArrayList<>();
     private final AppenderBase<ILoggingEvent> appender = new AppenderBase<>() {
         @Override
         protected void append(ILoggingEvent event) {
             lines.add(event.getLevel() + " " + event.getFormattedMessage());
+            if (failing.removeIf(event.getFormattedMessage()::contains)) {
+                throw new OutOfMemoryError("planted");
+            }
         }
     };
 
@@ -32,6 +36,12 @@ public final class LogLines implements AutoCloseable {
     /** Also collects debug lines, until it is closed. */
     public LogLines withDebug() {
         logger.setLevel(Level.DEBUG);
+        return this;
+    }
+
+    /** Makes the logger throw an {@link OutOfMemoryError} at the first line that contains the text. */
+    public LogLines withFullHeapAt(String text) {
+        failing.add(text);
         return this;
     }
 

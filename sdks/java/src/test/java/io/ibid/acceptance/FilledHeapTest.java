@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ibid.Ditto;
 import io.ibid.DittoException;
 import io.ibid.DittoFactory;
+import io.ibid.core.error.HeapWait;
+import io.ibid.core.storage.HeapFullException;
+import io.ibid.peer.platform.Headroom;
 import io.ibid.testkit.Command;
 import io.ibid.testkit.Wait;
 import java.nio.file.Path;
@@ -13,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -32,6 +36,26 @@ class FilledHeapTest {
                 .doesNotContain("stops the database", "opened again");
     }
 
+    @Test
+    void the_first_report_of_a_full_heap_needs_no_memory_to_link_its_class() throws Exception {
+        assertThat(Command.java(FirstReport.class, "-Xmx16m", "-XX:+UseG1GC").output())
+                .contains("the heap is full");
+    }
+
+    static final class FirstReport {
+        private FirstReport() {}
+
+        public static void main(String[] arguments) {
+            Headroom.install();
+            HeapWait.install(() -> ballast = null);
+            OutOfMemoryError full = new OutOfMemoryError();
+            fillHeap();
+            HeapFullException report = HeapFullException.of(full);
+            ballast = null;
+            System.out.println(report.getMessage());
+        }
+    }
+
     public static void main(String[] arguments) throws Exception {
         Path folder = Path.of(arguments[0]);
         List<Device> devices = List.of(new Device(folder, "blocking"), new Device(folder, "staged"));
@@ -45,6 +69,8 @@ class FilledHeapTest {
             fillHeap();
             LockSupport.parkNanos(round % 3 * 500_000_000L);
             ballast = null;
+            // G1's overhead limit can fail the allocation that starts this collection, however much that frees.
+            System.gc();
             System.out.println("Round " + round + " has freed the heap");
             awaitProgress(devices);
         }

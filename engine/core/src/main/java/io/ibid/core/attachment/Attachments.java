@@ -124,8 +124,9 @@ public final class Attachments implements SideChannel {
         return collector.unreferenced;
     }
 
-    /** Schedules the periodic work again, which a failed read may have interrupted. */
+    /** Schedules the periodic work again, which a failed read or a full heap may have interrupted. */
     public void resumeWork() {
+        collector.resumeWork();
         fetches.resumeWork();
     }
 

@@ -4,7 +4,9 @@ import io.ibid.core.env.Backoff;
 import io.ibid.core.env.Env;
 import io.ibid.core.env.Logs;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.error.RetriedOnFullHeap;
 import io.ibid.core.salvage.SalvagingStorage;
+import io.ibid.core.storage.HeapFullException;
 import io.ibid.core.storage.file.Damage;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,9 +47,14 @@ public final class DamageWatch {
     void start() {
         env.durable().watchDamage(found -> {
             if (damage.compareAndSet(null, found)) {
-                env.timers().after(0, () -> onDamage(found));
+                post(found);
             }
         });
+    }
+
+    @RetriedOnFullHeap
+    private void post(IbidException found) {
+        env.timers().after(0, () -> onDamage(found));
     }
 
     /** Enables salvaging. Thread-safe. */
@@ -71,7 +78,7 @@ public final class DamageWatch {
         return lastFailure;
     }
 
-    /** Calls back once the salvage in flight has ended; at once if there is none. */
+    /** Calls back once the salvage in flight has ended; at once if there is none. A full heap may repeat the call. */
     public void afterSalvage(Runnable next) {
         schedule();
         if (isSalvaging) {
@@ -81,6 +88,7 @@ public final class DamageWatch {
         }
     }
 
+    @RetriedOnFullHeap
     private void onDamage(IbidException found) {
         if (storage == null) {
             LOG.error("The store of database {} is damaged: {}", database.databaseId(), found.getMessage());
@@ -102,6 +110,11 @@ public final class DamageWatch {
             return;
         }
         isSalvaging = true;
+        enqueue(salvaging);
+    }
+
+    @RetriedOnFullHeap
+    private void enqueue(SalvagingStorage salvaging) {
         // The writes of the ended sessions are ahead in the queue, so none of their resume tokens outlives the salvage.
         database.sync().pauseForSalvage();
         database.writer().runAlone("The salvage of the store", () -> salvage(salvaging));
@@ -115,6 +128,8 @@ public final class DamageWatch {
                 // The salvaged store continues at the next commit number, which no cache has seen yet.
                 salvaging.salvage(database.store().head().commitId() + 1);
                 damage.set(null);
+            } catch (OutOfMemoryError full) {
+                throw HeapFullException.of(full);
             } finally {
                 if (salvaging.isOpen()) {
                     database.writer().restartAfterSalvage();
@@ -123,6 +138,14 @@ public final class DamageWatch {
         } catch (IbidException failure) {
             damage.compareAndSet(null, found);
             lastFailure = failure;
+        }
+        end(salvaging);
+    }
+
+    @RetriedOnFullHeap
+    private void end(SalvagingStorage salvaging) {
+        IbidException failure = lastFailure;
+        if (failure != null) {
             LOG.error(
                     "Salvaging the store of database {} failed, and will be retried: {}",
                     database.databaseId(),
@@ -131,8 +154,8 @@ public final class DamageWatch {
         isSalvaging = false;
         pause();
         List<Runnable> released = List.copyOf(waiting);
-        waiting.clear();
         released.forEach(Runnable::run);
+        waiting.removeAll(released);
         if (salvaging.isOpen()) {
             database.onSalvaged();
         }

@@ -103,6 +103,7 @@ public final class Database {
                 failure -> sync().onStoreFailure(failure),
                 () -> {
                     sync().abortSessions();
+                    chooser().restartAfterFullHeap();
                     liveQueries.restart();
                 },
                 () -> attachments().resumeWork());

@@ -396,6 +396,7 @@ public final class WritePath implements Writer {
     }
 
     /** Reloads the state that a salvage has left in the storage. Must be called in a task of {@link #runAlone}. */
+    @RetriedOnFullHeap
     void restartAfterSalvage() {
         store.reload();
         lastCommit = store.head().commitId();
@@ -523,10 +524,12 @@ public final class WritePath implements Writer {
         /** The detour through a worker queues this write after the loop's tasks for the earlier holders. */
         @Override
         public void granted() {
-            path.offload.run(() -> {}, failure -> path.pipeline.after(0, false, this::done));
+            Consumer<Decided> done = this::done;
+            path.offload.run(() -> {}, failure -> path.pipeline.after(0, false, done));
         }
 
         @Override
+        @RetriedOnFullHeap
         public void done(Decided decided) {
             if (decided instanceof Decided.Failed(IbidException cause) && cause.code() == ErrorCode.STORE_CLOSED) {
                 return;

@@ -68,6 +68,9 @@ public final class ConnectionChooser {
     private ChooserSettings settings;
     private Flow.End own = new Flow.End(SubscriptionSummary.NONE, KnownRights.UNRESTRICTED);
 
+    /** The number of restarts. An {@link Attempt} from before the last one has been given up. */
+    private int restarts;
+
     /** The owner calls {@link #meshChanged} whenever the topology has changed. */
     public ConnectionChooser(
             PeerKey self,
@@ -163,6 +166,14 @@ public final class ConnectionChooser {
     public void disconnect(Predicate<String> transports, String reason) {
         dialing.forEach(peer -> peer.cancelDial(transports));
         links.disconnect(transports, reason);
+    }
+
+    /** Gives up all attempts, because any may have lost its next step. All sessions must have ended. Idempotent. */
+    public void restartAfterFullHeap() {
+        restarts++;
+        dialing.clear();
+        peers.forEach(peer -> peer.abortAttempt(clock.monotonicMs(), randomness));
+        meshChanged();
     }
 
     void setGate(String source, DialGate gate) {
@@ -337,6 +348,7 @@ public final class ConnectionChooser {
 
     private final class Attempt implements MeshLinks.DialListener {
         private final DiscoveredPeer peer;
+        private final int restartsAtDial = restarts;
 
         Attempt(DiscoveredPeer peer) {
             this.peer = peer;
@@ -344,6 +356,9 @@ public final class ConnectionChooser {
 
         @Override
         public boolean identified(PeerKey key, String address, String transport) {
+            if (restartsAtDial != restarts) {
+                return false;
+            }
             if (gates.containsKey(peer.source())
                     && !key.toString().startsWith(peer.candidate().keyPrefix())) {
                 return false; // a stranger has replayed the token, and relayed the dial to another device
@@ -363,6 +378,9 @@ public final class ConnectionChooser {
 
         @Override
         public void ended(MeshLinks.Outcome outcome) {
+            if (restartsAtDial != restarts) {
+                return;
+            }
             ConnectionFailure failure = outcome.failure();
             if (failure != null) {
                 boolean isNews = peer.candidate().isForced() && !failure.equals(peer.lastFailure());

@@ -134,6 +134,13 @@ final class DiscoveredPeer {
         phase = new Idle(nowMs + Math.max(outcome.retryAfterMs(), delayMs - randomness.below(delayMs / 4 + 1)));
     }
 
+    void abortAttempt(long nowMs, Randomness randomness) {
+        if (!(phase instanceof Idle)) {
+            ConnectionFailure failure = new ConnectionFailure(ConnectionFailure.Kind.CLOSED, "the heap was full");
+            onEnded(new MeshLinks.Outcome(failure, false, 0), nowMs, randomness);
+        }
+    }
+
     /** Returns the backoff. Most outages are short, so its cap is low at first. */
     private long backoffMs() {
         long doubledMs = failures == 0 ? 0 : FIRST_BACKOFF_MS << Math.min(failures - 1, Short.SIZE);

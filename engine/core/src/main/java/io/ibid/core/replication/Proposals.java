@@ -25,6 +25,7 @@ final class Proposals {
     private final long claim;
     private final LogClient log;
     private final Clock clock;
+    private final Runnable onTorn;
     private final ByteWriter open = new ByteWriter();
     private long openedAtMs;
     private final ArrayDeque<Sent> inFlight = new ArrayDeque<>();
@@ -40,10 +41,12 @@ final class Proposals {
     private long progressAtMs;
     private Resend resend = new Resend(0);
 
-    Proposals(long claim, LogClient log, Clock clock) {
+    /** @param onTorn must end the term, because a full heap has left an entry half written or half sent */
+    Proposals(long claim, LogClient log, Clock clock, Runnable onTorn) {
         this.claim = claim;
         this.log = log;
         this.clock = clock;
+        this.onTorn = onTorn;
     }
 
     boolean hasCapacity() {
@@ -54,7 +57,12 @@ final class Proposals {
         if (open.size() == 0) {
             openedAtMs = clock.monotonicMs();
         }
-        PartCodec.append(batch.operations(), open);
+        try {
+            PartCodec.append(batch.operations(), open);
+        } catch (OutOfMemoryError full) {
+            onTorn.run();
+            throw full;
+        }
         if (LOG_FRAGMENT_BYTES.isReachedBy(open.size())) {
             sendEntry();
         }
@@ -97,6 +105,15 @@ final class Proposals {
     }
 
     private void sendEntry() {
+        try {
+            sendFragments();
+        } catch (OutOfMemoryError full) {
+            onTorn.run();
+            throw full;
+        }
+    }
+
+    private void sendFragments() {
         if (inFlight.isEmpty()) {
             progressed();
         }

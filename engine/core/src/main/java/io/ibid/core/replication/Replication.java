@@ -8,6 +8,7 @@ import io.ibid.core.env.Clock;
 import io.ibid.core.env.Randomness;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.error.RetriedOnFullHeap;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.storage.Storage;
@@ -205,7 +206,8 @@ public final class Replication {
         } else if (phase instanceof Phase.Claiming(LogRecord.Claim claim, Resend resend)) {
             if (position.claim() == claim.id()) {
                 lastLed = claim.id();
-                phase = new Phase.Leading(new Term(position, attached.store(), new Proposals(claim.id(), log, clock)));
+                Proposals proposals = new Proposals(claim.id(), log, clock, this::onEntryTorn);
+                phase = new Phase.Leading(new Term(position, attached.store(), proposals));
             } else if (position.claim() != claim.replaces()) {
                 phase = Phase.FOLLOWING;
             }
@@ -253,6 +255,13 @@ public final class Replication {
             reconnect(reason);
         } else {
             term.proposals().tick(position.offset());
+        }
+    }
+
+    @RetriedOnFullHeap
+    private void onEntryTorn() {
+        if (phase instanceof Phase.Leading(Term term)) {
+            end(term, "the heap of its leader was full");
         }
     }
 

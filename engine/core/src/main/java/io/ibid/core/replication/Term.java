@@ -4,6 +4,7 @@ import static io.ibid.core.threshold.StoreThreshold.LOG_STALL_MS;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.error.RetriedOnFullHeap;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.Overlay;
 import io.ibid.core.storage.Snapshot;
@@ -73,13 +74,27 @@ public final class Term {
         return end != null || proposals.hasCapacity();
     }
 
-    /** @throws IbidException {@code cluster/unavailable} if the term has ended */
+    /**
+     * @throws IbidException {@code cluster/unavailable} if the term has ended; {@code cluster/outcome-unknown} if a
+     *     full heap has ended it during this write
+     * @throws OutOfMemoryError only if the write has had no effect
+     */
     public void write(Batch batch) {
         checkLeading();
         if (!batch.isEmpty()) {
-            proposals.add(batch);
-            newer = new Generation(newer.batches().with(batch), proposals.coveringAll());
+            Overlay batches = newer.batches().with(batch);
+            try {
+                proposals.add(batch);
+            } catch (OutOfMemoryError full) {
+                throw outcomeUnknown();
+            }
+            setNewer(batches);
         }
+    }
+
+    @RetriedOnFullHeap
+    private void setNewer(Overlay batches) {
+        newer = new Generation(batches, proposals.coveringAll());
     }
 
     /** Sends the batches written so far, and returns the ticket for {@link #isDurable}. */
@@ -97,11 +112,16 @@ public final class Term {
             return true;
         }
         if (end != null) {
-            throw new IbidException(
-                    ErrorCode.CLUSTER_OUTCOME_UNKNOWN,
-                    "the outcome of the write is unknown, it may or may not have been stored: " + end.reason());
+            throw outcomeUnknown();
         }
         return false;
+    }
+
+    @RetriedOnFullHeap
+    private IbidException outcomeUnknown() {
+        return new IbidException(
+                ErrorCode.CLUSTER_OUTCOME_UNKNOWN,
+                "the outcome of the write is unknown, it may or may not have been stored: " + endReason());
     }
 
     /** Returns the sequence number of the next entry, for {@link #passesBarrier}. */

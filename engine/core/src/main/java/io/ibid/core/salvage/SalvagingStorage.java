@@ -3,6 +3,7 @@ package io.ibid.core.salvage;
 import io.ibid.core.env.Logs;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.error.RetriedOnFullHeap;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.BulkWrite;
 import io.ibid.core.storage.Snapshot;
@@ -120,7 +121,7 @@ public final class SalvagingStorage implements Storage {
                 closeUnderReaders(damaged);
             }
             install(repairAndOpen(List.of(), leastCommit));
-        } catch (IbidException failure) {
+        } catch (IbidException | OutOfMemoryError failure) {
             try {
                 install(openFinished(leastCommit, false));
             } catch (IbidException unusable) {
@@ -130,6 +131,7 @@ public final class SalvagingStorage implements Storage {
         }
     }
 
+    @RetriedOnFullHeap
     private static void closeUnderReaders(Storage damaged) {
         while (true) {
             damaged.closeSnapshots();
@@ -174,13 +176,18 @@ public final class SalvagingStorage implements Storage {
         knownDamage.forEach(salvage.damage()::lose);
         files.repair(salvage);
         Storage repaired = openFinished(leastCommit, false);
+        logFindings(salvage);
+        return repaired;
+    }
+
+    @RetriedOnFullHeap
+    private static void logFindings(StoreSalvage salvage) {
         List<String> findings = salvage.damage().sentences();
         LOG.warn(
                 "The store is salvaged{}",
                 findings.isEmpty()
                         ? ". All its data is intact"
                         : ", and system:losses lists what that has cost: " + String.join("; ", findings));
-        return repaired;
     }
 
     private StoreSalvage newSalvage(StoreSalvage.Mode mode, long leastCommit) {
@@ -226,6 +233,7 @@ public final class SalvagingStorage implements Storage {
         }
     }
 
+    @RetriedOnFullHeap
     private void install(Storage storage) {
         areNamesStale.set(true);
         nextExpiryMs = Long.MIN_VALUE;

@@ -18,6 +18,12 @@ public final class HeapFullException extends IbidException {
         return new HeapFullException(cause);
     }
 
+    /** Returns the error for a storage that cannot tell whether it has applied a batch. */
+    @RetriedOnFullHeap
+    public static IbidException inDoubt(OutOfMemoryError cause) {
+        return new PermanentStorageException("the heap was full during a write, which may or may not be stored", cause);
+    }
+
     public HeapFullException(OutOfMemoryError cause) {
         super(
                 ErrorCode.STORE_BACKEND,

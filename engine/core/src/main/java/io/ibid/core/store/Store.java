@@ -11,7 +11,6 @@ import io.ibid.core.memory.MemoryAccounts;
 import io.ibid.core.memory.MemoryUse;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.HeapFullException;
-import io.ibid.core.storage.PermanentStorageException;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.storage.Storage;
 import io.ibid.core.storage.cache.CachedStorage;
@@ -330,7 +329,7 @@ public final class Store implements AutoCloseable {
             rollBack(output, e);
             releaseWrite();
             if (e instanceof OutOfMemoryError full) {
-                throw output.mayBeCommitted() ? inDoubt(full) : HeapFullException.of(full);
+                throw output.mayBeCommitted() ? HeapFullException.inDoubt(full) : HeapFullException.of(full);
             }
             throw e;
         }
@@ -341,12 +340,6 @@ public final class Store implements AutoCloseable {
         names.discardUnwritten();
         head.onWriteRejected();
         output.discard(cause);
-    }
-
-    /** Returns the error for a storage that cannot tell whether it has applied a batch. */
-    @RetriedOnFullHeap
-    private static IbidException inDoubt(OutOfMemoryError cause) {
-        return new PermanentStorageException("the heap was full during a write, which may or may not be stored", cause);
     }
 
     @RetriedOnFullHeap

@@ -4,6 +4,7 @@ import io.ibid.core.env.Clock;
 import io.ibid.core.env.Logs;
 import io.ibid.core.env.Offload;
 import io.ibid.core.env.Timers;
+import io.ibid.core.error.RetriedOnFullHeap;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.MalformedException;
 import io.ibid.core.value.Value;
@@ -100,6 +101,7 @@ public final class KeptLogins {
         whenSaved(done);
     }
 
+    @RetriedOnFullHeap
     private void save() {
         if (waiting == null && !isClosed) {
             List<Runnable> tasks = new ArrayList<>();
@@ -108,6 +110,7 @@ public final class KeptLogins {
         }
     }
 
+    @RetriedOnFullHeap
     private void write(List<Runnable> tasks) {
         Map<String, ServerLogin> logins = byServer;
         boolean hasUserLeft = saved.entrySet().stream().anyMatch(each -> {
@@ -118,7 +121,7 @@ public final class KeptLogins {
         attempted = logins;
         offload.run(() -> writeOrDelete(logins, hasUserLeft, isRepeated), failure -> {
             onWritten(logins, failure);
-            if (!logins.equals(byServer)) {
+            if (isOutdated(logins)) {
                 write(tasks);
             } else {
                 waiting = null;
@@ -127,7 +130,13 @@ public final class KeptLogins {
         });
     }
 
+    @RetriedOnFullHeap
+    private boolean isOutdated(Map<String, ServerLogin> logins) {
+        return !logins.equals(byServer);
+    }
+
     /** Runs off the loop. A restart must not bring back a user who has left, and deleting needs no free space. */
+    @RetriedOnFullHeap
     private void writeOrDelete(Map<String, ServerLogin> logins, boolean hasUserLeft, boolean isRepeated) {
         try {
             store.write(encode(logins));
@@ -157,6 +166,7 @@ public final class KeptLogins {
         }
     }
 
+    @RetriedOnFullHeap
     private void onWritten(Map<String, ServerLogin> logins, @Nullable Throwable failure) {
         if (retry != null) {
             retry.cancel();

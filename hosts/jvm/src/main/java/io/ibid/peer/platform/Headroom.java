@@ -3,6 +3,7 @@ package io.ibid.peer.platform;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.HeapWait;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.storage.HeapFullException;
 import java.lang.ref.SoftReference;
 import java.util.Arrays;
 import java.util.concurrent.locks.LockSupport;
@@ -35,7 +36,9 @@ public final class Headroom {
 
     /** Lets the engine wait for memory. Idempotent. */
     public static void install() {
-        LockSupport.parkNanos(0); // linking the class needs memory
+        // The first use of a class needs memory, and these are used when there is none.
+        LockSupport.parkNanos(0);
+        IbidException unused = HeapFullException.of(new OutOfMemoryError());
         HeapWait.install(() -> {
             LockSupport.parkNanos(PAUSE_NS);
             await();

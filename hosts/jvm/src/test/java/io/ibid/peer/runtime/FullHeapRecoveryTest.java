@@ -6,12 +6,24 @@ import io.ibid.core.auth.Grant;
 import io.ibid.core.auth.Login;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.env.CoalescingTimer;
+import io.ibid.core.env.Env;
+import io.ibid.core.env.Offload;
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+import io.ibid.core.mesh.Candidate;
+import io.ibid.core.mesh.ConnectionChooser;
+import io.ibid.core.redelivery.Trimming;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.storage.Storage;
+import io.ibid.core.store.decision.KeepingPolicy;
+import io.ibid.core.store.read.Published;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.runtime.statement.ExecuteOptions;
+import io.ibid.testkit.FreePort;
+import io.ibid.testkit.LogLines;
 import io.ibid.testkit.Wait;
+import java.io.ByteArrayInputStream;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.List;
@@ -19,13 +31,14 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A full heap strikes once, at a chosen step after the journal has a write. */
+/** A full heap strikes once, at a chosen step. */
 @Tag("slow")
 class FullHeapRecoveryTest {
     private final Set<String> armed = ConcurrentHashMap.newKeySet();
@@ -96,14 +109,17 @@ class FullHeapRecoveryTest {
         }
     }
 
-    @Test
-    void a_login_takes_effect_although_one_of_its_steps_was_aborted(@TempDir Path folder) {
+    @ParameterizedTest
+    @ValueSource(strings = {"read in updateAdmission", "read in switchUser"})
+    void a_login_takes_effect_although_one_of_its_steps_was_aborted(String step, @TempDir Path folder) {
         DatabaseOptions options = DatabaseOptions.server(folder, "t");
-        try (OpenDatabase database =
-                OpenDatabase.open(options.recordedBy((store, path, spool, cipher) -> failing(store)))) {
+        // The failure of switchUser is reported to the loop, where the heap is full again before the retry is set.
+        try (LogLines log = new LogLines("io.ibid.core.database.LoginChanges").withFullHeapAt("will be retried");
+                OpenDatabase database =
+                        OpenDatabase.open(options.recordedBy((store, path, spool, cipher) -> failing(store)))) {
             Grant grant = new Grant("ann", Permissions.ALL, Value.Struct.EMPTY, false, 1, Grant.NEVER);
             CompletableFuture<Void> applied = new CompletableFuture<>();
-            armed.add("read in updateAdmission");
+            armed.add(step);
             database.loop()
                     .execute(() -> database.engine()
                             .database()
@@ -112,6 +128,81 @@ class FullHeapRecoveryTest {
                                     () -> applied.complete(null),
                                     applied::completeExceptionally));
             assertThat(applied).succeedsWithin(Wait.LIMIT);
+            assertThat(armed).isEmpty();
+        }
+    }
+
+    @Test
+    void a_discovered_peer_is_dialed_again_after_the_end_of_a_dial_was_lost() throws Exception {
+        List<String> address = List.of("127.0.0.1:" + FreePort.choose());
+        try (LogLines log = new LogLines(ConnectionChooser.class.getName()).withFullHeapAt("Cannot connect");
+                OpenDatabase listening = OpenDatabase.open(DatabaseOptions.peer(null, "t"));
+                OpenDatabase dialling = OpenDatabase.open(DatabaseOptions.peer(null, "t"))) {
+            dialling.sync().start(List.of(), List.of());
+            dialling.subscribe("SELECT * FROM c", Value.Struct.EMPTY);
+            ConnectionChooser chooser = dialling.engine().database().chooser();
+            dialling.loop()
+                    .execute(() -> chooser.setCandidates(
+                            "test", List.of(Candidate.onLan(address, "").forced())));
+            log.await("Cannot connect", 1);
+
+            listening.sync().start(address, List.of());
+            run(listening, "INSERT INTO c DOCUMENTS ({'n': 1})");
+            Wait.until(() -> run(dialling, "SELECT * FROM c") == 1);
+        }
+    }
+
+    @Test
+    void blobs_expire_after_an_aborted_pass(@TempDir Path folder) {
+        DatabaseOptions options = DatabaseOptions.server(folder, "t");
+        try (OpenDatabase database =
+                OpenDatabase.open(options.recordedBy((store, path, spool, cipher) -> failing(store)))) {
+            database.attachments().add(new ByteArrayInputStream(new byte[10])).close();
+            armed.add("read in erase");
+            run(database, "ALTER SYSTEM SET attachment_grace_seconds = 1");
+            Wait.until(() -> armed.isEmpty() && database.attachments().totals().count() == 0);
+        }
+    }
+
+    @Test
+    void a_pass_of_trimming_ends_although_its_start_was_aborted() {
+        try (OpenDatabase database = OpenDatabase.open(DatabaseOptions.peer(null, "t"))) {
+            Env env = database.engine().env();
+            Offload failing = (work, done) -> {
+                reach("offload");
+                env.offload().run(work, done);
+            };
+            // Unreadable totals count as some copies, so that a pass is needed.
+            Supplier<Published> published = () -> {
+                reach("totals");
+                if (!armed.isEmpty()) {
+                    throw new IbidException(ErrorCode.STORE_BACKEND, "planted");
+                }
+                return database.published();
+            };
+            Trimming trimming = new Trimming(
+                    new Env(
+                            env.clock(),
+                            env.randomness(),
+                            env.timers(),
+                            failing,
+                            env.transfers(),
+                            env.syncs(),
+                            env.links(),
+                            env.signatures(),
+                            env.blobs(),
+                            env.durable(),
+                            env.scratch(),
+                            env.memory()),
+                    published,
+                    database.engine().database().writer(),
+                    () -> KeepingPolicy.NONE,
+                    id -> {},
+                    () -> {});
+            CompletableFuture<Boolean> hasSucceeded = new CompletableFuture<>();
+            armed.addAll(List.of("totals", "offload"));
+            database.loop().execute(() -> trimming.dropForbidden(failure -> hasSucceeded.complete(failure == null)));
+            assertThat(hasSucceeded).succeedsWithin(Wait.LIMIT).isEqualTo(true);
             assertThat(armed).isEmpty();
         }
     }

@@ -254,11 +254,15 @@ public final class RocksStorage implements Storage {
     }
 
     void ingest(List<String> files, long bytes) {
-        change(() -> {
-            beforeWrite(bytes);
-            writes.ingest(files);
-            reclaimer.afterWrite();
-        });
+        try {
+            change(() -> {
+                beforeWrite(bytes);
+                writes.ingest(files);
+                reclaimer.afterWrite();
+            });
+        } catch (OutOfMemoryError full) {
+            throw HeapFullException.of(full);
+        }
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.BulkWrite;
+import io.ibid.core.storage.HeapFullException;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.storage.Storage;
 import io.ibid.core.store.image.Metadata;
@@ -176,38 +177,54 @@ final class RecordingStorage implements Storage {
 
     @Override
     public void write(Batch batch) {
-        locked(() -> {
-            Batch numbered = new Batch();
-            WriteEffect effect = upcoming.copy();
-            for (Batch.Operation operation : batch.operations()) {
-                numbered.add(operation);
-                effect.add(operation);
-            }
-            record(effect, numbered, () -> {
-                if (isRecording) {
-                    spool.append(position, numbered);
-                }
-                store.write(numbered);
-            });
-        });
+        try {
+            locked(() -> writeNumbered(batch));
+        } catch (OutOfMemoryError full) {
+            throw HeapFullException.of(full);
+        }
     }
 
-    /** Adds the new position to the last batch of a write, and then performs that write. */
-    private void record(WriteEffect effect, Batch last, Runnable write) {
+    private void writeNumbered(Batch batch) {
+        Batch numbered = new Batch();
+        WriteEffect effect = upcoming.copy();
+        for (Batch.Operation operation : batch.operations()) {
+            numbered.add(operation);
+            effect.add(operation);
+        }
+        Runnable prepare = () -> {
+            if (isRecording) {
+                spool.append(position, numbered);
+            }
+        };
+        record(effect, numbered, prepare, () -> store.write(numbered));
+    }
+
+    /**
+     * Adds the new position to the last batch of a write, and then performs that write.
+     *
+     * @throws OutOfMemoryError only if the write has had no effect
+     */
+    private void record(WriteEffect effect, Batch last, Runnable prepare, Runnable commit) {
+        WriteEffect empty = new WriteEffect();
         Position next = effect.after(position);
         ArchiveKeys.putPosition(last, next);
         if (!lineage.equals(storedLineage)) {
             last.put(ArchiveKeys.LINEAGE, lineage.writeTo(new ByteWriter()).toByteArray());
         }
         try {
-            write.run();
+            prepare.run();
+            try {
+                commit.run();
+            } catch (OutOfMemoryError full) {
+                throw HeapFullException.inDoubt(full);
+            }
         } catch (Throwable e) {
             spool.cut(position);
             throw e;
         }
         position = next;
         storedLineage = lineage;
-        upcoming = new WriteEffect();
+        upcoming = empty;
     }
 
     @Override
@@ -240,17 +257,23 @@ final class RecordingStorage implements Storage {
 
         @Override
         public void commit() {
-            locked(() -> {
-                Batch last = new Batch();
-                spool.cut(position);
-                record(effect, last, () -> {
-                    if (isRecording) {
-                        copy.finish(written() + 1, last);
-                    }
-                    bulk.add(last);
-                    bulk.commit();
-                });
-            });
+            try {
+                locked(this::commitNumbered);
+            } catch (OutOfMemoryError full) {
+                throw HeapFullException.of(full);
+            }
+        }
+
+        private void commitNumbered() {
+            Batch last = new Batch();
+            spool.cut(position);
+            Runnable prepare = () -> {
+                if (isRecording) {
+                    copy.finish(written() + 1, last);
+                }
+                bulk.add(last);
+            };
+            record(effect, last, prepare, bulk::commit);
         }
 
         @Override

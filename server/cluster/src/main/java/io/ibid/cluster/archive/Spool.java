@@ -1,5 +1,6 @@
 package io.ibid.cluster.archive;
 
+import io.ibid.core.error.HeapWait;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.store.change.PartCodec;
 import io.ibid.core.value.ByteReader;
@@ -18,11 +19,11 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -64,7 +65,7 @@ final class Spool {
     private final DataCipher cipher;
     private final long limitBytes;
     private final ArchiveClock clock;
-    private final Deque<SpoolFile> closed = new ArrayDeque<>();
+    private final Deque<SpoolFile> closed = new ConcurrentLinkedDeque<>(); // a full heap corrupts an ArrayDeque
     private final AtomicLong bytes = new AtomicLong();
 
     private @Nullable Output open;
@@ -203,12 +204,15 @@ final class Spool {
         return folder.resolve(first + "-" + timeUs);
     }
 
-    /** Closes the open file after this write. */
+    /** Closes the open file after this write. Waits if the heap is full. */
     void cut(Position last) {
-        Output file = open;
-        open = null;
-        if (file != null) {
-            file.close(last);
+        while (open != null) {
+            try {
+                open.close(last);
+                open = null;
+            } catch (OutOfMemoryError full) {
+                HeapWait.after(full);
+            }
         }
     }
 
@@ -244,8 +248,8 @@ final class Spool {
     }
 
     private void delete(Path path, long length) {
-        bytes.addAndGet(-length);
         FileOperations.discard(path);
+        bytes.addAndGet(-length);
     }
 
     /** Returns the size of the files. Needs no lock. */

@@ -7,6 +7,7 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.replication.Replication;
 import io.ibid.core.replication.Term;
 import io.ibid.core.storage.Storage;
+import io.ibid.peer.platform.FullHeap;
 import io.ibid.peer.platform.Uninterruptibly;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
@@ -69,7 +70,7 @@ final class LeaderTerm {
         this.thread = Thread.ofPlatform()
                 .daemon()
                 .name("ibid-" + options.databaseId() + "-terms")
-                .unstarted(this::run);
+                .unstarted(() -> FullHeap.outlast(this::run));
     }
 
     void start() {
@@ -128,7 +129,7 @@ final class LeaderTerm {
                 serve(term);
             }
         } catch (RuntimeException | Error e) {
-            if (monitor.get(term::endReason) != null || isOutage(e)) {
+            if (monitor.get(term::endReason) != null || isOutage(e) || isFullHeap(e)) {
                 LOG.info(
                         "The term {} of {} ended with an error: {}", term.number(), options.databaseId(), e.toString());
             } else {
@@ -138,6 +139,10 @@ final class LeaderTerm {
         } finally {
             stepDown(term);
         }
+    }
+
+    private static boolean isFullHeap(Throwable failure) {
+        return failure instanceof OutOfMemoryError || failure.getCause() instanceof OutOfMemoryError;
     }
 
     private static boolean isOutage(Throwable failure) {

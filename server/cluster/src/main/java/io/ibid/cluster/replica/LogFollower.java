@@ -6,6 +6,8 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.replication.DivergenceException;
 import io.ibid.core.replication.Replication;
 import io.ibid.core.storage.Batch;
+import io.ibid.core.storage.HeapFullException;
+import io.ibid.peer.platform.FullHeap;
 import io.ibid.peer.platform.Uninterruptibly;
 import io.ibid.peer.runtime.folder.ReplicaFolder;
 import java.time.Duration;
@@ -115,9 +117,7 @@ final class LogFollower {
             if (noted != null) {
                 throw new DivergenceException(noted);
             }
-            while (!isStopped) {
-                followUntilOutOfRange();
-            }
+            FullHeap.outlast(this::follow);
         } catch (DivergenceException e) {
             diverge(e);
         } catch (RuntimeException | Error e) {
@@ -160,6 +160,16 @@ final class LogFollower {
         }
     }
 
+    /** After a full heap, records may be read but not applied, so following starts again at the store's position. */
+    private void follow() {
+        if (monitor.get(() -> protocol.position() != null || protocol.term() != null)) {
+            detach("the heap of this server was full");
+        }
+        while (!isStopped) {
+            followUntilOutOfRange();
+        }
+    }
+
     private void followUntilOutOfRange() {
         try {
             retrying(this::attach);
@@ -168,12 +178,19 @@ final class LogFollower {
             }
         } catch (ReplicationLog.OutOfRangeException e) {
             LOG.warn("The log of {} does not hold offset {}: {}", databaseId, appliedOffset, e.getMessage());
-            initialEnd = Long.MAX_VALUE;
-            monitor.update(() -> protocol.detach("its log does not hold offset " + appliedOffset));
-            onChange.run();
-            monitor.awaitUninterruptibly(() -> protocol.term() == null);
+            detach("its log does not hold offset " + appliedOffset);
             rest(RETRY_MS);
+        } catch (HeapFullException full) {
+            throw full.error();
         }
+    }
+
+    /** Stops following, and waits until the database of the term is closed. */
+    private void detach(String reason) {
+        initialEnd = Long.MAX_VALUE;
+        monitor.update(() -> protocol.detach(reason));
+        onChange.run();
+        monitor.awaitUninterruptibly(() -> protocol.term() == null);
     }
 
     private void retrying(Runnable step) {

@@ -2,6 +2,7 @@ package io.ibid.cluster.replica;
 
 import io.ibid.core.replication.Term;
 import io.ibid.core.storage.Batch;
+import io.ibid.core.storage.HeapFullException;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.storage.Storage;
 import java.util.List;
@@ -28,13 +29,17 @@ final class TermStorage implements Storage {
 
     @Override
     public void write(Batch batch) {
-        monitor.awaitUninterruptibly(() -> {
-            boolean accepts = term.acceptsWrite();
-            if (accepts) {
-                term.write(batch);
-            }
-            return accepts;
-        });
+        try {
+            monitor.awaitUninterruptibly(() -> {
+                boolean accepts = term.acceptsWrite();
+                if (accepts) {
+                    term.write(batch);
+                }
+                return accepts;
+            });
+        } catch (OutOfMemoryError full) {
+            throw HeapFullException.of(full);
+        }
     }
 
     @Override

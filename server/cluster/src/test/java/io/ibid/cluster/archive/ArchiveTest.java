@@ -33,6 +33,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -45,6 +46,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
@@ -139,6 +141,35 @@ final class ArchiveTest {
                 root.resolve(data),
                 new ArchiveSettings(Unreliable::new, retention, spoolBytes).abandoning(abandoned),
                 key);
+    }
+
+    @Test
+    void a_full_heap_in_the_spool_fails_one_write_and_no_later_one() throws Exception {
+        AtomicBoolean isFull = new AtomicBoolean();
+        InstantSource clock = () -> {
+            boolean isSpooling = StackWalker.getInstance()
+                    .walk(frames ->
+                            frames.anyMatch(frame -> frame.getClassName().equals(Spool.class.getName())));
+            if (isSpooling && isFull.get()) {
+                throw new OutOfMemoryError("planted");
+            }
+            return Instant.now();
+        };
+        ArchiveSettings settings = new ArchiveSettings(Unreliable::new, retention).withClock(clock);
+        try (ArchivedServer server = new ArchivedServer(root.resolve("data"), settings, null)) {
+            server.flush();
+            server.order(MAIN, 1);
+            isFull.set(true);
+            assertThatThrownBy(() -> server.order(MAIN, 2)).hasMessageContaining("the heap is full");
+            isFull.set(false);
+            Wait.until(() -> !server.database(MAIN).isReadOnly());
+            server.order(MAIN, 3);
+            server.flush();
+        }
+        restore("restored", null, null);
+        try (ArchivedServer restored = new ArchivedServer(root.resolve("restored"), null, null)) {
+            assertThat(restored.orders(MAIN)).containsExactly(1, 3);
+        }
     }
 
     private ArchiveRestore.Result restore(String data, @Nullable Instant until, @Nullable String branch)

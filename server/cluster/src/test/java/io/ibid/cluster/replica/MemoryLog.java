@@ -8,6 +8,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 
@@ -46,8 +48,17 @@ final class MemoryLog {
         /** The records that this client has tried to append, as text. */
         final Queue<String> sent = new ConcurrentLinkedQueue<>();
 
+        /** The calls that throw an {@link OutOfMemoryError} once. */
+        final Set<String> fullHeapAt = ConcurrentHashMap.newKeySet();
+
         private volatile long appendedEnd;
         private long next;
+
+        private void reach(String call) {
+            if (fullHeapAt.remove(call)) {
+                throw new OutOfMemoryError("planted");
+            }
+        }
 
         @Override
         public String name() {
@@ -56,6 +67,7 @@ final class MemoryLog {
 
         @Override
         public void append(byte[] record) {
+            reach("append");
             sent.add(new String(record, StandardCharsets.ISO_8859_1));
             if (appends) {
                 add(record);
@@ -99,6 +111,7 @@ final class MemoryLog {
 
         @Override
         public long knownEnd() {
+            reach("knownEnd");
             return end();
         }
 

@@ -130,6 +130,29 @@ class ReplicaTest {
         assertThat(Inspection.run(TestReplica.options(data.resolve("a")))).isEmpty();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"append", "knownEnd"})
+    void a_leader_whose_heap_was_full_leads_again_in_a_new_term(String call) {
+        MemoryLog.Client client = log.client();
+        try (TestReplica a = new TestReplica(data, "a", client);
+                TestReplica b = open("b")) {
+            OpenDatabase first = a.lead();
+            insert(first, "before");
+            client.fullHeapAt.add(call);
+            assertThatThrownBy(() -> insert(first, "unknown"))
+                    .isInstanceOf(IbidException.class)
+                    .hasMessageContaining("heap");
+            a.await(() -> first.isClosed() && a.replica.status().state() == ReplicaStatus.State.LEADING);
+
+            OpenDatabase second = a.lead();
+            insert(second, "after");
+            assertThat(run(second, "SELECT _id FROM things WHERE _id != 'unknown'"))
+                    .hasSize(2);
+            a.await(() -> a.hash().equals(b.hash()));
+        }
+        assertThat(Inspection.run(TestReplica.options(data.resolve("a")))).isEmpty();
+    }
+
     private static void insertUntilFailure(OpenDatabase database, String prefix, Map<String, String> outcomes) {
         for (int i = 0; ; i++) {
             try {

@@ -3,6 +3,7 @@ package io.ibid.core.attachment.store;
 import io.ibid.core.env.CoalescingTimer;
 import io.ibid.core.env.Logs;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.error.RetriedOnFullHeap;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.store.Decided;
 import io.ibid.core.store.Writer;
@@ -128,6 +129,11 @@ public final class Collector {
             isExpiring = true;
             unreferenced.expire(graceMs.getAsLong(), () -> isExpiring = false);
         }
+    }
+
+    /** Lets the next search start an expiry, because the last one may never end. Two expiries may safely overlap. */
+    public void resumeWork() {
+        isExpiring = false;
     }
 
     /** Begins no further deletion until {@link #resume}, and calls back when none is in flight. */
@@ -345,6 +351,9 @@ public final class Collector {
         private final Consumer<Erasure> done;
         private final List<Candidate> removed = new ArrayList<>();
 
+        /** The number of blobs that have left {@link #deleting} again. */
+        private int released;
+
         /** @param erases whether the bytes must soon leave the store's files, and those of its replicas */
         Deletion(List<Candidate> blobs, Predicate<Grace> isDue, boolean erases, Consumer<Erasure> done) {
             this.blobs = blobs;
@@ -358,8 +367,13 @@ public final class Collector {
                 if (isHeld(blob.id()) || isPaused()) {
                     throw new AssertionError("the blob " + blob.id() + " would be deleted while it is in use");
                 }
-                deleting.put(blob.id(), new ArrayList<>());
             }
+            submit();
+        }
+
+        @RetriedOnFullHeap
+        private void submit() {
+            blobs.forEach(blob -> deleting.put(blob.id(), new ArrayList<>()));
             writer.submit(this::removeRows, this::deleteFiles);
         }
 
@@ -400,8 +414,13 @@ public final class Collector {
             } else if (removed.isEmpty()) {
                 end(null);
             } else {
-                inventory.env.offload().run(this::deleteBlobs, this::end);
+                startDeletingBlobs();
             }
+        }
+
+        @RetriedOnFullHeap
+        private void startDeletingBlobs() {
+            inventory.env.offload().run(this::deleteBlobs, this::end);
         }
 
         private void deleteBlobs() {
@@ -413,9 +432,16 @@ public final class Collector {
                     .forEach(blob -> inventory.blobs().delete(blob.id().toString()));
         }
 
-        private void end(@Nullable Throwable failure) {
+        @RetriedOnFullHeap
+        private void release() {
             removed.forEach(blob -> inventory.damaged.remove(blob.id()));
-            blobs.forEach(blob -> onDeleted(blob.id()));
+            while (released < blobs.size()) {
+                onDeleted(blobs.get(released++).id());
+            }
+        }
+
+        private void end(@Nullable Throwable failure) {
+            release();
             long bytes =
                     removed.stream().mapToLong(blob -> blob.head().length()).sum();
             done.accept(

@@ -2,6 +2,7 @@ package io.ibid.core.store.change;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.error.RetriedOnFullHeap;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.BulkWrite;
 import io.ibid.core.storage.Storage;
@@ -156,6 +157,7 @@ public final class ChangeWrite implements AutoCloseable {
 
     /** Releases the files of a bulk write that was not committed. */
     @Override
+    @RetriedOnFullHeap
     public void close() {
         if (bulk != null) {
             bulk.close();

@@ -6,6 +6,7 @@ import io.ibid.core.auth.Permissions;
 import io.ibid.core.env.Offload;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.env.Timers;
+import io.ibid.peer.platform.Headroom;
 import io.ibid.peer.runtime.folder.LoginFile;
 import io.ibid.peer.runtime.thread.SystemClock;
 import io.ibid.peer.transport.MockIdentityService;
@@ -15,6 +16,7 @@ import io.ibid.peer.transport.tls.PeerCredential;
 import io.ibid.runtime.encryption.DataCipher;
 import io.ibid.runtime.login.KeptLogins;
 import io.ibid.runtime.login.ServerLogin;
+import io.ibid.testkit.LogLines;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -123,6 +125,20 @@ class KeptLoginsTest {
         retries.removeFirst().run();
         assertThat(open().all()).containsKey(SERVER);
         assertThat(retries).isEmpty();
+    }
+
+    @Test
+    @Tag("slow")
+    void a_full_heap_does_not_end_the_retries() throws IOException {
+        Headroom.install();
+        Path obstacle = Files.createDirectories(directory.resolve("logins.new/obstacle"));
+        try (LogLines log = new LogLines(KeptLogins.class.getName()).withFullHeapAt("will be retried")) {
+            open().put(SERVER, login(System.currentTimeMillis(), ServerLogin.Lifetime.of(CLOCK, HOUR_MS, HOUR_MS)));
+            assertThat(log.lines()).hasSize(2);
+        }
+        Files.delete(obstacle);
+        retries.removeFirst().run();
+        assertThat(open().all()).containsKey(SERVER);
     }
 
     @Test

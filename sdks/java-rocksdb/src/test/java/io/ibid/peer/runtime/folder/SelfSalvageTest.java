@@ -4,13 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.ibid.core.database.DamageWatch;
+import io.ibid.core.salvage.SalvagingStorage;
+import io.ibid.core.salvage.StoreFiles;
 import io.ibid.core.threshold.DiskThreshold;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.runtime.statement.ExecuteOptions;
+import io.ibid.testkit.LogLines;
 import io.ibid.testkit.Wait;
 import java.io.IOException;
+import java.lang.reflect.Field;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -146,6 +153,71 @@ class SelfSalvageTest {
                     .isBetween(1, BLOCK_ORDERS_MAX)
                     .isEqualTo(61 - shown.get());
         }
+    }
+
+    @Test
+    @Tag("long")
+    void a_full_heap_does_not_end_a_salvage() throws IOException {
+        till.order(0, 60);
+        till.device.close();
+        spoilMiddleOfLargestTable(2);
+        try (Tuning.Scope scope = withoutVerification();
+                LogLines log = new LogLines("io.ibid.core")
+                        .withFullHeapAt("will be salvaged")
+                        .withFullHeapAt("is salvaged")) {
+            till.open();
+            AtomicInteger restarts = new AtomicInteger();
+            till.device
+                    .loop()
+                    .execute(() -> till.device.engine().database().writer().whenRecovered(() -> {
+                        if (restarts.incrementAndGet() == 1) {
+                            throw new OutOfMemoryError("planted");
+                        }
+                    }));
+
+            assertThat(till.run(Till.ORDERS)).hasSizeLessThan(60);
+            log.await("is salvaged", 2);
+            assertThat(restarts).hasValue(2);
+            assertThat(assertDeliveredOrListed(60)).isBetween(1, BLOCK_ORDERS_MAX);
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void a_repair_that_runs_out_of_memory_is_repeated() throws Exception {
+        till.order(0, 60);
+        till.device.close();
+        spoilMiddleOfLargestTable(2);
+        try (Tuning.Scope scope = withoutVerification();
+                LogLines log = new LogLines(DamageWatch.class.getName())) {
+            till.open();
+            DamageWatch watch = till.device.engine().database().damageWatch();
+            failFirstRepair(watch);
+            till.connect();
+
+            log.await("the heap is full", 1);
+            Wait.until(() ->
+                    Folders.run(till.server, Till.ORDERS).size() >= 60 - BLOCK_ORDERS_MAX && watch.damage() == null);
+            assertThat(assertDeliveredOrListed(60)).isBetween(1, BLOCK_ORDERS_MAX);
+        }
+    }
+
+    private static void failFirstRepair(DamageWatch watch) throws ReflectiveOperationException {
+        Field storage = DamageWatch.class.getDeclaredField("storage");
+        Field files = SalvagingStorage.class.getDeclaredField("files");
+        storage.setAccessible(true);
+        files.setAccessible(true);
+        Object real = files.get(storage.get(watch));
+        AtomicInteger repairs = new AtomicInteger();
+        InvocationHandler failing = (proxy, method, arguments) -> {
+            if (method.getName().equals("repair") && repairs.incrementAndGet() == 1) {
+                throw new OutOfMemoryError("planted");
+            }
+            return method.invoke(real, arguments);
+        };
+        files.set(
+                storage.get(watch),
+                Proxy.newProxyInstance(StoreFiles.class.getClassLoader(), new Class<?>[] {StoreFiles.class}, failing));
     }
 
     @Test
