@@ -218,7 +218,7 @@ run_part() {
 # --- Which sources are checked --------------------------------------------------------------------------------------
 
 # All sources of this commit have passed the formatter and Error Prone. Any later commit that has passed the suite may replace it.
-checked_commit=4d9d4a7193fd97b7ddaa90ecbacfda8d21a12ca0
+checked_commit=a294455bb7858c0082bd7c44f5895e58caee8c56
 
 # Prints the files that differ from the checked commit. Fails if the clone lacks that commit.
 changed_files() {
