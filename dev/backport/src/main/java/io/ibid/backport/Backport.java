@@ -8,6 +8,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -57,6 +58,7 @@ public final class Backport {
         }
         Api jdk = Api.jdk17().including(ours);
         List<Api> runtimes = isForAndroid ? List.of(jdk, Api.android26().including(ours)) : List.of(jdk);
+        Optional<String> waitClass = RetryLoops.findWaitClass(ours);
         Exemptions exemptions = new Exemptions(ours);
         Redirects redirects = new Redirects(ours, jdk);
         for (ClassNode type : pending.values()) {
@@ -68,6 +70,7 @@ public final class Backport {
                 violations.addAll(ApiCheck.violations(runtimes.getLast(), type, exempt));
             }
             PatternSwitches.lower(type);
+            waitClass.ifPresent(name -> RetryLoops.wrapInitializer(type, name));
             RetryLoops.lower(type);
             UnusedAttributes.removeFrom(type);
         }

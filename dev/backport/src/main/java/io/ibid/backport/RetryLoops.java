@@ -2,6 +2,7 @@ package io.ibid.backport;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.objectweb.asm.Opcodes;
 import org.objectweb.asm.Type;
 import org.objectweb.asm.tree.AbstractInsnNode;
@@ -29,6 +30,7 @@ import org.objectweb.asm.tree.VarInsnNode;
  */
 final class RetryLoops {
     private static final String ANNOTATION = "RetriedOnFullHeap";
+    private static final String WAIT_CLASS = "HeapWait";
     private static final String ERROR = "java/lang/OutOfMemoryError";
 
     private final String owner;
@@ -56,11 +58,28 @@ final class RetryLoops {
                 if (name.endsWith("/" + ANNOTATION)) {
                     RetryLoops loop = new RetryLoops(type.name, method);
                     loop.checkUse();
-                    loop.wrapBody(name.replace(ANNOTATION, "HeapWait"));
+                    loop.wrapBody(name.replace(ANNOTATION, WAIT_CLASS));
                     method.invisibleAnnotations.remove(annotation);
                 }
             }
         }
+    }
+
+    /** Gives the static initializer the loop too, because a class whose initializer has thrown stays unusable. */
+    static void wrapInitializer(ClassNode type, String waitClass) {
+        for (MethodNode method : type.methods) {
+            if (method.name.equals("<clinit>")) {
+                new RetryLoops(type.name, method).wrapBody(waitClass);
+            }
+        }
+    }
+
+    /** Returns the internal name of {@code HeapWait}, if it is among the types. */
+    static Optional<String> findWaitClass(List<ClassNode> types) {
+        return types.stream()
+                .map(type -> type.name)
+                .filter(name -> name.endsWith("/" + WAIT_CLASS))
+                .findFirst();
     }
 
     private void checkUse() {

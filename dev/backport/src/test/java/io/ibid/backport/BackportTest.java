@@ -143,6 +143,23 @@ class BackportTest {
         assertThat(runProgram()).isEqualTo("7 text own 6");
     }
 
+    @Test
+    void a_static_initializer_starts_again_after_each_full_heap() throws Exception {
+        compile(RETRY_SUPPORT + """
+                enum Lane { LIVE, BULK; Lane() { Program.allocate(); } }
+                interface Names { Object FIRST = Lane.LIVE; Object SECOND = Program.allocate(); }
+                class Program {
+                    static int calls;
+                    static int allocate() { if (++calls == 2 || calls == 5) throw new OutOfMemoryError(); return calls; }
+                    public static String run() {
+                        return Names.SECOND + " " + (Names.FIRST == Lane.values()[0]) + " " + HeapWait.waits;
+                    }
+                }
+                """);
+        assertThat(Backport.run(false, folder, List.of())).isEmpty();
+        assertThat(runProgram()).isEqualTo("6 true 2");
+    }
+
     @ParameterizedTest
     @CsvSource({
         "Planted() {}, is a constructor",
