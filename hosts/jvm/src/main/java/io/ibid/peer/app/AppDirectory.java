@@ -22,7 +22,9 @@ public final class AppDirectory {
     public static Path resolve(@Nullable File root, String databaseId, @Nullable File configured) {
         String id = DatabaseConfigs.checkedId(databaseId);
         File directory = configured == null ? new File(DatabaseDirectory.APP_PREFIX + id) : configured;
-        if (!directory.isAbsolute()) {
+        Path path = pathOf(directory);
+        // On Windows, /data and D:data have a root without being absolute. The system completes them.
+        if (path.getRoot() == null) {
             if (root == null) {
                 throw new IbidException(
                         ErrorCode.VALIDATION,
@@ -30,10 +32,14 @@ public final class AppDirectory {
                                 + " without Android's Context. Depend on io.ibid:ibid-android, and in a second"
                                 + " process call DittoInitializer.initialize(context) first");
             }
-            directory = new File(root, directory.getPath());
+            path = pathOf(new File(root, directory.getPath()));
         }
+        return path.toAbsolutePath().normalize();
+    }
+
+    private static Path pathOf(File directory) {
         try {
-            return directory.toPath().toAbsolutePath().normalize();
+            return directory.toPath();
         } catch (InvalidPathException e) {
             throw new IbidException(
                     ErrorCode.VALIDATION,

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 @EnabledIfSystemProperty(named = WindowsJvm.PROPERTY, matches = ".+")
 class HostOnWindowsTest {
     private static final String CLASSES = """
+            peer.app.AppDirectoryTest
             peer.discovery.NeighbourFileTest
             peer.logging.LogFilesTest
             peer.runtime.folder.DeviceKeyTest
