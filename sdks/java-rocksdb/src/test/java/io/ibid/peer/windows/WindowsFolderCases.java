@@ -9,6 +9,11 @@ import io.ibid.DittoConfig;
 import io.ibid.DittoEncryptionKey;
 import io.ibid.DittoException;
 import io.ibid.DittoFactory;
+import io.ibid.core.storage.Batch;
+import io.ibid.core.storage.BulkWrite;
+import io.ibid.core.storage.Snapshot;
+import io.ibid.peer.engine.Profile;
+import io.ibid.peer.rocksdb.RocksStorage;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.folder.StoreKind;
@@ -38,6 +43,25 @@ class WindowsFolderCases {
 
     @TempDir
     private Path root;
+
+    /** The name of an ingested file stays taken for as long as RocksDB has that file open under its other link. */
+    @Test
+    void a_bulk_write_follows_one_whose_table_is_open() {
+        try (RocksStorage storage = new RocksStorage(root, Profile.SERVER)) {
+            for (byte number = 1; number <= 3; number++) {
+                Batch batch = new Batch();
+                batch.put(new byte[] {number}, new byte[] {number});
+                try (BulkWrite bulk = storage.startBulkWrite(Long.MAX_VALUE)) {
+                    bulk.add(batch);
+                    bulk.commit();
+                }
+                try (Snapshot snapshot = storage.snapshot()) {
+                    assertThat(snapshot.get(new byte[] {1})).containsExactly(1);
+                    assertThat(snapshot.get(new byte[] {number})).containsExactly(number);
+                }
+            }
+        }
+    }
 
     @ParameterizedTest
     @EnumSource
