@@ -115,11 +115,15 @@ public final class Backport {
         return type;
     }
 
-    private static void write(Path file, ClassNode type) throws IOException {
-        type.version = Opcodes.V17;
+    static byte[] encode(ClassNode type) {
         ClassWriter writer = new ClassWriter(0);
         type.accept(writer);
-        byte[] bytes = new ConstantPool(writer.toByteArray()).sortedClass();
+        return writer.toByteArray();
+    }
+
+    private static void write(Path file, ClassNode type) throws IOException {
+        type.version = Opcodes.V17;
+        byte[] bytes = new ConstantPool(encode(type)).sortedClass();
         // An interrupted build must not leave a partial class file, which the compiler would consider up to date.
         Path partial = Files.write(file.resolveSibling("backport.partial"), bytes);
         Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);

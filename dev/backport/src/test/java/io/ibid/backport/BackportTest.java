@@ -190,6 +190,41 @@ class BackportTest {
     }
 
     @Test
+    void a_class_keeps_the_nested_classes_that_reflection_and_a_compiler_need() throws Exception {
+        compile("io.ibid.core", """
+                public class Source extends Exception {
+                    private static final long serialVersionUID = 7;
+                    private static final String INLINED = "constant";
+                    public static class Middle {
+                        public record Inner(java.util.Map.Entry<String, Thread.State> entry) {}
+                        public static Object local() { class Local {} return new Local(); }
+                        public static Runnable lambda() { return () -> {}; }
+                        public static String text() { return INLINED; }
+                    }
+                }
+                """);
+        assertThat(Backport.run(false, folder, List.of())).isEmpty();
+        assertThat(Backport.parse(Files.readAllBytes(folder.resolve("io/ibid/core/Source$Middle.class")), 0)
+                        .innerClasses)
+                .extracting(nested -> nested.innerName)
+                .containsExactlyInAnyOrder("Middle", "Inner", "Local");
+        compile("""
+                import io.ibid.core.Source;
+                import io.ibid.core.Source.Middle;
+                interface Program {
+                    static String run() {
+                        return new Middle.Inner(java.util.Map.entry("a", Thread.State.NEW)).entry().getValue().name()
+                                + " " + Middle.class.getDeclaredClasses()[0].getCanonicalName()
+                                + " " + Middle.local().getClass().getSimpleName() + " " + Middle.text()
+                                + " " + Source.class.getDeclaredFields().length
+                                + " " + java.io.ObjectStreamClass.lookup(Source.class).getSerialVersionUID();
+                    }
+                }
+                """);
+        assertThat(runProgram()).isEqualTo("NEW io.ibid.core.Source.Middle.Inner Local constant 1 7");
+    }
+
+    @Test
     void the_gate_finds_calls_inside_an_aar_unless_they_are_accepted() throws Exception {
         compile("class Planted { Object one = java.util.HexFormat.of(); Object two = java.math.BigInteger.TWO; }");
         List<Path> aar = List.of(zip("library.aar", zip("classes.jar", folder.resolve("app"))));
@@ -223,7 +258,16 @@ class BackportTest {
         Path file = Files.writeString(folder.resolve("Source.java"), "package " + packageName + "; " + source);
         assertThat(ToolProvider.findFirst("javac")
                         .orElseThrow()
-                        .run(System.out, System.err, "--release", "21", "-d", folder.toString(), file.toString()))
+                        .run(
+                                System.out,
+                                System.err,
+                                "--release",
+                                "21",
+                                "-cp",
+                                folder.toString(),
+                                "-d",
+                                folder.toString(),
+                                file.toString()))
                 .isZero();
     }
 
