@@ -2,6 +2,7 @@ package io.ibid;
 
 import io.ibid.core.live.Differ;
 import io.ibid.core.query.data.ResultRow;
+import io.ibid.peer.sdk.WrappedRows;
 import java.util.List;
 
 /**
@@ -21,7 +22,10 @@ public class DittoDiffer implements AutoCloseable {
      * Returns the diff between the items of the previous call and these. On the first call, every item is an insertion.
      */
     public synchronized DittoDiff diff(List<? extends DittoQueryResultItem> items) {
-        List<ResultRow> rows = items.stream().map(DittoQueryResultItem::row).toList();
+        List<ResultRow> rows = items instanceof WrappedRows<?> ofResult ? ofResult.rows() : null;
+        if (rows == null) {
+            rows = items.stream().map(DittoQueryResultItem::row).toList();
+        }
         return new DittoDiff(differ.difference(rows));
     }
 

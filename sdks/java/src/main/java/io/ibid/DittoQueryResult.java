@@ -4,6 +4,7 @@ import io.ibid.core.query.data.ResultRow;
 import io.ibid.core.query.execution.Result;
 import io.ibid.core.value.Value;
 import io.ibid.peer.sdk.PlainValues;
+import io.ibid.peer.sdk.WrappedRows;
 import io.ibid.runtime.statement.Execution;
 import io.ibid.serialization.DittoCborSerializable;
 import java.util.ArrayList;
@@ -23,14 +24,13 @@ import org.jspecify.annotations.Nullable;
  * the ids and values that were already obtained stay valid.
  */
 public final class DittoQueryResult implements AutoCloseable {
-    private final List<DittoQueryResultItem> items;
+    private final WrappedRows<DittoQueryResultItem> items;
     private final List<Value> mutatedIds;
     private final Supplier<@Nullable Long> commitId;
     private volatile boolean closed;
 
-    private DittoQueryResult(
-            List<DittoQueryResultItem> items, List<Value> mutatedIds, Supplier<@Nullable Long> commitId) {
-        this.items = items;
+    private DittoQueryResult(List<ResultRow> rows, List<Value> mutatedIds, Supplier<@Nullable Long> commitId) {
+        this.items = new WrappedRows<>(rows, DittoQueryResultItem::new);
         this.mutatedIds = mutatedIds;
         this.commitId = commitId;
     }
@@ -42,7 +42,7 @@ public final class DittoQueryResult implements AutoCloseable {
 
     static DittoQueryResult of(Execution execution, List<ResultRow> rows) {
         Long commitId = execution.kind().isMutation() ? Long.valueOf(execution.commitId()) : null;
-        return new DittoQueryResult(items(rows), execution.mutatedIds(), () -> commitId);
+        return new DittoQueryResult(rows, execution.mutatedIds(), () -> commitId);
     }
 
     /**
@@ -52,16 +52,7 @@ public final class DittoQueryResult implements AutoCloseable {
      */
     static DittoQueryResult of(Result result, AtomicReference<@Nullable Long> commitId) {
         boolean isMutation = result.kind().isMutation();
-        return new DittoQueryResult(
-                items(result.rest()), result.mutatedIds(), () -> isMutation ? commitId.get() : null);
-    }
-
-    private static List<DittoQueryResultItem> items(List<ResultRow> rows) {
-        List<DittoQueryResultItem> items = new ArrayList<>(rows.size());
-        for (ResultRow row : rows) {
-            items.add(new DittoQueryResultItem(row));
-        }
-        return List.copyOf(items);
+        return new DittoQueryResult(result.rest(), result.mutatedIds(), () -> isMutation ? commitId.get() : null);
     }
 
     /**
@@ -75,11 +66,6 @@ public final class DittoQueryResult implements AutoCloseable {
             throw new DittoClosedException("This result is closed: the application has called close() on it");
         }
         return items;
-    }
-
-    /** Returns the rows behind the items. They stay valid when the items are closed. */
-    List<ResultRow> rows() {
-        return getItems().stream().map(DittoQueryResultItem::row).toList();
     }
 
     /**
@@ -138,6 +124,6 @@ public final class DittoQueryResult implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
-        items.forEach(DittoQueryResultItem::close);
+        items.release(DittoQueryResultItem::close, index -> new DittoQueryResultItem(null));
     }
 }

@@ -12,7 +12,8 @@ public final class DittoQueryResultItem implements Closeable {
     private volatile @Nullable ResultRow row;
     private volatile DittoCborSerializable.@Nullable Dictionary value;
 
-    DittoQueryResultItem(ResultRow row) {
+    /** @param row null for an item of a closed result */
+    DittoQueryResultItem(@Nullable ResultRow row) {
         this.row = row;
     }
 

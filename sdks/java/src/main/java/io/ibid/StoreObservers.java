@@ -2,6 +2,7 @@ package io.ibid;
 
 import io.ibid.core.error.IbidException;
 import io.ibid.core.live.Differ;
+import io.ibid.core.query.data.ResultRow;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.sdk.PlainValues;
@@ -9,6 +10,7 @@ import io.ibid.runtime.observer.Observer;
 import io.ibid.runtime.statement.ExecuteOptions;
 import io.ibid.runtime.statement.Execution;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -75,8 +77,8 @@ final class StoreObservers {
         }
         Differ differ = new Differ();
         return register(query, arguments, (execution, next) -> {
-            DittoQueryResult result = DittoQueryResult.of(execution);
-            listener.onChange(result, new DittoDiff(differ.difference(result.rows())));
+            List<ResultRow> rows = execution.rest();
+            listener.onChange(DittoQueryResult.of(execution, rows), new DittoDiff(differ.difference(rows)));
             next.run();
         });
     }
@@ -87,8 +89,8 @@ final class StoreObservers {
         Objects.requireNonNull(listener, "listener");
         Differ differ = new Differ();
         return register(query, arguments, (execution, next) -> {
-            DittoQueryResult result = DittoQueryResult.of(execution);
-            listener.onChange(result, new DittoDiff(differ.difference(result.rows())), next);
+            List<ResultRow> rows = execution.rest();
+            listener.onChange(DittoQueryResult.of(execution, rows), new DittoDiff(differ.difference(rows)), next);
         });
     }
 

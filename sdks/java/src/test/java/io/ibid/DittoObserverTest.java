@@ -303,6 +303,40 @@ class DittoObserverTest {
     }
 
     @Test
+    void closing_a_result_closes_its_read_and_its_unread_items() {
+        insert("a", 1);
+        insert("b", 2);
+        DittoQueryResult result = ditto.store.execute(ALL);
+        List<? extends DittoQueryResultItem> items = result.getItems();
+        DittoQueryResultItem read = items.get(0);
+        result.close();
+        assertThat(items.get(0)).isSameAs(read);
+        assertThatThrownBy(read::getValue).isInstanceOf(DittoClosedException.class);
+        assertThatThrownBy(items.get(1)::getValue).isInstanceOf(DittoClosedException.class);
+    }
+
+    @Test
+    void observed_groups_are_those_of_the_query_with_and_without_an_index() throws Exception {
+        String query = "SELECT year % 3 AS kind, SUM(year / 10.0) AS sum FROM cars WHERE year > 0 GROUP BY year % 3";
+        for (int i = 0; i < 12; i++) {
+            insert("car" + i, 7 - i);
+        }
+        List<String> scanned = texts(ditto.store.execute(query));
+        ditto.store.execute("CREATE INDEX by_year ON cars (year)").close();
+        BlockingQueue<List<String>> results = new LinkedBlockingQueue<>();
+        ditto.store.registerObserver(query, result -> results.add(texts(result)));
+        assertThat(take(results)).isEqualTo(scanned);
+        for (int i = 0; i < 4; i++) {
+            insert("car" + i, 20 + i);
+            assertThat(take(results)).isEqualTo(texts(ditto.store.execute(query)));
+        }
+    }
+
+    private static List<String> texts(DittoQueryResult result) {
+        return result.getItems().stream().map(DittoQueryResultItem::jsonString).toList();
+    }
+
+    @Test
     void explicit_and_implicit_lambdas_find_their_kind_of_listener() throws Exception {
         CountDownLatch calls = new CountDownLatch(4);
         DittoCborSerializable.Dictionary none = DittoCborSerializable.of(Map.of());

@@ -89,7 +89,9 @@ final class OpenCall {
         this.charge = (isWatch ? queue.library().watches() : queue.library().transit()).newCharge();
         // The reply to a write is not charged, because a write that has taken effect must not be reported as failed.
         LongConsumer onHeld = isWatch || request.isSelect() ? bytes -> charge.set(watchBytes + bytes) : bytes -> {};
-        this.joiner = Methods.WITH_ROWS.contains(method) ? new ResultJoiner(encoding, isWatch, onHeld) : null;
+        this.joiner = Methods.WITH_ROWS.contains(method)
+                ? new ResultJoiner(encoding, isWatch, isWatch && request.flag("withPatches"), onHeld)
+                : null;
         this.heapFull = Errors.heapFull(encoding, id);
         if (!mode.blocks()) {
             returned.complete(Message.PENDING);

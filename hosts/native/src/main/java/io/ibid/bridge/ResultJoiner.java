@@ -3,13 +3,14 @@ package io.ibid.bridge;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Joins the parts in which the engine sends the results of one call. For a client of JSON it also applies an observer's
- * patches, so that each event has the whole result. One thread at a time.
+ * Joins the parts in which the engine sends the results of one call. It applies an observer's patches for a client of
+ * JSON that has not asked for them, so that each event has the whole result. One thread at a time.
  */
 final class ResultJoiner {
     /** The memory of a row that the engine keeps for an observer's next patch, beyond the length of its CBOR. */
@@ -17,6 +18,7 @@ final class ResultJoiner {
 
     private final Encoding encoding;
     private final boolean isObserver;
+    private final boolean appliesPatches;
     private final LongConsumer onHeld;
     private List<byte[]> chunks = new ArrayList<>();
     private long chunkBytes;
@@ -24,16 +26,17 @@ final class ResultJoiner {
     /** The memory of each row that the parts of an observer's patch have brought so far. */
     private List<Integer> addedSizes = new ArrayList<>();
 
-    /** The rows of the observer's last result: their memory, its sum, and for a client of JSON their text. */
-    private List<Integer> previousSizes = List.of();
+    /** The rows of the observer's last result: their memory, its sum, and their text if patches are applied. */
+    private int[] previousSizes = new int[0];
 
     private long previousBytes;
     private List<byte[]> previous = List.of();
 
     /** @param onHeld receives the memory that the results of the call hold, and throws if that is too much */
-    ResultJoiner(Encoding encoding, boolean isObserver, LongConsumer onHeld) {
+    ResultJoiner(Encoding encoding, boolean isObserver, boolean wantsPatches, LongConsumer onHeld) {
         this.encoding = encoding;
         this.isObserver = isObserver;
+        this.appliesPatches = encoding == Encoding.JSON && !wantsPatches;
         this.onHeld = onHeld;
     }
 
@@ -42,7 +45,8 @@ final class ResultJoiner {
         if (!(part.get("rows") instanceof Value.Binary rows)) {
             // The query of an observer has failed, and the engine has dropped the last result.
             discardParts();
-            keep(List.of(), List.of());
+            dropPrevious();
+            onHeld.accept(0);
             return encoding.message(status, id, part);
         }
         if (part.get("part").equals(Value.of(0))) {
@@ -55,12 +59,19 @@ final class ResultJoiner {
         List<byte[]> all = chunks;
         Value.Struct fields = without(part, "rows", "part", "earlier");
         if (fields.get("base") instanceof Value.Int(long base) && fields.get("runs") instanceof Value.Array runs) {
-            List<Integer> sizes = patched(previousSizes.subList(0, (int) base), addedSizes, runs);
-            if (encoding == Encoding.JSON) {
-                all = patched(previous.subList(0, (int) base), all, runs);
+            if (base == 0) {
+                dropPrevious();
+            }
+            int[] numbers = runs.elements().stream()
+                    .mapToInt(number -> (int) ((Value.Int) number).value())
+                    .toArray();
+            patchSizes(numbers);
+            if (appliesPatches) {
+                previous = patchedRows(numbers);
+                all = previous;
                 fields = without(fields, "base", "runs");
             }
-            keep(sizes, encoding == Encoding.JSON ? all : List.of());
+            onHeld.accept(previousBytes);
         }
         discardParts();
         return encoding.result(status, id, all, fields);
@@ -72,7 +83,8 @@ final class ResultJoiner {
         chunkBytes += Encoding.memoryOf(converted);
         onHeld.accept(previousBytes + chunkBytes);
         for (ByteReader in = new ByteReader(rows); isObserver && in.remaining() > 0; ) {
-            addedSizes.add(KEPT_ROW_BYTES + in.slice(in.fixed32()).remaining());
+            int textBytes = appliesPatches ? Encoding.CHUNK_BYTES + chunks.get(addedSizes.size()).length : 0;
+            addedSizes.add(KEPT_ROW_BYTES + textBytes + in.slice(in.fixed32()).remaining());
         }
     }
 
@@ -82,24 +94,48 @@ final class ResultJoiner {
         addedSizes = new ArrayList<>();
     }
 
-    private void keep(List<Integer> sizes, List<byte[]> json) {
-        previousSizes = sizes;
-        previous = json;
-        previousBytes = Encoding.memoryOf(json);
-        for (int size : sizes) {
-            previousBytes += size;
-        }
-        onHeld.accept(previousBytes);
+    private void dropPrevious() {
+        previousSizes = new int[0];
+        previous = List.of();
+        previousBytes = 0;
     }
 
-    private static <T> List<T> patched(List<T> base, List<T> added, Value.Array runs) {
-        List<T> pool = new ArrayList<>(base);
-        pool.addAll(added);
-        List<T> next = new ArrayList<>();
-        List<Value> numbers = runs.elements();
-        for (int i = 0; i < numbers.size(); i += 2) {
-            int start = (int) ((Value.Int) numbers.get(i)).value();
-            next.addAll(pool.subList(start, start + (int) ((Value.Int) numbers.get(i + 1)).value()));
+    /** Copies the sizes of the kept rows in blocks, and adjusts the sum by the added and the dropped rows. */
+    private void patchSizes(int[] runs) {
+        int base = previousSizes.length;
+        int count = 0;
+        for (int i = 1; i < runs.length; i += 2) {
+            count += runs[i];
+        }
+        int[] sizes = new int[count];
+        BitSet kept = new BitSet(base);
+        int position = 0;
+        for (int i = 0; i < runs.length; i += 2) {
+            int start = runs[i];
+            int end = start + runs[i + 1];
+            int keptLength = Math.min(end, base) - start;
+            if (keptLength > 0) {
+                System.arraycopy(previousSizes, start, sizes, position, keptLength);
+                kept.set(start, start + keptLength);
+                position += keptLength;
+            }
+            for (int added = Math.max(start, base); added < end; added++) {
+                sizes[position] = addedSizes.get(added - base);
+                previousBytes += sizes[position++];
+            }
+        }
+        for (int dropped = kept.nextClearBit(0); dropped < base; dropped = kept.nextClearBit(dropped + 1)) {
+            previousBytes -= previousSizes[dropped];
+        }
+        previousSizes = sizes;
+    }
+
+    private List<byte[]> patchedRows(int[] runs) {
+        List<byte[]> pool = new ArrayList<>(previous);
+        pool.addAll(chunks);
+        List<byte[]> next = new ArrayList<>(pool.size());
+        for (int i = 0; i < runs.length; i += 2) {
+            next.addAll(pool.subList(runs[i], runs[i] + runs[i + 1]));
         }
         return next;
     }

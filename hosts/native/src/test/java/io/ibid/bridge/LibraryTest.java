@@ -139,6 +139,20 @@ class LibraryTest {
         assertThat(till.next().text(Status.EVENT)).isEqualTo("{'rows':[{'_id':3,'n':3},{'_id':1,'n':5}]}");
     }
 
+    @Test
+    void anObserverInJsonMayAskForPatches() {
+        till.execute("INSERT INTO cars DOCUMENTS ({`_id`: 1}), ({`_id`: 2}), ({`_id`: 3})");
+        till.request(Mode.WATCH, 7, "store.observe", "{'query': 'SELECT * FROM cars', 'withPatches': true}")
+                .text(Status.PENDING);
+        assertThat(till.next().text(Status.EVENT))
+                .isEqualTo("{'base':0,'runs':[0,3],'rows':[{'_id':1},{'_id':2},{'_id':3}]}");
+
+        till.execute("UPDATE cars SET n = 5 WHERE _id = 2");
+        till.call("store.next", "{'observer': 7}").reply();
+        assertThat(till.next().text(Status.EVENT))
+                .isEqualTo("{'base':3,'runs':[0,1,3,1,2,1],'rows':[{'_id':2,'n':5}]}");
+    }
+
     // ---- errors
 
     @Test

@@ -4,6 +4,7 @@ import io.ibid.core.query.data.ResultRow;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.peer.sdk.PlainValues;
+import io.ibid.peer.sdk.WrappedRows;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +23,7 @@ public final class DittoDocument {
     }
 
     static List<DittoDocument> listOf(List<ResultRow> rows) {
-        return rows.stream().map(DittoDocument::new).toList();
+        return new WrappedRows<>(rows, DittoDocument::new);
     }
 
     /** The same as {@link #id}. */

@@ -9,13 +9,14 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.ToIntFunction;
 
 /**
  * Compares each result of a query with the previous one, which it keeps. One thread at a time.
  *
  * <p>Rows are identified by their {@code _id}. A row without one, as from a projection or an aggregate, is identified
- * by its whole value, so it can be inserted and deleted but never updated. Rows that two results share as objects or as
- * bytes are not decoded, so a change of one row in a large result costs little more than a pass over the result.
+ * by its whole value, so it can be inserted and deleted but never updated. The unchanged rows of a result that its
+ * observer keeps are not visited. Of other results, the rows with the same stored bytes are not decoded.
  */
 public final class Differ {
     private List<ResultRow> previous = List.of();
@@ -23,12 +24,44 @@ public final class Differ {
     /** Returns the changes since the last call. At the first call, all rows are insertions. */
     public Difference difference(List<ResultRow> rows) {
         List<ResultRow> old = previous;
-        previous = List.copyOf(rows);
+        previous = rows instanceof LiveRows ? rows : List.copyOf(rows);
         return between(old, previous);
     }
 
     /** Returns how the new rows differ from the old ones. */
     static Difference between(List<ResultRow> old, List<ResultRow> rows) {
+        List<SharedRun> shared =
+                old instanceof LiveRows before && rows instanceof LiveRows after && after.isVersionOf(before)
+                        ? after.sharedWith(before)
+                        : sharedEnds(old, rows);
+        return around(shared, outside(shared, SharedRun::from, old), outside(shared, SharedRun::to, rows));
+    }
+
+    /**
+     * Returns how two results differ, of which only the rows outside their shared runs are given.
+     *
+     * @param shared ascending in both results
+     */
+    public static Difference around(List<SharedRun> shared, List<ResultRow> oldRows, List<ResultRow> newRows) {
+        return new Comparison(oldRows, newRows).difference(shared);
+    }
+
+    private static List<ResultRow> outside(List<SharedRun> runs, ToIntFunction<SharedRun> start, List<ResultRow> rows) {
+        List<ResultRow> others = new ArrayList<>();
+        int position = 0;
+        for (SharedRun run : runs) {
+            while (position < start.applyAsInt(run)) {
+                others.add(rows.get(position++));
+            }
+            position += run.length();
+        }
+        while (position < rows.size()) {
+            others.add(rows.get(position++));
+        }
+        return others;
+    }
+
+    private static List<SharedRun> sharedEnds(List<ResultRow> old, List<ResultRow> rows) {
         int start = 0;
         int shorter = Math.min(old.size(), rows.size());
         while (start < shorter && isSame(old.get(start), rows.get(start))) {
@@ -38,9 +71,7 @@ public final class Differ {
         while (end < shorter - start && isSame(old.get(old.size() - 1 - end), rows.get(rows.size() - 1 - end))) {
             end++;
         }
-        return start == old.size() && start == rows.size()
-                ? Difference.NONE
-                : new Comparison(old, rows, start, end).difference();
+        return List.of(new SharedRun(0, 0, start), new SharedRun(old.size() - end, rows.size() - end, end));
     }
 
     @SuppressWarnings("ReferenceEquality") // the same object needs no comparison
@@ -53,16 +84,17 @@ public final class Differ {
         return first != null && second != null && first.isStoredLike(second);
     }
 
-    /** One comparison of the rows that remain between the common prefix and the common suffix. */
+    /** One comparison of the rows outside the shared runs. */
     private static final class Comparison {
         private static final int NONE = -1;
 
         private final List<ResultRow> old;
         private final List<ResultRow> rows;
-        private final int start;
-        private final int oldEnd;
-        private final int end;
-        private final Map<Value, Deque<Integer>> oldPositions = new LinkedHashMap<>();
+        /** The position in the old result of each row in {@link #old}. */
+        private final int[] oldPositions;
+        /** The indexes in {@link #old} of the rows that no new row has matched yet, by identity. */
+        private final Map<Value, Deque<Integer>> unmatched = new LinkedHashMap<>();
+
         private final List<Integer> insertions = new ArrayList<>();
         private final List<Integer> updates = new ArrayList<>();
         /** The rows that are in both lists, in the new order: their positions in the new list, and in the old one. */
@@ -70,40 +102,65 @@ public final class Differ {
 
         private final List<Integer> keptFrom = new ArrayList<>();
 
-        Comparison(List<ResultRow> old, List<ResultRow> rows, int start, int equalAtEnd) {
+        Comparison(List<ResultRow> old, List<ResultRow> rows) {
             this.old = old;
             this.rows = rows;
-            this.start = start;
-            this.oldEnd = old.size() - equalAtEnd;
-            this.end = rows.size() - equalAtEnd;
+            oldPositions = new int[old.size()];
         }
 
-        Difference difference() {
-            for (int position = start; position < oldEnd; position++) {
-                oldPositions
-                        .computeIfAbsent(identity(old.get(position)), unused -> new ArrayDeque<>(1))
-                        .add(position);
+        Difference difference(List<SharedRun> shared) {
+            indexOldRows(shared);
+            int next = 0;
+            int position = 0;
+            for (SharedRun run : shared) {
+                while (position < run.to()) {
+                    match(rows.get(next++), position++);
+                }
+                keep(run);
+                position += run.length();
             }
-            for (int position = start; position < end; position++) {
-                match(position);
+            while (next < rows.size()) {
+                match(rows.get(next++), position++);
             }
             List<Integer> deletions = new ArrayList<>();
-            oldPositions.values().forEach(deletions::addAll);
+            unmatched.values().forEach(indexes -> indexes.forEach(index -> deletions.add(oldPositions[index])));
             deletions.sort(null);
             return new Difference(insertions, deletions, updates, moves());
         }
 
-        private void match(int position) {
-            ResultRow row = rows.get(position);
-            Deque<Integer> places = oldPositions.get(identity(row));
-            Integer from = places == null ? null : places.poll();
-            if (from == null) {
+        private void indexOldRows(List<SharedRun> shared) {
+            int run = 0;
+            int position = 0;
+            for (int i = 0; i < old.size(); i++) {
+                while (run < shared.size() && shared.get(run).from() == position) {
+                    position += shared.get(run++).length();
+                }
+                oldPositions[i] = position++;
+                unmatched
+                        .computeIfAbsent(identity(old.get(i)), unused -> new ArrayDeque<>(1))
+                        .add(i);
+            }
+        }
+
+        /** A run that outnumbers all rows outside the runs never moves, so that many of its rows stand for it. */
+        private void keep(SharedRun run) {
+            int length = Math.min(run.length(), Math.min(old.size(), rows.size()) + 1);
+            for (int i = 0; i < length; i++) {
+                keptPositions.add(run.to() + i);
+                keptFrom.add(run.from() + i);
+            }
+        }
+
+        private void match(ResultRow row, int position) {
+            Deque<Integer> candidates = old.isEmpty() ? null : unmatched.get(identity(row));
+            Integer index = candidates == null ? null : candidates.poll();
+            if (index == null) {
                 insertions.add(position);
                 return;
             }
             keptPositions.add(position);
-            keptFrom.add(from);
-            if (!isSame(old.get(from), row) && !old.get(from).value().equals(row.value())) {
+            keptFrom.add(oldPositions[index]);
+            if (!isSame(old.get(index), row) && !old.get(index).value().equals(row.value())) {
                 updates.add(position);
             }
         }

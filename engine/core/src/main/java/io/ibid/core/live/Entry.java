@@ -11,7 +11,7 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * One document's row in a cached result. Immutable, and holds no snapshot.
+ * The row of one document or group in a cached result. Immutable, and holds no snapshot.
  *
  * @param keys the values of the ORDER BY keys
  * @param sortPrefix the result of {@link LiveReading#sortPrefix}, which usually decides the order without comparing the
@@ -24,8 +24,10 @@ record Entry(DocumentId id, List<Value> keys, ResultRow row, long sortPrefix, lo
     private static final int OVERHEAD_BYTES = 240;
 
     static Entry of(DocumentId id, Row document, LiveReading reading) {
-        List<Value> keys = reading.keys(document);
-        ResultRow row = reading.output(document);
+        return of(id, reading.keys(document), reading.output(document), reading);
+    }
+
+    static Entry of(DocumentId id, List<Value> keys, ResultRow row, LiveReading reading) {
         return new Entry(
                 id, keys, row, reading.sortPrefix(id, keys), OVERHEAD_BYTES + LiveReading.memoryBytes(keys, row));
     }

@@ -43,15 +43,18 @@ public final class LiveQuery {
     private enum Mode {
         /** The query is run for each delivery. */
         RUN,
-        /** A window is waiting to be loaded, from a snapshot that is newer than every commit examined so far. */
+        /** A result is waiting to be loaded, from a snapshot that is newer than every commit examined so far. */
         QUEUED,
-        /** A window is being loaded. */
+        /** A result is being loaded. */
         LOADING,
-        /** The result comes from the loaded window. */
+        /** The loaded result is kept up to date. */
         KEPT,
-        /** The window is exhausted, and no other is loaded until the listener is ready. */
+        /** The result is exhausted, and no other is loaded until the listener is ready. */
         PARKED
     }
+
+    /** The versions of a document before and after all its changes during a load. */
+    private record Missed(@Nullable Row before, @Nullable Row after) {}
 
     private final LiveQueries queries;
     private final LiveSelect select;
@@ -62,18 +65,20 @@ public final class LiveQuery {
     private volatile boolean closed;
 
     // Tests documents on the loop; null if the query is not testable.
-    private final @Nullable LiveReading reading;
+    private @Nullable LiveReading reading;
     /** The query's watchers, by collection. */
     private final SortedMap<String, List<Watcher>> watchers = new TreeMap<>();
 
     private Mode mode = Mode.RUN;
-    private @Nullable Window window;
+    private @Nullable KeptResult result;
     private long reservedBytes;
-    private final Map<DocumentId, @Nullable Entry> missed = new LinkedHashMap<>();
+    private final Map<DocumentId, Missed> missed = new LinkedHashMap<>();
     private long missedBytes;
     private boolean missedOverflow;
     private int wastedLoads;
-    /** The newest commit that the loaded window includes. */
+    /** The runs of the query since the last attempt to keep its result. */
+    private int runs;
+    /** The newest commit that the loaded result includes. */
     private long since;
 
     private long lastStamp;
@@ -132,13 +137,13 @@ public final class LiveQuery {
     public void close() {
         if (!closed) {
             closed = true;
-            dropWindow();
+            dropResult();
             clearMissed();
             queries.remove(this);
         }
     }
 
-    /** Loads the window of a parked query, because its listener is ready again. See {@link Listener#resume}. */
+    /** Loads the result of a parked query, because its listener is ready again. See {@link Listener#resume}. */
     public void resume() {
         if (parked && !closed) {
             parked = false;
@@ -148,11 +153,15 @@ public final class LiveQuery {
 
     /** Starts the query. The first result is delivered as soon as it is available. */
     void start() {
-        if (select.isRowWise()) {
+        if (canKeepResult()) {
             load();
         } else {
             notifyListener();
         }
+    }
+
+    private boolean canKeepResult() {
+        return select.isRowWise() || select.isGroupWise();
     }
 
     void restart() {
@@ -175,25 +184,25 @@ public final class LiveQuery {
         queries.requestLoad(this);
     }
 
-    /** Records that a window is being loaded from the snapshot of this commit. */
+    /** Records that a result is being loaded from the snapshot of this commit. */
     void beginLoad(long commit) {
         mode = Mode.LOADING;
         since = commit;
+        reading = select.reading(); // without the warnings of earlier documents
         clearMissed();
         missedOverflow = false;
     }
 
     /** @param loaded null if the load has failed, or if the result is too large to be cached */
-    void loaded(@Nullable Window loaded) {
+    void loaded(@Nullable KeptResult loaded) {
         if (closed) {
             return;
         }
-        if (loaded == null || QueryThreshold.OBSERVER_FAILED_LOADS.isReachedBy(wastedLoads)) {
+        if (loaded == null || QueryThreshold.OBSERVER_FAILED_LOADS.isReachedBy(wastedLoads) || !applyMissed(loaded)) {
             stopCaching();
             notifyListener();
             return;
         }
-        missed.forEach((id, entry) -> change(loaded, id, entry));
         clearMissed();
         if (missedOverflow || loaded.isExhausted()) {
             wastedLoads++;
@@ -201,7 +210,7 @@ public final class LiveQuery {
             return;
         }
         wastedLoads = 0;
-        window = loaded;
+        result = loaded;
         mode = Mode.KEPT;
         reserveMemory(loaded);
         if (queries.isBehind(since)) {
@@ -210,6 +219,16 @@ public final class LiveQuery {
             markAffected();
         } else {
             notifyListener();
+        }
+    }
+
+    /** Returns false if the query fails on a changed document. Running the query will then report the error. */
+    private boolean applyMissed(KeptResult loaded) {
+        try {
+            missed.forEach((id, change) -> loaded.change(id, change.before(), change.after()));
+            return true;
+        } catch (IbidException failure) {
+            return false;
         }
     }
 
@@ -230,13 +249,16 @@ public final class LiveQuery {
                         markAffected();
                     }
                 }
-                case LOADING -> bufferChange(id, entry(id, after));
-                case KEPT -> updateWindow(id, entry(id, after));
+                case LOADING, KEPT -> follow(commit, id, before, after);
                 case QUEUED, PARKED -> {}
             }
         } catch (IbidException failure) { // running the query will report the error
-            stopCaching();
-            markAffected();
+            if (mode == Mode.LOADING) {
+                missedOverflow = true; // the load in flight lacks this change
+            } else {
+                stopCaching();
+                markAffected();
+            }
         }
     }
 
@@ -244,8 +266,16 @@ public final class LiveQuery {
         return row != null && reading().matches(row);
     }
 
-    private @Nullable Entry entry(DocumentId id, @Nullable Row row) {
-        return row != null && reading().matches(row) ? Entry.of(id, row, reading()) : null;
+    private void follow(long commit, DocumentId id, @Nullable Row before, @Nullable Row after) {
+        Row removed = select.isGroupWise() && matches(before) ? before : null; // a window knows its old rows
+        Row added = matches(after) ? after : null;
+        if (select.isGroupWise() && reading().hasWarned()) {
+            skip(commit);
+        } else if (mode == Mode.LOADING) {
+            bufferChange(id, removed, added);
+        } else {
+            updateResult(id, removed, added);
+        }
     }
 
     private LiveReading reading() {
@@ -256,8 +286,8 @@ public final class LiveQuery {
         return reading;
     }
 
-    private void bufferChange(DocumentId id, @Nullable Entry entry) {
-        long bytes = entry == null ? 0 : entry.bytes();
+    private void bufferChange(DocumentId id, @Nullable Row before, @Nullable Row after) {
+        long bytes = (before == null ? 0L : before.memoryBytes()) + (after == null ? 0 : after.memoryBytes());
         if (missedOverflow
                 || QueryThreshold.OBSERVER_MISSED_CHANGES.isReachedBy(missed.size())
                 || QueryThreshold.OBSERVER_RESULT_BYTES.isExceededBy(missedBytes + bytes)
@@ -265,7 +295,8 @@ public final class LiveQuery {
             missedOverflow = true;
             clearMissed();
         } else {
-            missed.put(id, entry);
+            Missed earlier = missed.get(id);
+            missed.put(id, new Missed(earlier == null ? before : earlier.before(), after));
             missedBytes += bytes;
         }
     }
@@ -276,12 +307,12 @@ public final class LiveQuery {
         missedBytes = 0;
     }
 
-    private void updateWindow(DocumentId id, @Nullable Entry entry) {
-        Window kept = window;
+    private void updateResult(DocumentId id, @Nullable Row before, @Nullable Row after) {
+        KeptResult kept = result;
         if (kept == null) {
-            throw new AssertionError("a kept result without a window");
+            throw new AssertionError("the kept result is missing");
         }
-        boolean changed = change(kept, id, entry);
+        boolean changed = kept.change(id, before, after);
         if (kept.isExhausted()) {
             reload();
         } else {
@@ -290,10 +321,6 @@ public final class LiveQuery {
                 markAffected();
             }
         }
-    }
-
-    private static boolean change(Window window, DocumentId id, @Nullable Entry entry) {
-        return entry == null ? window.remove(id) : window.put(entry);
     }
 
     /** Handles a commit that was not examined document by document, and so may have changed any row. */
@@ -309,9 +336,9 @@ public final class LiveQuery {
         }
     }
 
-    /** Loads a new window once the listener is ready. A window loaded for a busy listener might need loading again. */
+    /** Loads a new result once the listener is ready. A result loaded for a busy listener might need loading again. */
     private void reload() {
-        dropWindow();
+        dropResult();
         mode = Mode.PARKED;
         parked = true;
         if (delivery.isWaiting()) {
@@ -321,19 +348,21 @@ public final class LiveQuery {
 
     /** Stops caching the result, so that the query runs for each delivery. */
     private void stopCaching() {
-        dropWindow();
+        dropResult();
         clearMissed();
         mode = Mode.RUN;
+        runs = 0;
+        wastedLoads = 0;
     }
 
-    private void dropWindow() {
+    private void dropResult() {
         queries.memory().release(reservedBytes);
         reservedBytes = 0;
-        window = null;
+        result = null;
     }
 
-    /** Charges the window's size to the memory account, and drops the window if it is too large. */
-    private void reserveMemory(Window kept) {
+    /** Charges the result's size to the memory account, and drops the result if it is too large. */
+    private void reserveMemory(KeptResult kept) {
         if (!QueryThreshold.OBSERVER_RESULT_BYTES.isExceededBy(kept.bytes())
                 && queries.memory().tryReserve(kept.bytes() - reservedBytes)) {
             reservedBytes = kept.bytes();
@@ -357,18 +386,24 @@ public final class LiveQuery {
     }
 
     /**
-     * Notifies the listener, now or when it is ready. Must not be called while the window has seen only part of a
+     * Notifies the listener, now or when it is ready. Must not be called while the result has seen only part of a
      * commit.
      */
     void notifyListener() {
         affected = false;
-        Window kept = window;
+        KeptResult kept = result;
         if (closed || (kept == null && mode != Mode.RUN)) {
             return;
         }
-        newest = kept == null
-                ? null
-                : new LiveResult(Math.max(queries.examinedCommit(), since), kept.version(), kept.offset(), kept.end());
+        // The load waits for the listener, whose run in flight may read a newer snapshot than the load would.
+        if (kept == null
+                && canKeepResult()
+                && delivery.isWaiting()
+                && QueryThreshold.OBSERVER_RUNS_BEFORE_LOAD.isReachedBy(++runs)) {
+            load();
+            return;
+        }
+        newest = kept == null ? null : kept.asOf(Math.max(queries.examinedCommit(), since));
         if (delivery.offer()) {
             listener.changed(this);
         }

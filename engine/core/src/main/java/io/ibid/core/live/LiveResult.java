@@ -1,12 +1,8 @@
 package io.ibid.core.live;
 
 import io.ibid.core.query.data.ResultRow;
-import java.util.AbstractList;
-import java.util.ArrayList;
-import java.util.Iterator;
+import io.ibid.core.query.data.Warning;
 import java.util.List;
-import java.util.Objects;
-import java.util.RandomAccess;
 
 /** The rows of a live query as of one commit. Immutable; holds no snapshot, however long it is kept. */
 public final class LiveResult {
@@ -14,13 +10,19 @@ public final class LiveResult {
     private final TreeVersion version;
     private final long offset;
     private final long end;
+    private final List<Warning> warnings;
     private boolean isClaimed;
 
-    LiveResult(long commitId, TreeVersion version, long offset, long end) {
+    LiveResult(long commitId, TreeVersion version, long offset, long end, List<Warning> warnings) {
         this.commitId = commitId;
         this.version = version;
         this.offset = offset;
         this.end = end;
+        this.warnings = warnings;
+    }
+
+    public List<Warning> warnings() {
+        return warnings;
     }
 
     /** Returns the commit as of which the query has these rows. */
@@ -45,40 +47,6 @@ public final class LiveResult {
     public List<ResultRow> rows() {
         EntryTree.Node tree = version.tree();
         long to = Math.min(end, EntryTree.size(tree));
-        return tree == null || offset >= to ? List.of() : new LiveRows(tree, (int) offset, (int) to);
-    }
-
-    /**
-     * A range of a tree of entries, as a list of their rows. A screen shows only a few rows of many, so nothing is
-     * copied until a reader iterates over all of them. Immutable.
-     */
-    private static final class LiveRows extends AbstractList<ResultRow> implements RandomAccess {
-        private final EntryTree.Node tree;
-        private final int from;
-        private final int to;
-
-        /** @param to greater than {@code from}, and at most the size of the tree */
-        LiveRows(EntryTree.Node tree, int from, int to) {
-            this.tree = tree;
-            this.from = from;
-            this.to = to;
-        }
-
-        @Override
-        public int size() {
-            return to - from;
-        }
-
-        @Override
-        public ResultRow get(int index) {
-            return EntryTree.at(tree, from + Objects.checkIndex(index, size())).row();
-        }
-
-        @Override
-        public Iterator<ResultRow> iterator() {
-            List<ResultRow> rows = new ArrayList<>(size());
-            EntryTree.forEach(tree, from, to, entry -> rows.add(entry.row()));
-            return rows.iterator();
-        }
+        return tree == null || offset >= to ? List.of() : new LiveRows(tree, version.order(), (int) offset, (int) to);
     }
 }

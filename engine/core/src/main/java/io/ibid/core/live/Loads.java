@@ -3,15 +3,18 @@ package io.ibid.core.live;
 import io.ibid.core.env.Offload;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.query.LiveSelect;
+import io.ibid.core.query.data.Source;
 import io.ibid.core.query.expression.Limits;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.threshold.QueryThreshold;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Loads windows off the loop, a few at a time, so that a thousand new observers leave workers free for other tasks.
+ * Loads results off the loop, a few at a time, so that a thousand new observers leave workers free for other tasks.
  * Loop only.
  */
 final class Loads {
@@ -56,31 +59,47 @@ final class Loads {
         Published snapshot = published.get();
         query.beginLoad(snapshot.commitId());
         int startedIn = generation;
-        Window[] loaded = new Window[1];
+        KeptResult[] loaded = new KeptResult[1];
         LoadLimits limits = new LoadLimits(query);
-        offload.run(
-                () -> loaded[0] = Window.load(query.select(), snapshot.source(queries.reading()), limits), failure -> {
-                    snapshot.close();
-                    running--;
-                    limits.releaseAll();
-                    // After a failed load, the query runs for each delivery, which reports the cause.
-                    if (startedIn == generation) {
-                        query.loaded(failure == null ? loaded[0] : null);
-                    }
-                    startNext();
-                });
+        offload.run(() -> loaded[0] = load(query.select(), snapshot.source(queries.reading()), limits), failure -> {
+            snapshot.close();
+            running--;
+            limits.releaseAll();
+            // After a failed load, the query runs for each delivery, which reports the cause.
+            if (startedIn == generation) {
+                query.loaded(failure == null ? loaded[0] : null);
+            }
+            startNext();
+        });
         running++;
+    }
+
+    private static @Nullable KeptResult load(LiveSelect select, Source source, LoadLimits limits) {
+        return select.isGroupWise() ? KeptGroups.load(select, source, limits) : Window.load(select, source, limits);
     }
 
     /**
      * The limits of a load: it is cancelled when the observer or the database closes, and uses the observers' memory.
      */
-    private final class LoadLimits implements Limits {
+    final class LoadLimits implements Limits {
         private final LiveQuery query;
         private long memoryBytes;
 
+        /** The part of the memory that is reserved for the result itself. */
+        private long resultBytes;
+
         LoadLimits(LiveQuery query) {
             this.query = query;
+        }
+
+        /** Reserves the memory by which the result has grown. Returns false if the result is too large. */
+        boolean admits(KeptResult result) {
+            long growth = result.bytes() - resultBytes;
+            if (growth <= 0) {
+                return true;
+            }
+            resultBytes += growth;
+            return !QueryThreshold.OBSERVER_RESULT_BYTES.isExceededBy(resultBytes) && reserve(growth);
         }
 
         @Override

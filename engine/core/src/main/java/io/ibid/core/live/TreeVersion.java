@@ -63,6 +63,10 @@ final class TreeVersion {
         bytesBehind = changes.stream().mapToLong(Change::bytes).sum() + (made ? 0 : before.bytesBehind);
     }
 
+    Comparator<Entry> order() {
+        return order;
+    }
+
     /** Returns whether so many changes are pending that the tree should be built now, even without a reader. */
     boolean isFarBehind() {
         return QueryThreshold.OBSERVER_DEFERRED_CHANGES.isExceededBy(changesBehind)

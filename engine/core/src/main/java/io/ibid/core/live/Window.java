@@ -5,8 +5,8 @@ import io.ibid.core.query.LiveSelect;
 import io.ibid.core.query.data.ResultRow;
 import io.ibid.core.query.data.Row;
 import io.ibid.core.query.data.Source;
+import io.ibid.core.query.data.Warning;
 import io.ibid.core.query.execution.Result;
-import io.ibid.core.query.expression.Limits;
 import io.ibid.core.threshold.QueryThreshold;
 import io.ibid.core.value.DocumentId;
 import java.util.ArrayList;
@@ -24,11 +24,13 @@ import org.jspecify.annotations.Nullable;
  * the bound is inserted and one after it is ignored, and neither needs a read of the store. Each row that leaves
  * shrinks the window. The spare rows beyond the limit replace such rows. When they are used up, the window is exhausted
  * and must be loaded again. There are at least as many spare rows as result rows, so a query of n rows runs at most
- * once in n changes.
+ * once in n changes. A window of groups holds all rows, since all groups are kept anyway.
  *
  * <p>One thread at a time. The trees that the window returns may be read by any thread.
  */
-final class Window {
+final class Window implements KeptResult {
+    private final LiveReading reading;
+    private final List<Warning> textWarnings;
     private final Comparator<Entry> order;
     private final long offset;
     /** The exclusive end position of the result; at least the offset. */
@@ -53,15 +55,15 @@ final class Window {
 
     private long bytes;
 
-    private Window(LiveSelect select) {
+    Window(LiveSelect select) {
+        reading = select.reading();
+        textWarnings = select.statement().textWarnings();
         order = Entry.order(select);
         offset = select.offset();
         end = sum(offset, select.limit());
-        capacity = sum(
-                end,
-                QueryThreshold.OBSERVER_SPARE_ROWS.isExceededBy(end)
-                        ? end
-                        : QueryThreshold.OBSERVER_SPARE_ROWS.value());
+        long spareRows =
+                QueryThreshold.OBSERVER_SPARE_ROWS.isExceededBy(end) ? end : QueryThreshold.OBSERVER_SPARE_ROWS.value();
+        capacity = select.isGroupWise() ? Long.MAX_VALUE : sum(end, spareRows);
         whole = offset == 0 && end == Long.MAX_VALUE;
         version = new TreeVersion(null, order);
     }
@@ -76,23 +78,17 @@ final class Window {
      *
      * @return null if the window would exceed its memory limit
      */
-    static @Nullable Window load(LiveSelect select, Source source, Limits limits) {
+    static @Nullable Window load(LiveSelect select, Source source, Loads.LoadLimits limits) {
         Window window = new Window(select);
-        LiveReading reading = select.reading();
-        long reservedBytes = 0;
         try (Result rows = select.load(sum(window.capacity, 1), source, limits)) {
             for (ResultRow row = rows.next(); row != null; row = rows.next()) {
                 Row document = row.document();
                 if (document == null) {
                     throw new AssertionError("a row that is no document");
                 }
-                window.put(Entry.of(document.documentId(), document, reading));
-                if (window.bytes > reservedBytes) {
-                    if (QueryThreshold.OBSERVER_RESULT_BYTES.isExceededBy(window.bytes)
-                            || !limits.reserve(window.bytes - reservedBytes)) {
-                        return null;
-                    }
-                    reservedBytes = window.bytes;
+                window.put(Entry.of(document.documentId(), document, window.reading));
+                if (!limits.admits(window)) {
+                    return null;
                 }
             }
         }
@@ -100,22 +96,28 @@ final class Window {
         return window;
     }
 
-    long bytes() {
+    @Override
+    public long bytes() {
         return bytes;
     }
 
-    /** Returns whether the window may lack rows of the result. */
-    boolean isExhausted() {
+    @Override
+    public boolean isExhausted() {
         return bound != null && EntryTree.size(tree) < end;
     }
 
-    /** Returns the position in {@link #tree} at which the result starts. */
-    long offset() {
-        return offset;
+    @Override
+    public boolean change(DocumentId id, @Nullable Row before, @Nullable Row after) {
+        return after == null ? remove(id) : put(Entry.of(id, after, reading));
     }
 
-    long end() {
-        return end;
+    @Override
+    public LiveResult asOf(long commit) {
+        return asOf(commit, textWarnings);
+    }
+
+    LiveResult asOf(long commit, List<Warning> warnings) {
+        return new LiveResult(commit, version(), offset, end, warnings);
     }
 
     /** Returns the current rows. */

@@ -87,6 +87,11 @@ public final class LiveReading {
         }
     }
 
+    /** Returns whether an expression has given a warning so far. */
+    public boolean hasWarned() {
+        return !scope.warnings().isEmpty();
+    }
+
     private void begin(Row row) {
         limits.reset();
         scope.rows[0] = row;

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * An observed SELECT with its arguments, analyzed so that the effect of one changed document can be determined without
  * running the query. Immutable and thread-safe.
  *
- * <p>There are three cases:
+ * <p>There are four cases:
  *
  * <ol>
  * <li>If the condition reads the clock, nothing is known, and every change of the query's collections may change the
@@ -44,6 +44,8 @@ import org.jspecify.annotations.Nullable;
  * <li>If, in addition, the query is no join and each such document yields one row by itself, the query
  *     {@link #isRowWise()}. The result is then the rows of these documents, ordered by {@link LiveReading#keys} and
  *     then by id, from {@link #offset()} on and at most {@link #limit()}.
+ * <li>If the query instead aggregates these documents in a way that {@link LiveGrouping} supports, the query
+ *     {@link #isGroupWise()}. A changed document then affects only the rows of its old and its new group.
  * </ol>
  */
 public final class LiveSelect {
@@ -53,6 +55,7 @@ public final class LiveSelect {
     private final String collection;
     private final Typing typing;
     private final boolean testable;
+    private final boolean groupWise;
     private final @Nullable Compiled condition;
     private final @Nullable List<Criterion> criteria;
     private final List<Plan.SortKey> sortKeys;
@@ -86,10 +89,8 @@ public final class LiveSelect {
         testable = single && (where == null || !Compiler.readsTheClock(where));
         condition = !testable || where == null ? null : preparation.compiled(where);
         ObservedArguments observed = new ObservedArguments(statement, arguments);
-        criteria = !testable || where == null ? null : new Criteria(observed::constant).of(where);
         terms = select.joins().isEmpty() ? List.of() : LiveTerm.of(observed, select);
         RowWise rowWise = testable ? RowWise.of(preparation, binder, term, select) : null;
-        sortKeys = rowWise == null ? List.of() : rowWise.sortKeys();
         projector = rowWise == null ? null : rowWise.projector();
         Plan.Bounds bounds = preparation.bounds(select.range(), binder);
         layout = preparation.compiler().layout(1);
@@ -97,6 +98,16 @@ public final class LiveSelect {
         Scope scope = new Scope(layout, parameters, new FilterLimits());
         offset = bounds.offset() == null ? 0 : bound("OFFSET", bounds.offset(), scope);
         limit = bounds.limit() == null ? Long.MAX_VALUE : bound("LIMIT", bounds.limit(), scope);
+        groupWise = testable && limit > 0 && select.directive() == null && LiveGrouping.supports(statement);
+        sortKeys = rowWise == null ? statement.selection().sortKeys() : rowWise.sortKeys();
+        // A document that fails the condition may still add a warning to the result of the groups.
+        criteria = !testable || where == null || (groupWise && mayWarn(where))
+                ? null
+                : new Criteria(observed::constant).of(where);
+    }
+
+    private static boolean mayWarn(Expression condition) {
+        return Trees.any(condition, node -> node instanceof Expression.Call || node instanceof Expression.Match);
     }
 
     /** The sort keys and the projection of a SELECT in which each document yields one row or none. */
@@ -181,6 +192,11 @@ public final class LiveSelect {
         return projector != null;
     }
 
+    /** Returns whether each group yields one row or none, which can be updated without the group's other documents. */
+    public boolean isGroupWise() {
+        return groupWise;
+    }
+
     public long offset() {
         return offset;
     }
@@ -190,9 +206,9 @@ public final class LiveSelect {
         return limit;
     }
 
-    /** Returns whether the sort key at this index is descending. */
+    /** Returns whether the key at this index is descending. The keys after those of ORDER BY ascend. */
     public boolean isDescending(int key) {
-        return sortKeys.get(key).descending();
+        return key < sortKeys.size() && sortKeys.get(key).descending();
     }
 
     /** Returns an evaluator of single documents, for one thread at a time. The query must be testable. */

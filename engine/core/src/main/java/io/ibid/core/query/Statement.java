@@ -160,7 +160,16 @@ public final class Statement {
         return access == null || access.mayRead(collection, row.documentId());
     }
 
-    private Source restricted(Source source, Limits limits) {
+    boolean isRestricted() {
+        return access != null;
+    }
+
+    /** Returns the logical plan of a SELECT. */
+    Selection selection() {
+        return program.selections().getFirst();
+    }
+
+    Source restricted(Source source, Limits limits) {
         return access == null ? source : new RestrictedSource(source, access, limits);
     }
 
@@ -386,13 +395,25 @@ public final class Statement {
         return warnings.list();
     }
 
-    private Scope scope(Value.Struct arguments, Limits limits) {
+    /** Returns the warnings of a run in which one further event has happened some times. */
+    public List<Warning> textWarningsAnd(String event, long times) {
+        Warnings all = new Warnings();
+        all.addAll(warnings);
+        all.count(event, times);
+        return all.list();
+    }
+
+    Scope scopeWithoutWarnings(Value.Struct arguments, Limits limits) {
         requireArguments(arguments);
         Value[] values = new Value[parameters.length];
         for (int i = 0; i < values.length; i++) {
             values[i] = arguments.get(parameters[i]);
         }
-        Scope scope = new Scope(layout, values, limits);
+        return new Scope(layout, values, limits);
+    }
+
+    private Scope scope(Value.Struct arguments, Limits limits) {
+        Scope scope = scopeWithoutWarnings(arguments, limits);
         if (!warnings.isEmpty()) {
             scope.warnings().addAll(warnings);
         }

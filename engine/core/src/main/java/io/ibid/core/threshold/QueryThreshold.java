@@ -53,7 +53,7 @@ public enum QueryThreshold implements Threshold {
     KEPT_PLAN_ARGUMENT_BYTES(Range.limit(4_096)),
 
     /** An observer whose result is larger does not keep it, and runs its query after each change instead. */
-    OBSERVER_RESULT_BYTES(Range.tunable(8 << 20, 300, 8_000)),
+    OBSERVER_RESULT_BYTES(Range.tunable(64 << 20, 300, 8_000)),
 
     /** An observer with a smaller LIMIT still keeps this many spare rows after the end of its result. */
     OBSERVER_SPARE_ROWS(Range.tunable(64, 0, 7)),
@@ -66,6 +66,9 @@ public enum QueryThreshold implements Threshold {
 
     /** After this many outdated loads in a row, an observer stops keeping its result. */
     OBSERVER_FAILED_LOADS(Range.tunable(3, 1, 2)),
+
+    /** An observer that has stopped keeping its result tries to load it again after this many runs of its query. */
+    OBSERVER_RUNS_BEFORE_LOAD(Range.tunable(32, 2, 4)),
 
     /** A kept result is updated at once when it has more than this many changes that no listener has read. */
     OBSERVER_DEFERRED_CHANGES(Range.tunable(64, 0, 4)),

@@ -99,7 +99,7 @@ class DifferTest {
     }
 
     /** Applies a difference as a list on a screen does: only inserted and updated rows are taken from the new list. */
-    private static List<ResultRow> apply(Difference difference, List<ResultRow> old, List<ResultRow> rows) {
+    static List<ResultRow> apply(Difference difference, List<ResultRow> old, List<ResultRow> rows) {
         List<ResultRow> list = new ArrayList<>(old);
         List<Integer> leaving = new ArrayList<>(difference.deletions());
         difference.moves().forEach(move -> leaving.add(move.from()));

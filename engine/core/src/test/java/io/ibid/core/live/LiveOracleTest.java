@@ -6,6 +6,9 @@ import io.ibid.core.error.ErrorCode;
 import io.ibid.core.memory.MemoryAccount;
 import io.ibid.core.memory.MemoryAccounts;
 import io.ibid.core.memory.MemoryUse;
+import io.ibid.core.query.RestrictedOracleTest;
+import io.ibid.core.query.Statement;
+import io.ibid.core.query.plan.StatementOptions;
 import io.ibid.core.query.syntax.QueryException;
 import io.ibid.core.query.syntax.SelectGenerator;
 import io.ibid.core.threshold.Tuning;
@@ -38,21 +41,40 @@ public class LiveOracleTest {
             "[1,2]",
             "{\"b\":1}");
 
+    /** Numbers whose sum rounds or overflows, and equal values that look different. */
+    private static final List<String> AMOUNTS = List.of(
+            "0.1",
+            "0.2",
+            "19.99",
+            "1e16",
+            "-1e16",
+            "1.7e308",
+            "9223372036854775807",
+            "-9223372036854775808",
+            "0",
+            "0.0",
+            "-0.0",
+            "[1,2.0]",
+            "[1.0,2]");
+
     /** Uses small thresholds, and sometimes a small heap, so that the rare paths run. */
     @Test
     @Tag("slow")
     void an_observer_has_what_its_query_answers() {
         int deliveries = 0;
         int kept = 0;
+        int keptGroups = 0;
         for (long seed = 0; seed < RUNS; seed++) {
             try (Tuning.Scope scope = Tuning.tiny(seed).install()) {
                 for (LiveRun.Watcher watcher : run(seed)) {
                     deliveries += watcher.deliveries;
                     kept += watcher.kept;
+                    keptGroups += watcher.select.isGroupWise() ? watcher.kept : 0;
                 }
             }
         }
         assertThat(deliveries).isGreaterThan(RUNS * 20);
+        assertThat(keptGroups).isGreaterThan(RUNS * 5);
         assertThat(kept).isGreaterThan(deliveries / 4).isLessThan(deliveries);
     }
 
@@ -125,7 +147,11 @@ public class LiveOracleTest {
 
     private static void watch(LiveRun live, Random random) {
         try {
-            LiveRun.Watcher watcher = live.watch(select(random), "{\"p\":2,\"list\":[1,\"x\",null]}");
+            Statement statement = Statement.prepare(select(random), StatementOptions.FLEXIBLE);
+            if (random.nextInt(5) == 0) {
+                statement = statement.restrictedTo(new RestrictedOracleTest.SomeIds(random.nextInt(100)));
+            }
+            LiveRun.Watcher watcher = live.watch(statement, "{\"p\":2,\"list\":[1,\"x\",null]}");
             watcher.manual = random.nextInt(4) == 0;
         } catch (QueryException nonsense) {
             assertThat(nonsense.code()).isIn(ErrorCode.QUERY_INVALID, ErrorCode.QUERY_EVALUATION);
@@ -162,6 +188,7 @@ public class LiveOracleTest {
                     document.append(",\"").append(name).append("\":").append(value(random));
                 }
             }
+            document.append(",\"amount\":").append(AMOUNTS.get(random.nextInt(AMOUNTS.size())));
             if (random.nextInt(8) == 0) { // a few documents are far larger than the others
                 document.append(",\"padding\":\"")
                         .append("x".repeat(1 << random.nextInt(15)))
@@ -209,7 +236,28 @@ public class LiveOracleTest {
                 + pick(random, "", " WHERE l." + comparison(random), " WHERE r." + comparison(random));
     }
 
+    private static String grouped(Random random) {
+        String keys = pick(random, "", "", "a", "color", "b, a", "amount", "n + 1", "_id", "upper(color)");
+        return "SELECT " + aggregate(random) + " AS x, " + aggregate(random) + pick(random, "", " * 2")
+                + (keys.isEmpty() ? "" : pick(random, "", ", " + keys, ", " + keys)) + " FROM c"
+                + pick(random, "", " WHERE " + condition(random))
+                + (keys.isEmpty() ? "" : " GROUP BY " + keys)
+                + pick(random, "", "", " HAVING " + aggregate(random) + " >= :p")
+                + pick(random, "", " ORDER BY x", " ORDER BY COUNT(*) DESC")
+                + pick(random, "", "", " LIMIT " + random.nextInt(4), " LIMIT 3 OFFSET 1");
+    }
+
+    private static String aggregate(Random random) {
+        return random.nextInt(4) == 0
+                ? "COUNT(*)"
+                : pick(random, "COUNT", "SUM", "SUM", "AVG", "MIN", "MAX") + "("
+                        + pick(random, "amount", "amount", "amount * n", "n", "b", "a > 1", "abs(n)") + ")";
+    }
+
     private static String select(Random random) {
+        if (random.nextInt(4) == 0) {
+            return grouped(random);
+        }
         if (random.nextInt(10) == 0) {
             return join(random);
         }

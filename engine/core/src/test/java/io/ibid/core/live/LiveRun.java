@@ -1,5 +1,7 @@
 package io.ibid.core.live;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.ibid.core.env.Clock;
 import io.ibid.core.env.Offload;
 import io.ibid.core.env.Randomness;
@@ -161,7 +163,10 @@ final class LiveRun implements AutoCloseable {
     }
 
     Watcher watch(String text, String arguments) {
-        Statement statement = Statement.prepare(text, StatementOptions.FLEXIBLE);
+        return watch(Statement.prepare(text, StatementOptions.FLEXIBLE), arguments);
+    }
+
+    Watcher watch(Statement statement, String arguments) {
         LiveSelect select = new LiveSelect(statement, (Value.Struct) Json.parse(arguments));
         Watcher watcher = new Watcher(select);
         watcher.query = live.observe(select, watcher);
@@ -290,6 +295,7 @@ final class LiveRun implements AutoCloseable {
                     throw new AssertionError("commit " + result.commitId() + " behind " + commit);
                 }
                 commit = result.commitId();
+                checkDifference(result.rows());
                 rows = result.rows();
                 lines = json(rows);
                 List<String> truth =
@@ -298,10 +304,38 @@ final class LiveRun implements AutoCloseable {
                     throw new AssertionError(
                             select.statement().text() + " at commit " + commit + "\n got " + lines + "\n not " + truth);
                 }
+                if (select.isGroupWise()) {
+                    checkGroups(result);
+                }
             }
             if (!manual) {
                 tasks.add(live::ready);
             }
+        }
+
+        /** Compares the values, because JSON hides NaN and the infinities, and the warnings. */
+        private void checkGroups(LiveResult result) {
+            Published snapshot = history.floorEntry(commit).getValue();
+            try (Result truth = select.statement()
+                    .execute(snapshot.source(ReadSettings.SHOWN), select.arguments(), Limits.of(0, 1 << 26))) {
+                String text = select.statement().text();
+                assertThat(values(result.rows())).as(text).isEqualTo(values(truth.rest()));
+                assertThat(result.warnings()).as(text).isEqualTo(truth.warnings());
+            }
+        }
+
+        /** Compares the difference of two trees with that of their copies, which share no structure. */
+        private void checkDifference(List<ResultRow> next) {
+            List<ResultRow> old = rows == null ? List.of() : rows;
+            Difference difference = Differ.between(old, next);
+            assertThat(values(DifferTest.apply(difference, old, next))).isEqualTo(values(next));
+            if (next.stream().allMatch(row -> row.document() != null)) {
+                assertThat(difference).isEqualTo(Differ.around(List.of(), List.copyOf(old), List.copyOf(next)));
+            }
+        }
+
+        private static List<Value.Struct> values(List<ResultRow> rows) {
+            return rows.stream().map(ResultRow::value).toList();
         }
 
         void askForNext() {

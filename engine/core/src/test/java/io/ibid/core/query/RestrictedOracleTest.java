@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
  * documents, and its rows are right for that copy.
  */
 @Tag("slow")
-class RestrictedOracleTest {
+public class RestrictedOracleTest {
     private static final int STORES = Boolean.getBoolean("ibid.long") ? 2_000 : 15;
     private static final int STATEMENTS = 20;
 
@@ -150,7 +150,7 @@ class RestrictedOracleTest {
             @Nullable String error) {}
 
     /** May read and write about two thirds of the ids. */
-    private record SomeIds(int seed) implements DocumentAccess {
+    public record SomeIds(int seed) implements DocumentAccess {
         @Override
         public boolean mayRead(String collection, DocumentId id) {
             return new Random((collection + Json.write(id.value()) + seed).hashCode()).nextInt(3) > 0;

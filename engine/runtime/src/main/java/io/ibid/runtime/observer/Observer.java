@@ -197,8 +197,7 @@ public final class Observer implements AutoCloseable {
         /** Reads all rows, so that the snapshot is released before the listener runs. */
         private Fetched fetch() {
             if (kept != null) {
-                DeliveredRows rows =
-                        new DeliveredRows(kept.rows(), select.statement().textWarnings());
+                DeliveredRows rows = new DeliveredRows(kept.rows(), kept.warnings());
                 return new Fetched(new Execution(rows, kept.commitId()), 0);
             }
             try (Execution execution = shared.runner

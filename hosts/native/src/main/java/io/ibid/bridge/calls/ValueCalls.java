@@ -4,6 +4,7 @@ import io.ibid.core.env.Offload;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.live.Differ;
+import io.ibid.core.live.SharedRun;
 import io.ibid.core.query.data.ComputedRow;
 import io.ibid.core.query.data.ResultRow;
 import io.ibid.core.value.ByteReader;
@@ -53,21 +54,46 @@ final class ValueCalls {
     }
 
     private static Value diff(Call request) {
-        Differ differ = new Differ();
-        differ.difference(rows(request, "before"));
-        return Replies.of(differ.difference(rows(request, "after")));
+        AbridgedRows before = AbridgedRows.of(request, "before");
+        AbridgedRows after = AbridgedRows.of(request, "after");
+        if (!before.runLengths().equals(after.runLengths())) {
+            throw Fields.invalid("after", "rows that omit the same runs as those of before");
+        }
+        List<SharedRun> shared = new ArrayList<>();
+        for (int i = 0; i < before.runLengths().size(); i++) {
+            shared.add(new SharedRun(
+                    before.runStarts().get(i),
+                    after.runStarts().get(i),
+                    before.runLengths().get(i)));
+        }
+        return Replies.of(Differ.around(shared, before.rows(), after.rows()));
     }
 
-    private static List<ResultRow> rows(Call request, String name) {
-        List<ResultRow> rows = new ArrayList<>();
-        ByteReader in = new ByteReader(request.bytes(name));
-        while (in.remaining() > 0) {
-            int length = in.remaining() < Integer.BYTES ? -1 : in.fixed32();
-            if (length < 0 || length > in.remaining() || !(decode(in.bytes(length)) instanceof Value.Struct row)) {
-                throw Fields.invalid(name, "rows, each with 4 bytes of length and then the CBOR of an object");
+    /** A list of rows, in which a negative length stands for a run of so many rows that the other list has too. */
+    private record AbridgedRows(List<ResultRow> rows, List<Integer> runStarts, List<Integer> runLengths) {
+        private static final int ROWS_MAX = 1 << 24;
+
+        static AbridgedRows of(Call request, String name) {
+            AbridgedRows list = new AbridgedRows(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+            ByteReader in = new ByteReader(request.bytes(name));
+            int position = 0;
+            while (in.remaining() > 0) {
+                int length = in.remaining() < Integer.BYTES ? Integer.MAX_VALUE : in.fixed32();
+                if (length < 0) {
+                    if (length < position - ROWS_MAX) {
+                        throw Fields.invalid(name, "at most " + ROWS_MAX + " rows");
+                    }
+                    list.runStarts.add(position);
+                    list.runLengths.add(-length);
+                    position -= length;
+                } else if (length <= in.remaining() && decode(in.bytes(length)) instanceof Value.Struct row) {
+                    list.rows.add(new ComputedRow(row));
+                    position++;
+                } else {
+                    throw Fields.invalid(name, "rows, each with 4 bytes of length and then the CBOR of an object");
+                }
             }
-            rows.add(new ComputedRow(row));
+            return list;
         }
-        return rows;
     }
 }

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.IntFunction;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -116,6 +117,25 @@ class ProcessCallsTest {
         Value truncated = new Value.Binary(new byte[] {0, 0, 0, 9, 1});
         assertThat(Json.write(call("results.diff", with("before", before).with("after", truncated))))
                 .contains("validation/invalid", "`after`");
+    }
+
+    @Test
+    void aComparisonNeedsOnlyTheLengthOfASharedRun() {
+        byte[] row = ((Value.Binary) rows("{'_id': 1}")).bytes();
+        Value.Struct request = with(
+                "before",
+                new Value.Binary(new ByteWriter().bytes(row).fixed32(-9_000).toByteArray()));
+        IntFunction<Value> diff = length -> call(
+                "results.diff",
+                request.with(
+                        "after",
+                        new Value.Binary(
+                                new ByteWriter().fixed32(length).bytes(row).toByteArray())));
+
+        assertThat(diff.apply(-9_000))
+                .isEqualTo(TestClient.json("{'insertions': [], 'deletions': [], 'updates': [], 'moves': [[0, 9000]]}"));
+        assertThat(Json.write(diff.apply(-8))).contains("validation/invalid", "the same runs");
+        assertThat(Json.write(diff.apply(Integer.MIN_VALUE))).contains("validation/invalid", "at most");
     }
 
     @Test

@@ -46,6 +46,11 @@ public record Selection(
         return terms;
     }
 
+    /** Returns the plan of the first term's documents that meet its conditions. */
+    public Plan documents(Source source, Scope scope) {
+        return AccessChooser.choose(access, requirements, source, scope).rows();
+    }
+
     public Plan plan(Source source, Scope scope) {
         if (settled != null) {
             return settled;

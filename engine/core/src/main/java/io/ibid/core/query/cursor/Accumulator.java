@@ -1,21 +1,17 @@
 package io.ibid.core.query.cursor;
 
 import io.ibid.core.query.data.Sizes;
-import io.ibid.core.query.expression.Compiled;
 import io.ibid.core.query.expression.Scope;
 import io.ibid.core.query.function.Arithmetic;
 import io.ibid.core.query.function.Comparison;
 import io.ibid.core.query.function.Truth;
 import io.ibid.core.query.plan.Plan;
-import io.ibid.core.query.syntax.Expression;
-import io.ibid.core.value.Path;
+import io.ibid.core.query.syntax.Expression.AggregateKind;
 import io.ibid.core.value.Value;
 import io.ibid.core.value.ValueOrder;
-import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /** The running state of one aggregate in one group. */
 interface Accumulator {
@@ -27,9 +23,8 @@ interface Accumulator {
 
     static Accumulator of(Plan.Aggregation aggregation, Scope scope) {
         Accumulator accumulator = switch (aggregation.kind()) {
-            case COUNT -> new Count(aggregation.operand(), scope);
-            case SUM -> new Sum();
-            case AVG -> new Average();
+            case COUNT -> new Count(aggregation, scope);
+            case SUM, AVG -> new Sum(aggregation.kind(), scope);
             case MIN -> new Extreme(-1, scope);
             case MAX -> new Extreme(1, scope);
             case MEDIAN -> new Median(scope);
@@ -38,27 +33,23 @@ interface Accumulator {
         return aggregation.distinct() ? new Once(accumulator, scope) : accumulator;
     }
 
-    /**
-     * COUNT, which skips FALSE. That is surprising for a field, so it gives a warning, but intended for a condition.
-     */
+    /** COUNT, which skips FALSE. */
     final class Count implements Accumulator {
-        private final boolean ofExpression;
-        private final @Nullable Path field;
+        private final Plan.Aggregation aggregation;
         private final Scope scope;
         private long count;
 
-        Count(@Nullable Compiled operand, Scope scope) {
-            this.ofExpression = operand != null;
-            this.field =
-                    operand != null && operand.expression() instanceof Expression.Field counted ? counted.path() : null;
+        Count(Plan.Aggregation aggregation, Scope scope) {
+            this.aggregation = aggregation;
             this.scope = scope;
         }
 
         @Override
         public void add(Value value) {
-            if (ofExpression && Truth.isFalse(value)) {
-                if (field != null) {
-                    scope.warnings().count("COUNT(" + field + ") did not count a FALSE value");
+            if (Truth.isFalse(value)) {
+                String warning = aggregation.warningAboutFalse();
+                if (warning != null) {
+                    scope.warnings().count(warning);
                 }
             } else if (!Truth.isAbsent(value)) {
                 count++;
@@ -71,63 +62,29 @@ interface Accumulator {
         }
     }
 
-    /**
-     * SUM: an integer if all values are integers and the sum fits, and otherwise a float. Integers are summed exactly,
-     * in 128 bits, so that the order of the rows, which depends on the access path, makes no difference.
-     */
+    /** SUM and AVG. */
     final class Sum implements Accumulator {
-        private long low;
-        private long high;
-        private double floats;
-        private boolean anyInteger;
-        private boolean anyFloat;
+        private final ExactSum sum = new ExactSum();
+        private final boolean isAverage;
+        private final Scope scope;
+
+        Sum(AggregateKind kind, Scope scope) {
+            this.isAverage = kind == AggregateKind.AVG;
+            this.scope = scope;
+        }
 
         @Override
         public void add(Value value) {
-            if (value instanceof Value.Int(long number)) {
-                low += number;
-                high += (number >> 63) + (Long.compareUnsigned(low, number) < 0 ? 1 : 0);
-                anyInteger = true;
-            } else if (value instanceof Value.Float(double number)) {
-                floats += number;
-                anyFloat = true;
+            long bytes = sum.digitBytes();
+            sum.add(value, 1);
+            if (sum.digitBytes() > bytes) {
+                scope.memory().grow(sum.digitBytes() - bytes, isAverage ? "AVG" : "SUM", "group by fewer keys");
             }
         }
 
         @Override
         public Value result() {
-            if (!anyFloat) {
-                return !anyInteger ? Value.MISSING : high == low >> 63 ? Value.of(low) : Value.of(integers());
-            }
-            return Value.of(anyInteger ? floats + integers() : floats);
-        }
-
-        private double integers() {
-            return high == low >> 63
-                    ? low
-                    : BigInteger.valueOf(high)
-                            .shiftLeft(64)
-                            .add(new BigInteger(Long.toUnsignedString(low)))
-                            .doubleValue();
-        }
-    }
-
-    /** AVG, always a float. */
-    final class Average implements Accumulator {
-        private final Sum sum = new Sum();
-        private long count;
-
-        @Override
-        public void add(Value value) {
-            if (Arithmetic.isNumber(value)) {
-                sum.add(value);
-                count++;
-            }
-        }
-
-        @Override
-        public Value result() {
-            return count == 0 ? Value.MISSING : Arithmetic.divide(Arithmetic.toFloat(sum.result()), Value.of(count));
+            return isAverage ? sum.average() : sum.sum();
         }
     }
 

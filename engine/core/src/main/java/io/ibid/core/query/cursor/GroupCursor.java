@@ -6,15 +6,17 @@ import io.ibid.core.query.function.Comparison;
 import io.ibid.core.query.plan.Plan;
 import io.ibid.core.value.Value;
 import io.ibid.core.value.ValueOrder;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Groups its input in memory, and returns the groups in the order of their first rows. Without keys there is one group,
- * even for no rows.
+ * Groups its input in memory, and returns the groups in the order of their keys, so that all access paths and observers
+ * agree. Without keys there is one group, even for no rows.
  */
 final class GroupCursor implements Cursor {
     private static final String REMEDY = "narrow the WHERE clause or group by fewer keys";
@@ -33,7 +35,9 @@ final class GroupCursor implements Cursor {
     @Override
     public boolean next() {
         if (groups == null) {
-            groups = collect().values().iterator();
+            List<Group> sorted = new ArrayList<>(collect().values());
+            sorted.sort((a, b) -> compare(a.shown, b.shown));
+            groups = sorted.iterator();
         }
         if (!groups.hasNext()) {
             return false;
@@ -80,6 +84,14 @@ final class GroupCursor implements Cursor {
         return byKey;
     }
 
+    private static int compare(Value[] keys, Value[] others) {
+        int order = 0;
+        for (int i = 0; i < keys.length && order == 0; i++) {
+            order = ValueOrder.compare(keys[i], others[i]);
+        }
+        return order;
+    }
+
     private Group open(Key key) {
         return new Group(key.values.clone(), new Totals(plan.aggregations(), scope));
     }
@@ -101,15 +113,7 @@ final class GroupCursor implements Cursor {
 
         @Override
         public boolean equals(@Nullable Object other) {
-            if (!(other instanceof Key that)) {
-                return false;
-            }
-            for (int i = 0; i < values.length; i++) {
-                if (ValueOrder.compare(values[i], that.values[i]) != 0) {
-                    return false;
-                }
-            }
-            return true;
+            return other instanceof Key that && compare(values, that.values) == 0;
         }
 
         @Override

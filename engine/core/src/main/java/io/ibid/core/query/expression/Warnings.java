@@ -32,8 +32,12 @@ public final class Warnings {
 
     /** Counts an event that can happen for each row. All occurrences become one warning with their count. */
     public void count(String text) {
+        count(text, 1);
+    }
+
+    public void count(String text, long times) {
         Long before = countsByText.get(text);
-        countsByText.put(text, before == null ? 1 : before + 1);
+        countsByText.put(text, before == null ? times : before + times);
     }
 
     public boolean isEmpty() {

@@ -175,7 +175,20 @@ public sealed interface Plan {
 
     /** One aggregate; the operand is null for {@code COUNT(*)}. */
     record Aggregation(
-            AggregateKind kind, boolean distinct, @Nullable Compiled operand) {}
+            AggregateKind kind, boolean distinct, @Nullable Compiled operand) {
+
+        /**
+         * Returns the warning about a FALSE operand, or null for none. COUNT skips FALSE, which is surprising for a
+         * field, but intended for a condition.
+         */
+        public @Nullable String warningAboutFalse() {
+            return kind == AggregateKind.COUNT
+                            && operand != null
+                            && operand.expression() instanceof Expression.Field field
+                    ? "COUNT(" + field.path() + ") did not count a FALSE value"
+                    : null;
+        }
+    }
 
     record SortKey(Compiled key, boolean descending) {}
 
