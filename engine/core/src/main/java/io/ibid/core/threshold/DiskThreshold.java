@@ -93,8 +93,8 @@ public enum DiskThreshold implements Threshold {
     /** This many tables keep their file open. Further ones, as of a large bulk write, open it for each read. */
     OPEN_TABLES(Range.tunable(256, 2, 16)),
 
-    /** The block cache evicts beyond this size, or beyond its part of the memory budget if that is less. */
-    BLOCK_CACHE_BYTES(Range.tunable(64 << 20, 1 << 10, 64 << 10)),
+    /** The block cache evicts beyond its part of the memory budget. Only tests set a size below that. */
+    BLOCK_CACHE_BYTES(Range.tunable(1L << 40, 1 << 10, 64 << 10)),
 
     /** Fewer runs than this are merged only to reclaim or erase data. */
     MERGE_RUNS_MIN(Range.tunable(4, 2, 4)),

@@ -1,10 +1,12 @@
 package io.ibid.peer.disk;
 
 import io.ibid.core.storage.file.OpenFile;
+import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.channels.AsynchronousFileChannel;
 import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -12,12 +14,19 @@ import org.jspecify.annotations.Nullable;
  * A file on disk. It is opened twice, because each of Java's file APIs lacks something. A {@code FileChannel} is closed
  * when a thread that uses it is interrupted, which application threads can be. A {@link RandomAccessFile} also fsyncs
  * the file's timestamps. An asynchronous channel writes on a thread of its own.
+ *
+ * <p>A descriptor has one position. So a read that would wait for another one, and perhaps for the disk, opens the file
+ * once more for itself.
  */
 final class DiskFile implements OpenFile {
+    /** Further concurrent reads wait for the shared descriptor. */
+    private static final int READERS_MAX = 16;
+
     private final Path file;
     private final RandomAccessFile content;
     private final KnownFile known;
     private final Consumer<FilesLostException> onLost;
+    private final AtomicInteger readers = new AtomicInteger();
 
     /** The channel that is used for fsync; null while the file is only read. */
     private @Nullable AsynchronousFileChannel disk;
@@ -43,7 +52,30 @@ final class DiskFile implements OpenFile {
     }
 
     @Override
-    public synchronized int read(long position, byte[] into, int length) throws IOException {
+    public int read(long position, byte[] into, int length) throws IOException {
+        int others = readers.getAndIncrement();
+        try (RandomAccessFile own = others > 0 && others < READERS_MAX ? tryOpenAgain() : null) {
+            if (own != null && known.isOpenAtItsPath()) {
+                return readFrom(own, position, into, length);
+            }
+            synchronized (this) {
+                return readFrom(content, position, into, length);
+            }
+        } finally {
+            readers.decrementAndGet();
+        }
+    }
+
+    /** Returns null if the process has no descriptor to spare, or the file has left its path. */
+    private @Nullable RandomAccessFile tryOpenAgain() {
+        try {
+            return new RandomAccessFile(file.toFile(), "r");
+        } catch (FileNotFoundException unavailable) {
+            return null;
+        }
+    }
+
+    private static int readFrom(RandomAccessFile content, long position, byte[] into, int length) throws IOException {
         content.seek(position);
         int read = 0;
         while (read < length) {

@@ -24,7 +24,7 @@ final class KnownFile {
     private final Path path;
 
     /** The stamp from when the file was opened; null while the file is closed. */
-    private @Nullable FileStamp opened;
+    private volatile @Nullable FileStamp opened;
 
     private long length;
     private byte[] witness = NO_WITNESS;
@@ -41,6 +41,12 @@ final class KnownFile {
 
     synchronized void onClosed() {
         opened = null;
+    }
+
+    /** Returns whether the file is open, and its path still leads to it. */
+    boolean isOpenAtItsPath() throws IOException {
+        FileStamp stamp = opened;
+        return stamp != null && stamp.isOfSameFile(FileStamp.of(path));
     }
 
     /** Writes to the open file, and returns false if another process has overwritten the witness. */

@@ -1,7 +1,5 @@
 package io.ibid.core.storage.sorted;
 
-import java.util.ArrayDeque;
-import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,52 +18,65 @@ final class BlockCache {
     /** Indexes and filters leave one part in this many to data. */
     private static final int DATA_SHARE = 8;
 
+    /** An eviction passes over at most this many used blocks, so that a large cache holds its lock no longer. */
+    private static final int SPARED_MAX = 4_096;
+
     /** A cached block. Readers find it in its slot without synchronization, which its final fields allow. */
     static final class Entry {
         private final @Nullable Entry[] slots;
         private final int slot;
         private final byte[] bytes;
+        private final boolean isData;
         private boolean isUsed;
 
-        private Entry(@Nullable Entry[] slots, int slot, byte[] bytes) {
+        // The neighbours in its clock, which is a ring. Guarded by the cache.
+        private Entry older = this;
+        private Entry newer = this;
+
+        private Entry(@Nullable Entry[] slots, int slot, byte[] bytes, boolean isData) {
             this.slots = slots;
             this.slot = slot;
             this.bytes = bytes;
+            this.isData = isData;
+        }
+
+        private void linkBefore(Entry next) {
+            older = next.older;
+            newer = next;
+            older.newer = this;
+            next.older = this;
+        }
+
+        private void unlink() {
+            older.newer = newer;
+            newer.older = older;
         }
     }
 
     private final class Clock {
-        private final Deque<Entry> entries = new ArrayDeque<>();
+        /** Stands between the newest entry and the oldest. */
+        private final Entry hand = new Entry(new Entry[0], 0, new byte[0], false);
+
         private long bytes;
 
         void add(Entry entry) {
-            entries.add(entry);
+            entry.linkBefore(hand);
             entry.slots[entry.slot] = entry;
             count(entry, 1);
         }
 
         void evict() {
-            Entry entry = entries.remove();
-            for (int left = entries.size(); entry.isUsed && left > 0; left--) {
-                entry.isUsed = false;
-                entries.add(entry);
-                entry = entries.remove();
+            for (int spared = 0; hand.newer.isUsed && spared < SPARED_MAX; spared++) {
+                Entry used = hand.newer;
+                used.isUsed = false;
+                used.unlink();
+                used.linkBefore(hand);
             }
-            drop(entry);
+            drop(hand.newer);
         }
 
-        void evictAll(@Nullable Entry[] slots) {
-            for (int left = entries.size(); left > 0; left--) {
-                Entry entry = entries.remove();
-                if (entry.slots == slots) {
-                    drop(entry);
-                } else {
-                    entries.add(entry);
-                }
-            }
-        }
-
-        private void drop(Entry entry) {
+        void drop(Entry entry) {
+            entry.unlink();
             entry.slots[entry.slot] = null;
             count(entry, -1);
         }
@@ -109,7 +120,7 @@ final class BlockCache {
         if (slots[slot] != null) {
             return;
         }
-        (isData ? data : metadata).add(new Entry(slots, slot, bytes));
+        (isData ? data : metadata).add(new Entry(slots, slot, bytes, isData));
         trim();
     }
 
@@ -133,7 +144,10 @@ final class BlockCache {
 
     /** Drops the blocks of a table. */
     synchronized void evictAll(@Nullable Entry[] slots) {
-        data.evictAll(slots);
-        metadata.evictAll(slots);
+        for (Entry entry : slots) {
+            if (entry != null) {
+                (entry.isData ? data : metadata).drop(entry);
+            }
+        }
     }
 }

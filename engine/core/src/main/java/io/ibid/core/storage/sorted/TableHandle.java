@@ -14,7 +14,7 @@ final class TableHandle {
     private final Folder folder;
     private final String name;
     private final AtomicInteger keptFiles;
-    private @Nullable OpenFile kept;
+    private volatile @Nullable OpenFile kept;
     private boolean isClosed;
 
     /** @param keptFiles how many of the store's tables keep their file open */
@@ -24,8 +24,13 @@ final class TableHandle {
         this.keptFiles = keptFiles;
     }
 
-    /** As {@link OpenFile#read}. */
-    synchronized int read(long position, byte[] into, int length) throws IOException {
+    /** As {@link OpenFile#read}. The reads of a file that is kept open do not wait for each other. */
+    int read(long position, byte[] into, int length) throws IOException {
+        OpenFile file = kept;
+        return file == null ? openAndRead(position, into, length) : file.read(position, into, length);
+    }
+
+    private synchronized int openAndRead(long position, byte[] into, int length) throws IOException {
         OpenFile file = acquire();
         try {
             return file.read(position, into, length);
