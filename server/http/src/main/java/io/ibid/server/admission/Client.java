@@ -6,8 +6,13 @@ import io.ibid.core.auth.Permissions;
  * The holder of a resource: one credential in one database.
  *
  * @param credential the name of a key or a user
+ * @param tenant the name under which the client shares a resource. The operator is a tenant beside each database
  */
-public record Client(String databaseId, String credential, Kind kind) {
+public record Client(String databaseId, String credential, Kind kind, String tenant) {
+    public Client(String databaseId, String credential, Kind kind) {
+        this(databaseId, credential, kind, kind == Kind.OPERATOR ? operatorTenant(databaseId) : databaseId);
+    }
+
     /** How far a credential is trusted. */
     public enum Kind {
         /**
@@ -22,11 +27,6 @@ public record Client(String databaseId, String credential, Kind kind) {
         public static Kind of(Permissions permissions) {
             return permissions.isRestricted() ? RESTRICTED : UNRESTRICTED;
         }
-    }
-
-    /** Returns the name under which this client is counted together with the database's other credentials. */
-    String tenant() {
-        return kind == Kind.OPERATOR ? operatorTenant(databaseId) : databaseId;
     }
 
     static String operatorTenant(String databaseId) {

@@ -104,7 +104,9 @@ final class FairShare {
         private final Client client;
         private final long tenantMax;
         private final int weight;
-        private long held;
+
+        /** Changed under the lock. Most claims of a request stay empty, and close without that lock. */
+        private volatile long held;
 
         // The amount for which this claim is waiting.
         private long wanted;
@@ -117,9 +119,7 @@ final class FairShare {
         }
 
         long held() {
-            synchronized (FairShare.this) {
-                return held;
-            }
+            return held;
         }
 
         /** Returns how much more the rule allows this claim. */
@@ -156,7 +156,7 @@ final class FairShare {
 
         private void change(long amount) {
             if (amount != 0) {
-                held += amount;
+                held = Math.addExact(held, amount);
                 add(client, amount);
             }
         }
@@ -229,7 +229,9 @@ final class FairShare {
 
         @Override
         public void close() {
-            shrink(Long.MAX_VALUE);
+            if (held != 0) {
+                shrink(Long.MAX_VALUE);
+            }
         }
     }
 }

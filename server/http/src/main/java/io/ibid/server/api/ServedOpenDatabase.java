@@ -126,6 +126,9 @@ public final class ServedOpenDatabase implements ServedDatabase {
 
         @Override
         public List<Warning> warnings() {
+            if (execution.warningsTotal() == 0) {
+                return List.of();
+            }
             return execution.warnings().stream()
                     .map(warning -> new Warning(warning.id(), warning.description()))
                     .toList();

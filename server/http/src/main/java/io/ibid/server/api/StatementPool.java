@@ -42,10 +42,13 @@ public final class StatementPool implements AutoCloseable {
      * Virtual threads are not preempted, and a read may turn out long or wait for the disk. So inline reads leave one of
      * the carrier threads, which the whole process shares, to the other connections.
      */
-    private static final Semaphore INLINE_READS = new Semaphore(Integer.getInteger(
+    private static final int INLINE_READS_MAX = Integer.getInteger(
                     "jdk.virtualThreadScheduler.parallelism",
                     Runtime.getRuntime().availableProcessors())
-            - 1);
+            - 1;
+
+    private static final Semaphore INLINE_READS = new Semaphore(INLINE_READS_MAX);
+    private static final int INLINE_READ_RETRIES = 2;
 
     private final ThreadPool threads;
     private final PeriodicChecks checks = new PeriodicChecks();
@@ -107,9 +110,24 @@ public final class StatementPool implements AutoCloseable {
         if (task.placement == Placement.POOL || Thread.currentThread() != task.waiter || !inlineTasks.tryAcquire()) {
             return false;
         }
-        if (threads.isShutdown() || (task.placement == Placement.INLINE_READ && !INLINE_READS.tryAcquire())) {
+        if (threads.isShutdown() || (task.placement == Placement.INLINE_READ && !tryBeginInlineRead())) {
             inlineTasks.release();
             return false;
+        }
+        return true;
+    }
+
+    /**
+     * The reads that hold the permits usually end within microseconds. So this one lets other connections run and tries
+     * again, which costs less than the two handoffs of the pool.
+     */
+    @SuppressWarnings("ThreadPriorityCheck") // a virtual thread's yield frees its carrier
+    private static boolean tryBeginInlineRead() {
+        for (int retries = 0; !INLINE_READS.tryAcquire(); retries++) {
+            if (INLINE_READS_MAX == 0 || retries == INLINE_READ_RETRIES) {
+                return false;
+            }
+            Thread.yield();
         }
         return true;
     }
