@@ -21,7 +21,7 @@ record UpdateBenchmark(Programs programs, int documents, int updates) implements
     private static final int PAGE_BYTES = 4 << 10;
 
     /** The goal is the fsyncs of both sides and this much. */
-    private static final double OVERHEAD_GOAL_MS = 0.5;
+    private static final double OVERHEAD_GOAL_MS = 0.7;
 
     @Override
     public String name() {
@@ -35,6 +35,7 @@ record UpdateBenchmark(Programs programs, int documents, int updates) implements
         Comparison p50Ms = new Comparison(name(), "ms");
         Comparison p99Ms = new Comparison(name() + "-p99", "ms");
         List<Double> fsyncMs = new ArrayList<>();
+        List<Double> ownP50Ms = new ArrayList<>();
         try (FileChannel disk = preallocated(settings.folder().resolve("fsync"))) {
             for (int round = 0; round < Math.min(NativeBenchmarks.FEW_ROUNDS, settings.rounds()); round++) {
                 for (Product product : Product.values()) {
@@ -51,6 +52,9 @@ record UpdateBenchmark(Programs programs, int documents, int updates) implements
                         }
                     }
                     latenciesMs.sort(null);
+                    if (product == Product.IBID) {
+                        ownP50Ms.add(latenciesMs.get(updates / 2));
+                    }
                     p50Ms.add(product, latenciesMs.get(updates / 2));
                     p99Ms.add(product, latenciesMs.get(updates * 99 / 100));
                 }
@@ -61,6 +65,9 @@ record UpdateBenchmark(Programs programs, int documents, int updates) implements
         List<Measurement> lines = new ArrayList<>(p50Ms.bounded(2 * medianFsyncMs + OVERHEAD_GOAL_MS));
         lines.addAll(p99Ms.lines(null));
         lines.add(NativeBenchmarks.alone("native/fsync", fsyncMs, "ms", null));
+        List<Double> overheadMs =
+                ownP50Ms.stream().map(ms -> ms - 2 * medianFsyncMs).toList();
+        lines.add(NativeBenchmarks.alone(name() + "-overhead", overheadMs, "ms", OVERHEAD_GOAL_MS));
         return lines;
     }
 

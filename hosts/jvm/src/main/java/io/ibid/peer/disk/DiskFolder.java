@@ -1,17 +1,23 @@
 package io.ibid.peer.disk;
 
+import io.ibid.core.env.Logs;
+import io.ibid.core.storage.PermanentStorageException;
 import io.ibid.core.storage.file.Folder;
 import io.ibid.core.storage.file.KeptFiles;
 import io.ibid.core.storage.file.OpenFile;
+import io.ibid.core.storage.journal.Journal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
  * A directory of the file system, which must exist. It detects changes that other processes make to it while a store is
@@ -21,11 +27,19 @@ import org.jspecify.annotations.Nullable;
  * {@link #verify} fails but the directory stays usable, so that closing the store can still save what it has in memory.
  */
 public final class DiskFolder implements Folder {
+    private static final Logger LOG = Logs.of(DiskFolder.class);
+
     /** A write within this time of a verification needs no other verification. Its fsync is verified in any case. */
     private static final long FRESH_NS = TimeUnit.MILLISECONDS.toNanos(1);
 
     private final Path directory;
+    private final List<Path> foldersAround;
     private final boolean isDurable;
+
+    /** Runs the periodic scan beside the fsync of a write; null if the writer scans before it writes. */
+    private final @Nullable Executor scanner;
+
+    private final AtomicBoolean isScanQueued = new AtomicBoolean();
 
     // Guarded by this.
     private final Map<String, KnownFile> files = new HashMap<>();
@@ -40,11 +54,18 @@ public final class DiskFolder implements Folder {
     private volatile long verifiedAtNs = System.nanoTime() - FRESH_NS;
 
     public DiskFolder(Path directory) {
-        this(directory, true);
+        this(directory, true, null);
     }
 
-    private DiskFolder(Path directory, boolean isDurable) {
+    /** @param scanner may run its task at any time or never, and must not reject it */
+    public DiskFolder(Path directory, Executor scanner) {
+        this(directory, true, scanner);
+    }
+
+    private DiskFolder(Path directory, boolean isDurable, @Nullable Executor scanner) {
         this.directory = directory;
+        this.foldersAround = FolderFence.foldersAround(directory);
+        this.scanner = scanner;
         this.isDurable = isDurable;
     }
 
@@ -53,7 +74,7 @@ public final class DiskFolder implements Folder {
      * have no file open, and then not every file system keeps the directory's inode.
      */
     public static DiskFolder scratch(Path directory) {
-        return new DiskFolder(directory, false);
+        return new DiskFolder(directory, false, null);
     }
 
     public Path directory() {
@@ -142,12 +163,16 @@ public final class DiskFolder implements Folder {
      *     may have opened it
      */
     public FileStamp requireInPlace() throws IOException {
+        return requireInPlace(true);
+    }
+
+    private FileStamp requireInPlace(boolean withRepairs) throws IOException {
         FilesLostException earlier = displacement;
         if (earlier != null) {
             throw earlier;
         }
         try {
-            FolderFence.check(directory);
+            FolderFence.check(foldersAround, withRepairs);
             FileStamp now = FileStamp.of(directory);
             FileStamp first = origin;
             if (now == null || (isDurable && first != null && !first.isOfSameFile(now))) {
@@ -165,16 +190,24 @@ public final class DiskFolder implements Folder {
 
     @Override
     public void verify() throws IOException {
+        verify(false);
+    }
+
+    private void verify(boolean isBeforeWrite) throws IOException {
         if (!isDurable) {
             return;
         }
         try {
-            FileStamp now = requireInPlace();
+            FileStamp now = requireInPlace(!isBeforeWrite);
             FilesLostException earlier = loss;
             if (earlier != null) {
                 throw earlier;
             }
-            scanIfDue(now);
+            if (!isBeforeWrite || scanner == null) {
+                scanIfDue(now);
+            } else if (scanBeforeWrite(now) && isScanQueued.compareAndSet(false, true)) {
+                scanner.execute(this::verifyAhead);
+            }
             verifiedAtNs = System.nanoTime();
         } catch (FilesLostException e) {
             onLost(e);
@@ -185,7 +218,38 @@ public final class DiskFolder implements Folder {
     @Override
     public void verifyBeforeWrite() throws IOException {
         if (System.nanoTime() - verifiedAtNs >= FRESH_NS || loss != null) {
+            verify(true);
+        }
+    }
+
+    /**
+     * Scans what must be intact before a write, and returns whether a periodic scan is still due. While the directory
+     * is unchanged, that is only the journal, which the write would damage if it were a restored one.
+     */
+    private synchronized boolean scanBeforeWrite(FileStamp now) throws IOException {
+        if (!scans.isDue(now)) {
+            return false;
+        }
+        if (scans.mayHaveChanged()) {
+            scanIfDue(now);
+            return false;
+        }
+        for (Map.Entry<String, KnownFile> file : files.entrySet()) {
+            if (Journal.ownsFile(file.getKey())) {
+                file.getValue().verify();
+            }
+        }
+        return true;
+    }
+
+    /** Does the work of the verification that follows the fsync. That one waits for this one, or does the work itself. */
+    private void verifyAhead() {
+        try {
             verify();
+        } catch (IOException | PermanentStorageException e) {
+            LOG.debug("Checking {} failed, which the check after the fsync reports", directory, e);
+        } finally {
+            isScanQueued.set(false);
         }
     }
 

@@ -2,6 +2,7 @@ package io.ibid.peer.disk;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -27,10 +28,12 @@ public final class FolderFence implements AutoCloseable {
 
     private final Path folder;
     private final Check check;
+    private final boolean isRepair;
 
-    private FolderFence(Path folder, Check check) {
+    private FolderFence(Path folder, Check check, boolean isRepair) {
         this.folder = folder;
         this.check = check;
+        this.isRepair = isRepair;
     }
 
     /**
@@ -38,7 +41,19 @@ public final class FolderFence implements AutoCloseable {
      * checked first.
      */
     public static FolderFence around(Path folder, Check check) {
-        FolderFence fence = new FolderFence(folder.toAbsolutePath().normalize(), check);
+        return add(folder, check, false);
+    }
+
+    /**
+     * As {@link #around}, for a check that restores files. It must precede the acknowledgement of a write to an open
+     * file, but not the write itself.
+     */
+    public static FolderFence repairing(Path folder, Check repair) {
+        return add(folder, repair, true);
+    }
+
+    private static FolderFence add(Path folder, Check check, boolean isRepair) {
+        FolderFence fence = new FolderFence(folder.toAbsolutePath().normalize(), check, isRepair);
         FENCES.merge(
                 fence.folder,
                 List.of(fence),
@@ -49,11 +64,27 @@ public final class FolderFence implements AutoCloseable {
 
     /** Runs the checks of all fences around the path, if there are any. */
     public static void check(Path path) throws IOException {
-        for (Path folder = path.toAbsolutePath().normalize(); folder != null; folder = folder.getParent()) {
+        check(foldersAround(path), true);
+    }
+
+    /** @param folders the result of {@link #foldersAround}, which a frequent caller keeps */
+    static void check(List<Path> folders, boolean withRepairs) throws IOException {
+        for (Path folder : folders) {
             for (FolderFence fence : FENCES.getOrDefault(folder, List.of())) {
-                fence.check.run();
+                if (withRepairs || !fence.isRepair) {
+                    fence.check.run();
+                }
             }
         }
+    }
+
+    /** Returns the path and its ancestors, innermost first. */
+    static List<Path> foldersAround(Path path) {
+        List<Path> folders = new ArrayList<>();
+        for (Path folder = path.toAbsolutePath().normalize(); folder != null; folder = folder.getParent()) {
+            folders.add(folder);
+        }
+        return folders;
     }
 
     /** Idempotent. */

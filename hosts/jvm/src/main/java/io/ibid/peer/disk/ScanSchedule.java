@@ -20,6 +20,7 @@ public final class ScanSchedule {
     private static final long INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
 
     private @Nullable FileTime modified;
+    private long tickNs;
     private long nowNs;
     private long seenAtNs;
     private long scannedAtNs;
@@ -32,8 +33,13 @@ public final class ScanSchedule {
             seenAtNs = nowNs;
             scannedAtNs = nowNs;
         }
-        long tickNs = directory.modified().toMillis() % 1_000 == 0 ? COARSE_TICK_NS : TICK_NS;
-        return scannedAtNs - seenAtNs < tickNs || nowNs - scannedAtNs >= INTERVAL_NS;
+        tickNs = directory.modified().toMillis() % 1_000 == 0 ? COARSE_TICK_NS : TICK_NS;
+        return mayHaveChanged() || nowNs - scannedAtNs >= INTERVAL_NS;
+    }
+
+    /** Returns whether a due scan is more than the periodic one, because the directory's entries may have changed. */
+    boolean mayHaveChanged() {
+        return scannedAtNs - seenAtNs < tickNs;
     }
 
     /** Records that a scan that began after the last {@link #isDue} has found no fault. */

@@ -30,8 +30,8 @@ public final class SortedEngine implements StoreEngine {
     private static final Logger LOG = Logs.of(SortedEngine.class);
 
     /**
-     * The executor of flushes and merges for all stores of the process. Each store queues a bounded number of steps,
-     * and idle threads end.
+     * The executor of flushes, merges and folder checks for all stores of the process. Each store queues a bounded
+     * number of steps, and idle threads end.
      */
     private static final ThreadPool BACKGROUND = ThreadPool.urgent(
             Threads.daemons("ibid-store"), Math.max(2, Runtime.getRuntime().availableProcessors() / 4), 10_000);
@@ -44,7 +44,7 @@ public final class SortedEngine implements StoreEngine {
 
     @Override
     public Storage open(Path directory, Profile profile) {
-        return SortedStorage.open(new DiskFolder(create(directory)), options(profile));
+        return SortedStorage.open(new DiskFolder(create(directory), BACKGROUND), options(profile));
     }
 
     @Override
@@ -81,7 +81,8 @@ public final class SortedEngine implements StoreEngine {
 
     @Override
     public StoreFiles repairedInPlace(Path directory, Profile profile) {
-        return new SortedFiles(new DiskFolder(create(directory)), cipher, () -> options(profile), opened -> {});
+        return new SortedFiles(
+                new DiskFolder(create(directory), BACKGROUND), cipher, () -> options(profile), opened -> {});
     }
 
     private StoreOptions options(Profile profile) {

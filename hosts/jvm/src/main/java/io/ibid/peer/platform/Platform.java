@@ -31,6 +31,9 @@ public interface Platform {
      */
     void startIo(String name, Runnable task);
 
+    /** As {@link #startIo(String, Runnable)}, for a frequent task. Naming a reused thread costs two system calls. */
+    void startIo(Runnable task);
+
     /**
      * Returns an executor of I/O threads. Without virtual threads it runs at most {@code threadsMax} tasks, and queues
      * the others.

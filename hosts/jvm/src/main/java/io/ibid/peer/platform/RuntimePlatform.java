@@ -97,6 +97,11 @@ final class RuntimePlatform implements Platform {
                 }));
     }
 
+    @Override
+    public void startIo(Runnable task) {
+        start(IDLE_NAME, task, reusedThreads);
+    }
+
     private void start(String name, Runnable task, Executor systemThreads) {
         if (virtualThreads == null) {
             systemThreads.execute(task);

@@ -24,6 +24,11 @@ public final class Threads {
         return thread;
     }
 
+    /** Returns whether the calling thread is of the kind that {@link #daemon} creates, and so is not virtual. */
+    public static boolean isPlainThread() {
+        return Thread.currentThread().getClass() == Thread.class;
+    }
+
     public static ThreadFactory daemons(String name) {
         return task -> daemon(name, task);
     }

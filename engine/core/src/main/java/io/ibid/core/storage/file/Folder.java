@@ -42,7 +42,7 @@ public interface Folder {
      */
     default void verify() throws IOException {}
 
-    /** As {@link #verify}, but it may trust a very recent result. */
+    /** As {@link #verify}, but it may trust a very recent result, and leave work to the next {@code verify}. */
     default void verifyBeforeWrite() throws IOException {}
 
     /** Returns how many more bytes the files may take. */

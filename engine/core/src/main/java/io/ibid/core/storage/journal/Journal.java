@@ -453,4 +453,9 @@ public final class Journal implements AutoCloseable {
     public void close() throws IOException {
         segments.close();
     }
+
+    /** Returns whether a file of a store's folder is one of its journal. */
+    public static boolean ownsFile(String name) {
+        return name.startsWith(Segments.PREFIX);
+    }
 }

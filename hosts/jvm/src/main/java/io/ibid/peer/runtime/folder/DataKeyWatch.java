@@ -28,11 +28,14 @@ final class DataKeyWatch implements AutoCloseable {
     /** Prevents recursion: writing a file passes the fence, which calls this class again. */
     private boolean isRestoring;
 
+    /** A check that has begun on another thread must restore nothing once the folder is closed. */
+    private boolean isClosed;
+
     DataKeyWatch(Path folder, byte[] wrapped) {
         this.folder = folder;
         this.wrapped = wrapped;
         completeCopies();
-        this.fence = FolderFence.around(folder, this::check);
+        this.fence = FolderFence.repairing(folder, this::check);
     }
 
     /**
@@ -61,7 +64,7 @@ final class DataKeyWatch implements AutoCloseable {
     }
 
     private synchronized boolean restoreIfLost() throws IOException {
-        if (isRestoring || !scans.isDue(FileStamp.require(folder))) {
+        if (isClosed || isRestoring || !scans.isDue(FileStamp.require(folder))) {
             return false;
         }
         boolean isLost;
@@ -85,6 +88,9 @@ final class DataKeyWatch implements AutoCloseable {
     @Override
     public void close() {
         fence.close();
+        synchronized (this) {
+            isClosed = true;
+        }
         completeCopies();
     }
 }

@@ -31,11 +31,16 @@ import org.jspecify.annotations.Nullable;
 public final class ObserverThreads implements Executor, AutoCloseable {
 
     /**
-     * How long an idle thread spins before it sleeps. At ten deliveries a second this costs 0.05% of a processor. A
-     * machine with one processor does not spin.
+     * How long an idle thread spins before it sleeps. A machine with one processor does not spin.
      */
     private static final long LINGER_NS =
             Runtime.getRuntime().availableProcessors() > 1 ? TimeUnit.MICROSECONDS.toNanos(50) : 0;
+
+    /**
+     * A thread that has slept for longer than this does not spin after its next delivery. It would only keep a
+     * processor from the thread that the listener has woken.
+     */
+    private static final long SPARSE_NS = TimeUnit.MILLISECONDS.toNanos(1);
 
     private final LinkedTransferQueue<Runnable> deliveries = new LinkedTransferQueue<>();
     private final Set<Worker> workers = ConcurrentHashMap.newKeySet();
@@ -162,6 +167,7 @@ public final class ObserverThreads implements Executor, AutoCloseable {
         private final AtomicBoolean replaced = new AtomicBoolean();
         private volatile boolean busy;
         private volatile long sinceNs;
+        private long sleptNs;
 
         boolean isStuck(long now) {
             return busy && SLOW_LISTENER_NS.isExceededBy(now - sinceNs);
@@ -209,12 +215,14 @@ public final class ObserverThreads implements Executor, AutoCloseable {
         /** Waits for the next delivery, and returns null after the idle timeout. */
         @RetriedOnFullHeap
         private @Nullable Runnable next() {
-            Runnable soon = linger();
+            Runnable soon = sleptNs > SPARSE_NS ? null : linger();
             if (soon != null) {
                 return soon;
             }
             try {
+                long startNs = System.nanoTime();
                 Runnable delivery = deliveries.poll(IDLE_THREAD_MS.startTimer(), TimeUnit.MILLISECONDS);
+                sleptNs = System.nanoTime() - startNs;
                 IDLE_THREAD_MS.observe(delivery == null);
                 return delivery;
             } catch (InterruptedException e) { // then another thread takes over

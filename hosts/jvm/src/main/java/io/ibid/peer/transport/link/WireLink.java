@@ -43,7 +43,8 @@ import org.slf4j.Logger;
  *
  * <p>Threads are virtual where the platform has them, except for the reader of a dialled link. A process dials few
  * remote peers, and their changes should not wait for several threads to wake in turn. So a platform thread reads
- * there, which the system wakes directly and which may borrow the loop.
+ * there, which the system wakes directly and which may borrow the loop. The first accepted links have such a thread
+ * too, which borrows the loop for small frames.
  *
  * <p>Both directions are bounded. If the core queues more than {@code LINK_SEND_QUEUE_BYTES}, the remote peer is not
  * reading, and the link is cut. If the frames that wait for the loop reach {@code LINK_RECEIVE_QUEUE_BYTES}, the
@@ -179,7 +180,7 @@ final class WireLink implements Link {
 
     @RetriedOnFullHeap
     private void startWritingThread() {
-        Platform.current().startIo("ibid-write", this::write);
+        Platform.current().startIo(this::write);
     }
 
     @Override
@@ -407,7 +408,8 @@ final class WireLink implements Link {
         int permits = Math.min(frame.length, LINK_RECEIVE_QUEUE_BYTES.intValue());
         LINK_RECEIVE_QUEUE_BYTES.observe(undelivered.availablePermits() < permits);
         undelivered.acquire(permits);
-        run(dialler ? soon : loop, () -> {
+        boolean mayBorrow = dialler || (frame.length < TRANSFER_FRAME_BYTES && Threads.isPlainThread());
+        run(mayBorrow ? soon : loop, () -> {
             undelivered.release(permits);
             endWait();
             if (handler != null && !closing) {
