@@ -1,8 +1,7 @@
 package io.ibid;
 
 import io.ibid.core.query.data.ResultRow;
-import io.ibid.core.value.Cbor;
-import io.ibid.core.value.Value;
+import io.ibid.core.value.ByteWriter;
 import io.ibid.serialization.DittoCborSerializable;
 import java.io.Closeable;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +27,7 @@ public final class DittoQueryResultItem implements Closeable {
     public DittoCborSerializable.Dictionary getValue() {
         DittoCborSerializable.Dictionary read = value;
         if (read == null) { // two threads may both decode the value, with equal results
-            value = read = Values.dictionary(content());
+            value = read = Values.dictionary(row().value());
         }
         return read;
     }
@@ -40,10 +39,6 @@ public final class DittoQueryResultItem implements Closeable {
      */
     public <T> T as(Class<T> type) throws DittoException {
         return getValue().as(type);
-    }
-
-    private Value.Struct content() {
-        return row().value();
     }
 
     ResultRow row() {
@@ -88,7 +83,9 @@ public final class DittoQueryResultItem implements Closeable {
 
     /** Returns the content as canonical CBOR. The bytes are not cached. */
     public byte[] getCborData() {
-        return Cbor.encode(content());
+        ByteWriter out = new ByteWriter(512);
+        row().appendCbor(out);
+        return out.toByteArray();
     }
 
     /** The same as {@link #getCborData()}. */

@@ -1,6 +1,7 @@
 package io.ibid.bridge;
 
 import io.ibid.bridge.calls.AppCbor;
+import io.ibid.core.platform.ArrayViews;
 import io.ibid.core.query.data.ResultRow;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
@@ -20,6 +21,9 @@ enum Encoding {
     /** A chunk is any number of rows, each with four bytes of length. */
     CBOR {
         private static final int BYTES_WITH_32_BIT_LENGTH = 0x5a;
+
+        // A map whose only field is "rows", up to the length of that byte string.
+        private static final byte[] ONLY_ROWS = {(byte) 0xa1, 0x64, 'r', 'o', 'w', 's', BYTES_WITH_32_BIT_LENGTH};
 
         @Override
         Value decode(byte[] bytes, ParseBudget budget) {
@@ -42,6 +46,17 @@ enum Encoding {
             return ByteBuffer.wrap(scratch.toByteArray())
                     .putInt(scratch.size() - Integer.BYTES)
                     .array();
+        }
+
+        @Override
+        byte[] replyWithRow(long id, ResultRow row, ByteWriter scratch) {
+            int rowAt = scratch.clear().bytes(ONLY_ROWS).fixed64(0).size();
+            row.appendCbor(scratch);
+            int rowBytes = scratch.size() - rowAt;
+            byte[] message = Message.of(Status.REPLY, id, scratch);
+            ArrayViews.putInt(message, ONLY_ROWS.length, Integer.BYTES + rowBytes);
+            ArrayViews.putInt(message, rowAt - Integer.BYTES, rowBytes);
+            return message;
         }
 
         @Override
@@ -146,6 +161,11 @@ enum Encoding {
 
     /** Returns the message with the rows and the other fields of a result. */
     abstract byte[] result(Status status, long id, List<byte[]> chunks, Value.Struct fields);
+
+    /** Returns the reply to a read that has found one row. */
+    byte[] replyWithRow(long id, ResultRow row, ByteWriter scratch) {
+        return result(Status.REPLY, id, List.of(chunk(row, scratch)), Value.Struct.EMPTY);
+    }
 
     byte[] message(Status status, long id, Value body) {
         ByteWriter out = new ByteWriter();

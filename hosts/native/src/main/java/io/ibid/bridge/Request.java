@@ -71,6 +71,9 @@ record Request(String method, Value.Struct arguments, Encoding encoding, long he
         if (!(arguments.get("query") instanceof Value.Text(String query))) {
             return false;
         }
+        if (query.startsWith(keyword)) {
+            return true;
+        }
         int start = 0;
         while (start < query.length() && Character.isWhitespace(query.charAt(start))) {
             start++;

@@ -35,6 +35,9 @@ final class SharedDatabase {
     /** Most rows fit into a buffer of this size. */
     private static final int ROW_BYTES = 512;
 
+    /** A row of this size needs no budget, however much its encoding escapes. */
+    private static final long SMALL_ROW_BYTES = Limits.SMALL_BYTES / 8;
+
     private final long handle;
     private final CallHost host;
     private final OpenDatabase database;
@@ -132,7 +135,11 @@ final class SharedDatabase {
         List<byte[]> chunks = new ArrayList<>();
         ByteWriter scratch = new ByteWriter(ROW_BYTES);
         long bytes = 0;
-        for (ResultRow row = execution.next(); row != null; row = execution.next()) {
+        for (ResultRow row = execution.next(), next; row != null; row = next) {
+            next = execution.next();
+            if (next == null && chunks.isEmpty() && !isMutation && row.memoryBytes() <= SMALL_ROW_BYTES) {
+                return encoding.replyWithRow(id, row, scratch);
+            }
             chunks.add(encoding.chunk(row, scratch));
             bytes += Encoding.CHUNK_BYTES + scratch.size();
             if (!isMutation && bytes > Limits.SMALL_BYTES) {

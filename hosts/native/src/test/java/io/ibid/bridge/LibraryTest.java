@@ -89,6 +89,24 @@ class LibraryTest {
     // ---- results
 
     @Test
+    void aSingleRowInCborIsTheSameReplyAsFromTheLoop() {
+        for (int length : List.of(0, 600, 100_000)) {
+            till.execute("INSERT INTO cars DOCUMENTS ({`_id`: " + length + ", `note`: `" + "é".repeat(length) + "`})");
+            byte[] request =
+                    Cbor.encode(Value.Struct.EMPTY.with("query", Value.of("SELECT * FROM cars WHERE _id = " + length)));
+
+            Answer direct = Answer.of(library.request(Mode.SEND, till.queue, 7, EXECUTE, request));
+            library.request(Mode.SEND_UNANSWERED, till.queue, 8, EXECUTE, request);
+
+            assertThat(direct.status()).isEqualTo(Status.REPLY);
+            assertThat(direct.id()).isEqualTo(7);
+            assertThat(direct.body())
+                    .hasSizeGreaterThan(2 * length)
+                    .isEqualTo(till.next().body());
+        }
+    }
+
+    @Test
     void jsonKeepsEveryKindOfValue() {
         String car =
                 "{'_id':9223372036854775807,'f':1.0,'i':1,'odd':{'$object':{'$binary':'no'}},'vin':{'$binary':'AP8='}}";

@@ -1,6 +1,5 @@
 package io.ibid.core.database;
 
-import io.ibid.core.database.requests.Request;
 import io.ibid.core.database.requests.StatementUsage;
 import io.ibid.core.memory.MemoryAccount;
 import io.ibid.core.query.Statement;
@@ -50,20 +49,13 @@ public final class StatementCache {
         return lookUp(text, options).statement();
     }
 
-    /** Prepares the statement of a request, so that the request counts in the statement's statistics. */
-    public Statement prepare(Request request, String text, StatementOptions options) {
-        StatementUsage usage = lookUp(text, options);
-        request.prepared(usage.statement().kind().queryType(), usage);
-        return usage.statement();
-    }
-
-    /** Returns whether preparing this statement would now need no parsing. */
-    public boolean contains(String text, StatementOptions options) {
-        return statements.containsKey(new Key(text, options));
+    /** Returns a cached statement with its usage so far, or null if the text would have to be parsed. */
+    public @Nullable StatementUsage find(String text, StatementOptions options) {
+        return statements.get(new Key(text, options));
     }
 
     /** Returns the statement, cached or new, with its usage so far. */
-    StatementUsage lookUp(String text, StatementOptions options) {
+    public StatementUsage lookUp(String text, StatementOptions options) {
         if (QueryThreshold.CACHED_STATEMENT_CHARS.isExceededBy(text.length())) {
             return new StatementUsage(Statement.prepare(text, options));
         }

@@ -44,6 +44,9 @@ public record StatementSettings(
 
     /** Returns the options for a caller that chooses the strict mode itself, such as an HTTP endpoint. */
     public StatementOptions options(boolean strict) {
+        if (options.strict() == strict && options.selectStrict() == strict) {
+            return options;
+        }
         return new StatementOptions(
                 strict, strict, options.objectDefault(), options.restrictSubscriptions(), options.directives());
     }

@@ -1,13 +1,15 @@
 package io.ibid.core.settings;
 
 import io.ibid.core.value.Value;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.TreeMap;
 
 /** The values of all parameters at one moment. Immutable. */
 public final class ParameterValues {
     private final TreeMap<String, Value> shown;
     /** The converted values, so that a read converts nothing. */
-    private final TreeMap<String, Object> read = new TreeMap<>();
+    private final Map<String, Object> read = new LinkedHashMap<>();
 
     /** Takes ownership of the map. Each value must have been accepted by its parameter's domain. */
     ParameterValues(TreeMap<String, Value> shown) {

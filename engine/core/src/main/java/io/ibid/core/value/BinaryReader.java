@@ -12,6 +12,10 @@ import org.jspecify.annotations.Nullable;
 final class BinaryReader {
 
     private static final String ID = "_id";
+    private static final byte[] ID_CBOR = Cbor.encode(Value.of(ID));
+
+    /** A shorter CBOR string has its length in its first byte. */
+    private static final int CBOR_SHORT_LENGTH = 24;
 
     private final byte[] bytes;
     private int at;
@@ -73,8 +77,8 @@ final class BinaryReader {
                 at += length;
                 JsonWriter.binary(out, Arrays.copyOfRange(bytes, at - length, at));
             }
-            case ARRAY -> jsonEntries(out, start, limit, Nesting.enter(depth), false);
-            case STRUCT, MAP -> jsonEntries(out, start, limit, Nesting.enter(depth), true);
+            case ARRAY -> jsonEntries(out, start, limit, Nesting.enter(depth), false, null);
+            case STRUCT, MAP -> jsonEntries(out, start, limit, Nesting.enter(depth), true, null);
             case PN_COUNTER -> {
                 inner(limit, Tag.INT, Tag.FLOAT);
                 json(out, limit, depth);
@@ -87,7 +91,14 @@ final class BinaryReader {
         expectEnd(limit);
     }
 
-    private void jsonEntries(ByteWriter out, int start, int limit, int depth, boolean named) {
+    /** Appends the JSON of the next value, which is a map without {@code _id}, with that field added. */
+    void jsonWithId(ByteWriter out, int limit, Value id) {
+        inner(limit, Tag.MAP, Tag.STRUCT);
+        jsonEntries(out, at, limit, Nesting.enter(0), true, id);
+        expectEnd(limit);
+    }
+
+    private void jsonEntries(ByteWriter out, int start, int limit, int depth, boolean named, @Nullable Value id) {
         long head = BinaryLayout.table(bytes, start, limit);
         int table = BinaryLayout.start(head);
         int count = (int) head;
@@ -95,6 +106,7 @@ final class BinaryReader {
         at = table + (count << width);
         int entries = at;
         Names.Entry name = null;
+        Value unwrittenId = id;
         out.u8(named ? '{' : '[');
         for (int i = 0; i < count; i++) {
             int end = entryEnd(entries, table, width, i, limit);
@@ -103,25 +115,38 @@ final class BinaryReader {
             }
             if (named) {
                 name = name(end, name);
+                if (unwrittenId != null && ValueOrder.compareKeys(ID, name.name()) < 0) {
+                    jsonId(out, unwrittenId);
+                    out.u8(',');
+                    unwrittenId = null;
+                }
                 out.bytes(name.jsonWithColon());
             }
             json(out, end, depth);
         }
+        if (unwrittenId != null) {
+            jsonId(count == 0 ? out : out.u8(','), unwrittenId);
+        }
         out.u8(named ? '}' : ']');
     }
 
-    /** Appends the deterministic CBOR of the next value. ASCII strings, numbers and containers are not decoded. */
+    private static void jsonId(ByteWriter out, Value id) {
+        JsonWriter.text(out, ID);
+        JsonWriter.append(out.u8(':'), id, 0);
+    }
+
+    /** Appends the deterministic CBOR of the next value. Strings, numbers and containers are not decoded. */
     private void cbor(ByteWriter out, int limit, int depth) {
         int tag = BinaryLayout.tagByte(bytes, at, limit);
         int start = at++;
         switch (Tag.BY_NUMBER[tag & BinaryLayout.TAG_MASK]) {
+            case NULL -> out.u8(CborWriter.NULL);
+            case FALSE -> out.u8(CborWriter.FALSE);
+            case TRUE -> out.u8(CborWriter.TRUE);
             case INT, COUNTER -> CborWriter.integer(out, integer(limit));
             case FLOAT -> CborWriter.number(out, number(limit));
             case TEXT -> {
                 int length = length(limit);
-                if (!Utf8.isAscii(bytes, at, length)) {
-                    Utf8.decode(bytes, at, length); // throws unless the bytes are valid
-                }
                 cborText(out, at, length);
                 at += length;
             }
@@ -164,13 +189,17 @@ final class BinaryReader {
         at = table + (count << width);
         int entries = at;
         long[] byNameLength = new long[count];
-        long[] valueRanges = new long[count];
-        Names.Entry name = null;
+        int[] valueStarts = new int[count];
+        int lastName = 0;
         for (int i = 0; i < count; i++) {
             int end = entryEnd(entries, table, width, i, limit);
-            name = name(end, name);
-            byNameLength[i] = (long) name.length() << 32 | i;
-            valueRanges[i] = BinaryLayout.range(at, end);
+            int length = length(end);
+            if (i > 0 && !precedes(lastName, valueStarts[i - 1] - lastName, at, length)) {
+                throw BinaryLayout.damaged("names out of order", at);
+            }
+            lastName = at;
+            byNameLength[i] = (long) length << 32 | i;
+            valueStarts[i] = at + length;
             at = end;
         }
         int mapEnd = at;
@@ -178,15 +207,14 @@ final class BinaryReader {
         CborWriter.head(out, CborWriter.MAP, id == null ? count : count + 1);
         Value unwrittenId = id;
         for (long field : byNameLength) {
-            long range = valueRanges[(int) field];
             int nameLength = (int) (field >>> 32);
-            at = BinaryLayout.start(range);
+            at = valueStarts[(int) field];
             if (unwrittenId != null && followsId(at - nameLength, nameLength)) {
                 cborId(out, unwrittenId, depth);
                 unwrittenId = null;
             }
             cborText(out, at - nameLength, nameLength);
-            cbor(out, BinaryLayout.end(range), depth);
+            cbor(out, entries + BinaryLayout.end(bytes, table, width, (int) field), depth);
         }
         if (unwrittenId != null) {
             cborId(out, unwrittenId, depth);
@@ -194,18 +222,31 @@ final class BinaryReader {
         at = mapEnd;
     }
 
+    /** Compares two names in place. Most neighbours differ in their first byte or two. */
+    private boolean precedes(int first, int firstLength, int second, int secondLength) {
+        for (int i = 0; i < firstLength && i < secondLength; i++) {
+            if (bytes[first + i] != bytes[second + i]) {
+                return (bytes[first + i] & 0xff) < (bytes[second + i] & 0xff);
+            }
+        }
+        return firstLength < secondLength;
+    }
+
     private boolean followsId(int name, int length) {
         return length == ID.length() ? Utf8.compare(bytes, name, length, ID) > 0 : length > ID.length();
     }
 
     private static void cborId(ByteWriter out, Value id, int depth) {
-        CborWriter.write(out, Value.of(ID), depth);
+        out.bytes(ID_CBOR);
         CborWriter.write(out, id, depth);
     }
 
     private void cborText(ByteWriter out, int from, int length) {
-        CborWriter.head(out, CborWriter.TEXT, length);
-        out.bytes(bytes, from, length);
+        if (length >= CBOR_SHORT_LENGTH || !out.tryAscii(CborWriter.TEXT << 5 | length, bytes, from, length)) {
+            Utf8.requireValid(bytes, from, length);
+            CborWriter.head(out, CborWriter.TEXT, length);
+            out.bytes(bytes, from, length);
+        }
     }
 
     private void text(ByteWriter out, int limit) {
@@ -282,6 +323,9 @@ final class BinaryReader {
     }
 
     private int length(int limit) {
+        if (at < limit && bytes[at] >= 0 && bytes[at] < limit - at) {
+            return bytes[at++];
+        }
         long head = BinaryLayout.number(bytes, at, limit);
         at = BinaryLayout.start(head);
         int length = (int) head;
@@ -295,6 +339,9 @@ final class BinaryReader {
         long value;
         if (at < limit && bytes[at] >= 0) {
             value = bytes[at++];
+        } else if (at + 1 < limit && bytes[at + 1] > 0) {
+            value = (bytes[at] & 0x7f) | (long) bytes[at + 1] << 7;
+            at += 2;
         } else {
             ByteReader in = new ByteReader(bytes, at, limit);
             value = in.varint();

@@ -30,7 +30,9 @@ public final class ByteWriter {
 
     /** Writes the lowest 8 bits. */
     public ByteWriter u8(int value) {
-        reserve(1);
+        if (size == buffer.length) {
+            grow(1);
+        }
         buffer[size++] = (byte) value;
         return this;
     }
@@ -145,6 +147,30 @@ public final class ByteWriter {
             target[at + i] = (byte) c;
         }
         size = at + chars;
+        return true;
+    }
+
+    /**
+     * Writes one byte and then a range, if the range is ASCII. Otherwise returns false, and leaves the size unchanged.
+     * For a short range, one loop costs less than a check and a bulk copy.
+     */
+    boolean tryAscii(int head, byte[] bytes, int offset, int length) {
+        if (buffer.length - size <= length) {
+            grow(length + 1);
+        }
+        byte[] target = buffer;
+        int at = size + 1;
+        int bits = 0;
+        for (int i = 0; i < length; i++) {
+            byte next = bytes[offset + i];
+            target[at + i] = next;
+            bits |= next;
+        }
+        if (bits < 0) {
+            return false;
+        }
+        target[size] = (byte) head;
+        size = at + length;
         return true;
     }
 

@@ -40,6 +40,14 @@ public final class DocumentId implements Comparable<DocumentId> {
      *     float, is longer than {@link #BYTES_MAX}, or is nested deeper than {@link Nesting#MAX}
      */
     public static DocumentId of(Value value) {
+        if (value instanceof Value.Text(String text) && text.length() <= SHORT_TEXT) {
+            byte[] key = OrderedKey.ofAscii(text); // a lookup needs it anyway, and it proves the text well-formed
+            if (key != null) {
+                DocumentId id = new DocumentId(value, null);
+                id.orderedKey = key;
+                return id;
+            }
+        }
         if (isShortText(value)) {
             return new DocumentId(value, null);
         }

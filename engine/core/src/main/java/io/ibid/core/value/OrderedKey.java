@@ -60,7 +60,7 @@ public final class OrderedKey {
     /**
      * Returns the key of a string, which nearly all ids are, or null unless the string is ASCII and needs no escapes.
      */
-    private static byte @Nullable [] ofAscii(String text) {
+    static byte @Nullable [] ofAscii(String text) {
         byte[] key = new byte[text.length() + 2];
         key[0] = OrderedKeyWriter.TEXT;
         for (int i = 0; i < text.length(); i++) {

@@ -92,6 +92,12 @@ public sealed interface Value {
     final class Struct implements Value {
         public static final Struct EMPTY = new Struct(new String[0], new Value[0]);
 
+        /** Up to this size, testing each name for equality costs less than a binary search. */
+        private static final int SCANNED_FIELDS_MAX = 6;
+
+        /** Up to this size, a builder sorts its fields in place. */
+        private static final int INSERTION_SORT_MAX = 12;
+
         private final String[] names;
         private final Value[] values;
 
@@ -161,15 +167,32 @@ public sealed interface Value {
 
         /** Returns a copy with one field added or replaced. MISSING removes the field. */
         public Struct with(String name, Value value) {
-            Builder copy = builder(size() + 1);
-            for (int i = 0; i < size(); i++) {
-                copy.put(name(i), value(i));
+            int index = indexOf(name);
+            int place = index < 0 ? -index - 1 : index;
+            int restFrom = index < 0 ? place : place + 1;
+            int restTo = value instanceof Missing ? place : place + 1;
+            int rest = names.length - restFrom;
+            String[] newNames = Arrays.copyOf(names, restTo + rest);
+            Value[] newValues = Arrays.copyOf(values, restTo + rest);
+            System.arraycopy(names, restFrom, newNames, restTo, rest);
+            System.arraycopy(values, restFrom, newValues, restTo, rest);
+            if (restTo > place) {
+                newNames[place] = name;
+                newValues[place] = value;
             }
-            return copy.put(name, value).build();
+            return ofSorted(newNames, newValues);
         }
 
         /** Returns the field's value, or {@link Value#MISSING}. */
         public Value get(String name) {
+            if (names.length <= SCANNED_FIELDS_MAX) {
+                for (int i = 0; i < names.length; i++) {
+                    if (name.equals(names[i])) {
+                        return values[i];
+                    }
+                }
+                return MISSING;
+            }
             int index = indexOf(name);
             return index < 0 ? MISSING : values[index];
         }
@@ -245,30 +268,54 @@ public sealed interface Value {
             }
 
             private @Nullable String sort(boolean findsCollision) {
+                if (size <= INSERTION_SORT_MAX) {
+                    sortInPlace();
+                } else {
+                    sortByIndexes();
+                }
                 String colliding = null;
+                int kept = 0;
+                for (int i = 0; i < size; i++) {
+                    boolean replaced = i + 1 < size && names[i + 1].equals(names[i]);
+                    if (!replaced && !(values[i] instanceof Missing)) {
+                        names[kept] = names[i];
+                        values[kept++] = values[i];
+                    } else if (replaced && findsCollision && !values[i].equals(values[i + 1])) {
+                        colliding = names[i];
+                    }
+                }
+                size = kept;
+                sorted = true;
+                return colliding;
+            }
+
+            /** A stable insertion sort. No built struct owns the arrays, because a field has been put since. */
+            private void sortInPlace() {
+                for (int i = 1; i < size; i++) {
+                    String name = names[i];
+                    Value value = values[i];
+                    int at = i;
+                    for (; at > 0 && ValueOrder.compareKeys(names[at - 1], name) > 0; at--) {
+                        names[at] = names[at - 1];
+                        values[at] = values[at - 1];
+                    }
+                    names[at] = name;
+                    values[at] = value;
+                }
+            }
+
+            private void sortByIndexes() {
                 Integer[] order = new Integer[size];
                 Arrays.setAll(order, i -> i);
                 Arrays.sort(order, (a, b) -> ValueOrder.compareKeys(names[a], names[b])); // stable
                 String[] sortedNames = new String[size];
                 Value[] sortedValues = new Value[size];
-                int kept = 0;
-                for (int i = 0; i < order.length; i++) {
-                    String name = names[order[i]];
-                    Value value = values[order[i]];
-                    boolean replaced = i + 1 < order.length && names[order[i + 1]].equals(name);
-                    if (!replaced && !(value instanceof Missing)) {
-                        sortedNames[kept] = name;
-                        sortedValues[kept++] = value;
-                    } else if (replaced && findsCollision && !value.equals(values[order[i + 1]])) {
-                        colliding = name;
-                    }
+                for (int i = 0; i < size; i++) {
+                    sortedNames[i] = names[order[i]];
+                    sortedValues[i] = values[order[i]];
                 }
                 names = sortedNames;
                 values = sortedValues;
-                handedOver = false;
-                size = kept;
-                sorted = true;
-                return colliding;
             }
         }
     }

@@ -205,6 +205,13 @@ public final class View {
         out.append(json.toText());
     }
 
+    /** Appends the JSON of the document that has this map's fields and the id, or throws and appends nothing. */
+    public void appendJsonWithId(StringBuilder out, Value id) {
+        ByteWriter json = new ByteWriter(64 + (limit - start) / 4 * 5);
+        new BinaryReader(bytes, start).jsonWithId(json, limit, id);
+        out.append(json.toText());
+    }
+
     /**
      * Appends the canonical CBOR of the document that has this map's fields and the id, directly from the bytes. If it
      * throws, a part may have been appended.

@@ -52,19 +52,23 @@ class BinaryFormTest {
         return view;
     }
 
-    private static void assertCborWithId(View view, Value.Struct struct) {
+    private static void assertEncodingsWithId(View view, Value.Struct struct) {
         if (struct.get("_id") instanceof Value.Missing) {
             ByteWriter out = new ByteWriter();
             view.appendCborWithId(out, Value.of("id"));
             assertThat(out.toByteArray()).isEqualTo(Cbor.encode(struct.with("_id", Value.of("id"))));
+            StringBuilder json = new StringBuilder();
+            view.appendJsonWithId(json, Value.of("id"));
+            assertThat(json).hasToString(Json.write(struct.with("_id", Value.of("id"))));
         }
     }
 
     @Test
-    void a_document_becomes_cbor_with_its_id_in_the_order_of_encoded_names() {
-        assertCborWithId(typed(), (Value.Struct) typed().toValue());
-        for (String json : List.of("{}", "{\"z\":1}", "{\"ABC\":1,\"_ie\":2,\"_ic\":3,\"éa\":\"é\",\"AAAA\":[]}")) {
-            assertCborWithId(view(Json.parse(json)), (Value.Struct) Json.parse(json));
+    void a_document_becomes_cbor_and_json_with_its_id_in_the_order_of_their_names() {
+        assertEncodingsWithId(typed(), (Value.Struct) typed().toValue());
+        for (String json :
+                List.of("{}", "{\"A\":1}", "{\"z\":1}", "{\"ABC\":1,\"_ie\":2,\"_ic\":3,\"éa\":\"é\",\"AAAA\":[]}")) {
+            assertEncodingsWithId(view(Json.parse(json)), (Value.Struct) Json.parse(json));
         }
     }
 
@@ -77,7 +81,7 @@ class BinaryFormTest {
             case Value.Struct struct -> {
                 assertThat(view.size()).isEqualTo(struct.size());
                 assertThat(view.isStruct()).isTrue();
-                assertCborWithId(view, struct);
+                assertEncodingsWithId(view, struct);
                 for (int i = 0; i < struct.size(); i++) {
                     assertThat(view.name(i)).isEqualTo(struct.name(i));
                     everythingRead(view.child(i), struct.value(i));
@@ -280,11 +284,12 @@ class BinaryFormTest {
         }
     }
 
-    private static void attempt(Runnable read) {
+    private static boolean attempt(Runnable read) {
         try {
             read.run();
+            return true;
         } catch (MalformedException expected) {
-            // The other reads must still be tried.
+            return false; // the other reads must still be tried
         }
     }
 
@@ -297,7 +302,16 @@ class BinaryFormTest {
             View view = new View(bytes);
             attempt(() -> readAll(view, choices, 0));
             attempt(() -> view.appendJson(new StringBuilder()));
-            attempt(() -> view.appendCborWithId(new ByteWriter(), Value.NULL));
+            if (view.tag() == Tag.STRUCT || view.tag() == Tag.MAP) {
+                boolean isIntact = attempt(view::toValue);
+                assertThat(attempt(() -> view.appendCborWithId(new ByteWriter(), Value.NULL)))
+                        .isEqualTo(isIntact);
+                assertThat(attempt(() -> view.appendJsonWithId(new StringBuilder(), Value.NULL)))
+                        .isEqualTo(isIntact);
+            } else {
+                assertThat(attempt(() -> view.appendCborWithId(new ByteWriter(), Value.NULL)))
+                        .isFalse();
+            }
             Value value = view.toValue();
             assertThat(Json.write(value)).isEqualTo(json(view));
             for (int i = 0; value instanceof Value.Struct struct && i < struct.size(); i++) {

@@ -103,10 +103,13 @@ public interface Fields {
     /** Returns false if the field is absent. */
     default boolean flag(String name) {
         Value value = arguments().get(name);
-        if (has(name) && !Value.TRUE.equals(value) && !Value.FALSE.equals(value)) {
-            throw invalid(name, "true or false");
+        if (value instanceof Value.Bool bool) {
+            return bool.value();
         }
-        return Value.TRUE.equals(value);
+        if (value instanceof Value.Missing || value instanceof Value.Null) {
+            return false;
+        }
+        throw invalid(name, "true or false");
     }
 
     /** Returns an empty object if the field is absent. */

@@ -3,6 +3,7 @@ package io.ibid.runtime.statement;
 import io.ibid.core.database.Database;
 import io.ibid.core.database.StatementSettings;
 import io.ibid.core.database.requests.Request;
+import io.ibid.core.database.requests.StatementUsage;
 import io.ibid.core.query.LiveSelect;
 import io.ibid.core.query.Statement;
 import io.ibid.core.query.expression.Limits;
@@ -12,7 +13,6 @@ import io.ibid.core.settings.ParameterValues;
 import io.ibid.core.settings.SyncScopes;
 import io.ibid.core.value.Value;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,13 +49,15 @@ public final class StatementRunner {
     }
 
     public Statement prepare(String text, ExecuteOptions how) {
-        StatementOptions options = options(how);
-        return authorize(lookUp(text, options, () -> database.statements().prepare(text, options)), how);
+        return authorize(lookUp(text, options(how)).statement(), how);
     }
 
     /** A cached statement bypasses the host, which would parse it again to find out how much stack it needs. */
-    private Statement lookUp(String text, StatementOptions options, Supplier<Statement> preparation) {
-        return database.statements().contains(text, options) ? preparation.get() : host.prepare(text, preparation);
+    private StatementUsage lookUp(String text, StatementOptions options) {
+        StatementUsage cached = database.statements().find(text, options);
+        return cached != null
+                ? cached
+                : host.prepare(text, () -> database.statements().lookUp(text, options));
     }
 
     /** Prepares a SELECT for an observer. */
@@ -67,9 +69,9 @@ public final class StatementRunner {
     public StatementRun begin(String text, Value.Struct arguments, ExecuteOptions how) {
         Request request = database.requests().begin(text, how.caller().requestType());
         try {
-            StatementOptions options = options(how);
-            Statement statement =
-                    lookUp(text, options, () -> database.statements().prepare(request, text, options));
+            StatementUsage usage = lookUp(text, options(how));
+            Statement statement = usage.statement();
+            request.prepared(statement.kind().queryType(), usage);
             return new StatementRun(this, authorize(statement, how), arguments, how, request);
         } catch (Throwable e) {
             request.end(e);

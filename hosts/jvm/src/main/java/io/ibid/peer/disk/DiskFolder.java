@@ -242,7 +242,7 @@ public final class DiskFolder implements Folder {
         return true;
     }
 
-    /** Does the work of the verification that follows the fsync. That one waits for this one, or does the work itself. */
+    /** Scans for the verification that follows the fsync, which waits for this scan or else scans by itself. */
     private void verifyAhead() {
         try {
             verify();

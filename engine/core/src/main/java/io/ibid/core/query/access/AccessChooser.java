@@ -92,10 +92,8 @@ public final class AccessChooser {
 
     private static Choice choose(
             Access access, RowRequirements requirements, Source source, Scope scope, boolean exact) {
-        IndexOrder byId = requirements.order() == null ? IndexOrder.NONE : IndexOrder.ofIds(requirements.order());
         if (access.isSettled()) {
-            boolean ordered = byId == IndexOrder.FORWARD && access.isSorted();
-            return new Choice(access.plain(), ordered || requirements.takesAnyOrder(), 0, 0);
+            return fixed(access, requirements);
         }
         AccessChooser chooser = new AccessChooser(access, requirements, source, scope, exact);
         chooser.candidates
@@ -103,7 +101,17 @@ public final class AccessChooser {
                 .forEach(name -> scope.warnings()
                         .add("there is no index " + name + " on "
                                 + access.term().qualifiedName()));
-        return chooser.choose(byId);
+        return chooser.choose(orderOfIds(requirements));
+    }
+
+    /** Returns the only path of an access that {@linkplain Access#isSettled is settled}. */
+    static Choice fixed(Access access, RowRequirements requirements) {
+        boolean ordered = orderOfIds(requirements) == IndexOrder.FORWARD && access.isSorted();
+        return new Choice(access.plain(), ordered || requirements.takesAnyOrder(), 0, 0);
+    }
+
+    private static IndexOrder orderOfIds(RowRequirements requirements) {
+        return requirements.order() == null ? IndexOrder.NONE : IndexOrder.ofIds(requirements.order());
     }
 
     private Choice choose(IndexOrder byId) {

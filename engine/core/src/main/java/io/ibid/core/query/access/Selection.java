@@ -86,18 +86,22 @@ public record Selection(
         return distinct || projector == null ? plan : new Plan.Project(plan, projector);
     }
 
+    /** Returns this selection with its whole plan, if there is no access path to choose, as for a lookup of ids. */
+    public Selection settledIfFixed() {
+        if (settled != null || !joins.isEmpty() || !access.isSettled()) {
+            return this;
+        }
+        AccessChooser.Choice choice = AccessChooser.fixed(access, requirements);
+        return withPlan(over(choice.rows(), choice.ordered() && grouping == null, choice.presorted()));
+    }
+
     /** Returns this selection with a fixed plan for its rows. */
     public Selection settledOn(Plan rows) {
+        return withPlan(over(rows, false, 0));
+    }
+
+    private Selection withPlan(Plan whole) {
         return new Selection(
-                access,
-                requirements,
-                joins,
-                grouping,
-                having,
-                projector,
-                distinct,
-                sortKeys,
-                bounds,
-                over(rows, false, 0));
+                access, requirements, joins, grouping, having, projector, distinct, sortKeys, bounds, whole);
     }
 }

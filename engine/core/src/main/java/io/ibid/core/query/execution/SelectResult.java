@@ -96,12 +96,12 @@ final class SelectResult implements Result {
 
     @Override
     public List<Warning> warnings() {
-        return scope.warnings().list();
+        return scope.hasWarnings() ? scope.warnings().list() : List.of();
     }
 
     @Override
     public long warningsTotal() {
-        return scope.warnings().total();
+        return scope.hasWarnings() ? scope.warnings().total() : 0;
     }
 
     @Override

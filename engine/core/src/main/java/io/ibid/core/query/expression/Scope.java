@@ -89,6 +89,11 @@ public final class Scope implements Invocation {
         return warnings;
     }
 
+    /** Returns false if there is no warning, without creating the list of warnings. */
+    public boolean hasWarnings() {
+        return warnings != null && !warnings.isEmpty();
+    }
+
     /** Releases all memory. */
     public void releaseMemory() {
         if (memory != null) {

@@ -51,6 +51,9 @@ public final class Warnings {
     }
 
     public List<Warning> list() {
+        if (isEmpty()) {
+            return List.of();
+        }
         List<Warning> list = new ArrayList<>(kept);
         countsByText.forEach((text, count) -> {
             if (!QueryThreshold.STATEMENT_WARNINGS.isReachedBy(list.size())) {

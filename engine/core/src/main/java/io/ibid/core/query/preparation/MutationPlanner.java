@@ -233,6 +233,7 @@ final class MutationPlanner {
         Plan.Bounds bounds = preparation.bounds(range, binder);
         RowRequirements requirements =
                 new RowRequirements(RowRequirements.order(keys, 0), use.and(FieldUse.of(0, read)), bounds, changed);
-        return new Selection(access, requirements, List.of(), null, null, null, false, keys, bounds, null);
+        return new Selection(access, requirements, List.of(), null, null, null, false, keys, bounds, null)
+                .settledIfFixed();
     }
 }

@@ -122,7 +122,7 @@ public final class SelectPlanner {
             selection = selection.settledOn(
                     new Plan.CountScan(term, grouping.aggregations().size()));
         }
-        return new Program.Select(selection);
+        return new Program.Select(selection.settledIfFixed());
     }
 
     /** Returns the fields that are read of each term, beyond its conditions. */

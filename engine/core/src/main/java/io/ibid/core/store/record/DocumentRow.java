@@ -15,7 +15,6 @@ import io.ibid.core.value.FieldType;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
-import io.ibid.core.value.ValueOrder;
 import io.ibid.core.value.View;
 import java.util.ArrayList;
 import java.util.List;
@@ -83,7 +82,7 @@ public class DocumentRow implements Row {
 
     @Override
     public Value.Struct document() {
-        return record.guarded(() -> struct(view, true, Path.ROOT));
+        return record.guarded(() -> shown(view, Path.ROOT).with(ID, id()));
     }
 
     @Override
@@ -95,36 +94,32 @@ public class DocumentRow implements Row {
                 && id().equals(that.id());
     }
 
-    private Value.Struct struct(View map, boolean withId, Path path) {
+    /** Decodes the fields of a map that the statement sees. */
+    private Value.Struct shown(View map, Path path) {
+        if (!filters() && map.toValue() instanceof Value.Struct all) {
+            return all;
+        }
         int size = map.size();
-        Value.Struct.Builder fields = Value.Struct.builder(withId ? size + 1 : size);
-        boolean idMissing = withId;
+        Value.Struct.Builder fields = Value.Struct.builder(size);
         for (int i = 0; i < size; i++) {
             View child = map.child(i);
             String name = map.name(i);
-            if (idMissing && ValueOrder.KEYS.compare(ID, name) < 0) {
-                fields.put(ID, id()); // in its place, so that nothing has to be sorted
-                idMissing = false;
-            }
-            if (!filters()) {
-                fields.put(name, child.toValue());
-                continue;
-            }
             Path at = path.child(name);
             if (isShown(at, child)) {
-                fields.put(name, child.fieldType() == FieldType.MAP ? struct(child, false, at) : child.toValue());
+                fields.put(name, child.fieldType() == FieldType.MAP ? shown(child, at) : child.toValue());
             }
-        }
-        if (idMissing) {
-            fields.put(ID, id());
         }
         return fields.build();
     }
 
     @Override
     public void appendJson(StringBuilder out) {
+        if (filters()) {
+            Json.append(out, document());
+            return;
+        }
         record.guarded(() -> {
-            json(out, view, true, Path.ROOT);
+            view.appendJsonWithId(out, id());
             return out;
         });
     }
@@ -139,42 +134,6 @@ public class DocumentRow implements Row {
             view.appendCborWithId(out, id());
             return out;
         });
-    }
-
-    private void json(StringBuilder out, View map, boolean withId, Path path) {
-        int size = map.size();
-        boolean idMissing = withId;
-        char separator = '{';
-        for (int i = 0; i < size; i++) {
-            String name = map.name(i);
-            if (idMissing && ValueOrder.KEYS.compare(ID, name) < 0) {
-                separator = id(out, separator);
-                idMissing = false;
-            }
-            View child = map.child(i);
-            if (filters() && !isShown(path.child(name), child)) {
-                continue;
-            }
-            out.append(separator);
-            separator = ',';
-            Json.appendText(out, name);
-            out.append(':');
-            if (filters() && child.fieldType() == FieldType.MAP) {
-                json(out, child, false, path.child(name));
-            } else {
-                child.appendJson(out);
-            }
-        }
-        if (idMissing) {
-            separator = id(out, separator);
-        }
-        out.append(separator == '{' ? "{}" : "}");
-    }
-
-    private char id(StringBuilder out, char separator) {
-        out.append(separator).append("\"_id\":");
-        Json.append(out, id());
-        return ',';
     }
 
     /** Whether {@link #isShown} can return false. */

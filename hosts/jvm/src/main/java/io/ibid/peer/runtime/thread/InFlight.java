@@ -1,18 +1,20 @@
 package io.ibid.peer.runtime.thread;
 
-import io.ibid.core.error.RetriedOnFullHeap;
 import io.ibid.peer.platform.Uninterruptibly;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
 /** Counts the calls in flight, so that closing can wait for them and reject new ones. Any thread. */
 public final class InFlight {
-    private final ReentrantLock lock = new ReentrantLock();
-    private final Condition ended = lock.newCondition();
-    private int calls;
-    private boolean closed;
+    private static final int CLOSED = 1;
+    private static final int CALL = 2;
+
+    /** {@link #CALL} for each call, plus {@link #CLOSED} once it is closed. */
+    private final AtomicInteger state = new AtomicInteger();
+
+    private final CountDownLatch drained = new CountDownLatch(1);
 
     /** Begins a call. After {@link #close}, throws the supplied exception instead. */
     public void enter(Supplier<? extends RuntimeException> refusal) {
@@ -23,27 +25,18 @@ public final class InFlight {
 
     /** Begins a call, or returns false after {@link #close}. */
     public boolean tryEnter() {
-        lock.lock();
-        try {
-            if (closed) {
-                return false;
+        for (int now = state.get(); (now & CLOSED) == 0; now = state.get()) {
+            if (state.compareAndSet(now, now + CALL)) {
+                return true;
             }
-            calls++;
-            return true;
-        } finally {
-            lock.unlock();
         }
+        return false;
     }
 
-    /** Ends a call that {@link #enter} began. */
-    @RetriedOnFullHeap
+    /** Ends a call that {@link #enter} began. It needs no memory. */
     public void exit() {
-        lock.lock();
-        try {
-            calls--;
-            ended.signalAll();
-        } finally {
-            lock.unlock();
+        if (state.addAndGet(-CALL) == CLOSED) {
+            drained.countDown();
         }
     }
 
@@ -53,31 +46,18 @@ public final class InFlight {
      * @return false if it was already closed
      */
     public boolean close(long timeoutMs) {
-        lock.lock();
-        try {
-            if (closed) {
-                return false;
-            }
-            closed = true;
-            long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
-            Uninterruptibly.await(() -> {
-                long leftNs = deadlineNs - System.nanoTime();
-                while (calls > 0 && leftNs > 0) {
-                    leftNs = ended.awaitNanos(leftNs);
-                }
-            });
-            return true;
-        } finally {
-            lock.unlock();
+        int before = state.getAndUpdate(now -> now | CLOSED);
+        if ((before & CLOSED) != 0) {
+            return false;
         }
+        if (before > 0) {
+            long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
+            Uninterruptibly.get(() -> drained.await(deadlineNs - System.nanoTime(), TimeUnit.NANOSECONDS));
+        }
+        return true;
     }
 
     public boolean isClosed() {
-        lock.lock();
-        try {
-            return closed;
-        } finally {
-            lock.unlock();
-        }
+        return (state.get() & CLOSED) != 0;
     }
 }
