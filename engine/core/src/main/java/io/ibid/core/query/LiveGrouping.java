@@ -44,7 +44,7 @@ public final class LiveGrouping {
     static boolean supports(Statement statement) {
         Selection selection = statement.selection();
         Selection.Groups groups = selection.grouping();
-        boolean readsStoredCount = selection.settled() != null && !statement.isRestricted();
+        boolean readsStoredCount = selection.readsStoredCount() && !statement.isRestricted();
         if (groups == null
                 || readsStoredCount
                 || selection.distinct()

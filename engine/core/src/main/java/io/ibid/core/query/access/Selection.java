@@ -95,6 +95,11 @@ public record Selection(
         return withPlan(over(choice.rows(), choice.ordered() && grouping == null, choice.presorted()));
     }
 
+    /** Returns whether the plan reads the collection's count instead of its documents. */
+    public boolean readsStoredCount() {
+        return settled != null && !access.isSettled();
+    }
+
     /** Returns this selection with a fixed plan for its rows. */
     public Selection settledOn(Plan rows) {
         return withPlan(over(rows, false, 0));
