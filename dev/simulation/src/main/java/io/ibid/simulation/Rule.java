@@ -31,6 +31,7 @@ public enum Rule {
     NOTAG(Invariants.ORDER),
     TAGCUT(Invariants.ORDER),
     NEEDLOST(Invariants.ORDER),
+    NOBASELINE(Invariants.ORDER),
     PROGLANE(Invariants.ORDER),
     PROGMULTI(Invariants.ORDER),
     DIRTYCUT(Invariants.ORDER),

@@ -17,15 +17,16 @@ import org.junit.jupiter.api.Test;
 /** Long first backfills, which are interrupted and resumed, and may become visible progressively. */
 class BackfillTest extends SessionFixture {
     private static final String BIKES = "SELECT * FROM `bikes`";
-    private static final String BOATS = "SELECT * FROM `boats`";
+    private static final String BARGES = "SELECT * FROM `barges`";
     private static final String BLUE = "SELECT * FROM `cars` WHERE `cars`.`color` = 'blue'";
     private static final int COUNT = 4_000;
 
+    /** The barge precedes the bikes both in commit order and in id order. */
     private void serverWithBikes() {
         server = lab.peer(true);
         device = lab.peer(false);
         lab.start(server, List.of());
-        lab.write(server, t -> Lab.insert(t, "boats", "b", "x", 1));
+        lab.write(server, t -> Lab.insert(t, "barges", "b", "x", 1));
         lab.write(server, t -> {
             for (int i = 0; i < COUNT; i++) {
                 Lab.insert(t, "bikes", "b" + i, "text", "x".repeat(400) + i);
@@ -169,28 +170,28 @@ class BackfillTest extends SessionFixture {
     @Test
     @Tag("slow")
     void a_scope_that_opens_while_a_backfill_is_broken_off_keeps_nothing_back() {
-        assertThat(hasBoat()).isTrue();
+        assertThat(hasBarge()).isTrue();
         try (Tuning.Scope broken = Ablation.TAGCUT.install()) {
-            assertThat(hasBoat()).isFalse();
+            assertThat(hasBarge()).isFalse();
         }
     }
 
-    private boolean hasBoat() {
+    private boolean hasBarge() {
         lab = Lab.slow(1_000_000);
         serverWithBikes();
         scope(SyncScope.BIG_PEER_ONLY);
-        lab.start(device, List.of(server), BIKES, BOATS);
+        lab.start(device, List.of(server), BIKES, BARGES);
         lab.run(1_000);
         lab.network.resetOne();
         scope(SyncScope.ALL_PEERS);
         lab.run(15_000);
         assertThat(has(device, "bikes", "b" + (COUNT - 1), "text")).isTrue();
-        return has(device, "boats", "b", "x");
+        return has(device, "barges", "b", "x");
     }
 
     private void scope(SyncScope scope) {
         TreeMap<String, SyncScope> scopes = new TreeMap<>();
-        scopes.put("boats", scope);
+        scopes.put("barges", scope);
         Lab.process(server).database().sync().restrictTo(new SyncScopes(scopes));
     }
 

@@ -87,10 +87,25 @@ class SyncThresholdTest extends SessionFixture {
                 () -> new FullDiskTest()
                         .after_a_long_failure_the_sender_knows_the_cause_and_sync_resumes_within_seconds(
                                 PowerCutStorage.Fault.DISK_FULL));
+        under(production.with(SyncThreshold.ID_ORDER_DOCUMENTS, 1), this::smallDocumentsStayInCommitOrder);
         tooManyNeeds();
         storms();
 
         assertThat(gaps()).isEmpty();
+    }
+
+    private void smallDocumentsStayInCommitOrder() {
+        server = lab.peer(true);
+        lab.start(server, List.of());
+        List.of("b", "a").forEach(id -> lab.write(server, t -> Lab.insert(t, "cars", id, "x", 1)));
+        lab.start(lab.peer(false), List.of(server), CARS);
+        lab.run(100);
+        assertThat(lab.sent.stream()
+                        .flatMap(frame -> frame.messages().stream())
+                        .filter(Message.Chunk.class::isInstance)
+                        .flatMap(chunk -> ((Message.Chunk) chunk).entries().stream())
+                        .map(entry -> entry.key().id().value()))
+                .containsExactly(Value.of("b"), Value.of("a"));
     }
 
     private List<String> gaps() {

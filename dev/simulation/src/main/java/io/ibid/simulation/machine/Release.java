@@ -22,6 +22,7 @@ public enum Release {
             | Message.Hello.RESUMES
             | Message.Hello.SIGNED_VERSIONS
             | Message.Hello.RENEWALS),
+    V0_4_0(V0_3_0.known | Message.Hello.OPENING_ACTORS | Message.Hello.LOSSES),
     CURRENT(-1L);
 
     private final long known;

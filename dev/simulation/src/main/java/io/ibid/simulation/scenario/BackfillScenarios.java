@@ -2,6 +2,7 @@ package io.ibid.simulation.scenario;
 
 import io.ibid.core.settings.SyncScope;
 import io.ibid.core.threshold.Ablation;
+import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.simulation.population.Population;
 import io.ibid.simulation.population.SimulatedQuery;
 import io.ibid.simulation.population.Topology;
@@ -20,6 +21,7 @@ final class BackfillScenarios {
     static final Set<Ablation> RULES = Collections.unmodifiableSet(EnumSet.of(
             Ablation.TAGCUT,
             Ablation.NEEDLOST,
+            Ablation.NOBASELINE,
             Ablation.SPLITBACKFILL,
             Ablation.PROGLANE,
             Ablation.PROGMULTI,
@@ -39,7 +41,7 @@ final class BackfillScenarios {
         SortedSet<SimulatedQuery> one = new TreeSet<>(List.of(ALL));
         SortedSet<SimulatedQuery> some = new TreeSet<>(List.of(SOME, ALL_OTHERS));
         return switch (rule) {
-            case TAGCUT -> pair(both);
+            case TAGCUT, NOBASELINE -> pair(both);
             case NEEDLOST -> pair(some);
             case PROGLANE, SPLITBACKFILL -> pair(one);
             case PROGMULTI ->
@@ -86,6 +88,17 @@ final class BackfillScenarios {
         driver.runUpTo(400);
         driver.resetLink();
         driver.scope(0, OTHER, SyncScope.ALL_PEERS);
+    }
+
+    /** The link breaks during a backfill in id order, whose last collection was written first. */
+    static void brokenInIdOrder(ScenarioDriver driver) {
+        driver.start(0);
+        driver.fill(0, OTHER, 10, 10);
+        driver.fill(0, ScenarioDriver.COLLECTION, SyncThreshold.ID_ORDER_DOCUMENTS.intValue(), LONG / 2);
+        driver.start(1);
+        driver.awaitMessage("CREDIT");
+        driver.runUpTo(100);
+        driver.resetLink();
     }
 
     /**

@@ -51,6 +51,7 @@ public final class Scenarios {
             case LAZYLOST -> Scenarios::digestOnly;
             case TAGCUT -> BackfillScenarios::closedWhileBroken;
             case NEEDLOST -> BackfillScenarios::brokenAfterNeed;
+            case NOBASELINE -> BackfillScenarios::brokenInIdOrder;
             case SPLITBACKFILL -> BackfillScenarios::besideManyChanges;
             case PROGLANE -> BackfillScenarios::aheadOfTheLiveLane;
             case PROGMULTI -> BackfillScenarios::besideAnotherSender;
@@ -171,7 +172,7 @@ public final class Scenarios {
         RunPlan plan = plan(seed, ablation, population(rule), scenario);
         return switch (rule) {
             case SAMEACK -> plan.with(plan.machine().withSlowDisks());
-            case TAGCUT -> plan.with(plan.machine().slow(200_000));
+            case TAGCUT, NOBASELINE -> plan.with(plan.machine().slow(200_000));
             case SPLITBACKFILL -> plan.with(plan.machine().inPieces().distant());
             case PROGLANE -> plan.with(plan.machine().slow(300_000).showing().distant());
             case PROGMULTI, DIRTYCUT -> plan.with(plan.machine().slow(100_000).showing());

@@ -68,16 +68,24 @@ public record RelayPolicy(
         return covers(own, key) && (!remoteVerifies || covers(remote, key));
     }
 
+    /** Returns whether documents of the collection may be sent with the signatures that this peer has stored. */
+    public boolean passesOnSignatures(String collection) {
+        return signer == null
+                && remoteVerifies
+                && !isExempt(collection)
+                && (own.tag(collection) != 0 || remote.tag(collection) != 0);
+    }
+
     /** Returns whether this peer may not write the document. */
     public boolean isForbidden(DocumentKey key) {
         return !covers(own, key);
     }
 
     /** Returns the entries for a document that is not {@linkplain #isSentAsUsual sent as usual}. Loop only. */
-    public Offer offer(Published snapshot, Record record) {
+    public Offer offer(Published snapshot, Record record, VersionSigner.Order order) {
         if (covers(own, record.key())) {
             VersionSignature signature =
-                    signer == null ? storedSignature(snapshot, record) : signer.sign(snapshot, record);
+                    signer == null ? storedSignature(snapshot, record) : signer.sign(snapshot, record, order);
             return new Offer(null, true, signature == null ? UNSIGNED : signature.encode());
         }
         SignedVersion signed = signedVersion(snapshot, record);

@@ -4,6 +4,7 @@ import io.ibid.core.crdt.Delta;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.store.image.ChangeEntry;
 import io.ibid.core.store.image.ChangeScan;
+import io.ibid.core.store.image.IdOrderScan;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
@@ -17,11 +18,19 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Signs a server's versions on demand, once for all sessions. Senders follow the change index, so a version is signed
- * in one batch with those that follow it there. Like read-ahead, the batches grow while their versions are asked for.
- * Loop only.
+ * Signs a server's versions on demand, once for all sessions. A version is signed in one batch with those that the
+ * sender will send next, because the proofs of a batch compress well together. Like read-ahead, the batches grow while
+ * their versions are asked for. Loop only.
  */
 public final class VersionSigner {
+    /** The order in which a sender asks for signatures. Each order has its own batches. */
+    public enum Order {
+        BY_COMMIT,
+        BY_ID
+    }
+
+    private record CacheKey(DocumentKey document, Order order) {}
+
     private record Signed(
             long commit,
             MerkleBatch batch,
@@ -34,7 +43,7 @@ public final class VersionSigner {
     private final UnaryOperator<byte[]> signer;
 
     /** The least recently used version comes first. */
-    private final LinkedHashMap<DocumentKey, Signed> cache = new LinkedHashMap<>();
+    private final LinkedHashMap<CacheKey, Signed> cache = new LinkedHashMap<>();
 
     private long requestsSinceBatch;
 
@@ -56,20 +65,23 @@ public final class VersionSigner {
     }
 
     /** @param record must come from the snapshot */
-    public VersionSignature sign(Published snapshot, Record record) {
+    public VersionSignature sign(Published snapshot, Record record, Order order) {
         requestsSinceBatch++;
-        Signed signed = cache.get(record.key());
+        CacheKey key = new CacheKey(record.key(), order);
+        Signed signed = cache.get(key);
         if (signed == null || signed.commit != record.commit()) {
-            signed = signBatch(batchFrom(snapshot, record));
+            long size = SyncThreshold.SIGNED_BATCH_VERSIONS.cap(2 * requestsSinceBatch);
+            List<Record> batch =
+                    order == Order.BY_ID ? batchById(snapshot, record, size) : batchByCommit(snapshot, record, size);
+            signed = signBatch(batch, order);
             requestsSinceBatch = 0;
         }
-        remember(record.key(), signed);
+        remember(key, signed);
         return new VersionSignature(signed.batch.proof(authority, signed.leaf), signed.removals);
     }
 
     /** Returns the record, and the unsigned ones among the next changes of its collection. */
-    private List<Record> batchFrom(Published snapshot, Record first) {
-        long size = SyncThreshold.SIGNED_BATCH_VERSIONS.cap(2 * requestsSinceBatch);
+    private List<Record> batchByCommit(Published snapshot, Record first, long size) {
         List<Record> batch = new ArrayList<>(List.of(first));
         try (ChangeScan scan =
                 snapshot.changes(new TreeSet<>(List.of(first.key().collection())), first.commit(), first.key())) {
@@ -78,8 +90,8 @@ public final class VersionSigner {
                 if (next == null) {
                     break;
                 }
-                Signed signed = cache.get(next.key());
-                Record record = signed != null && signed.commit == next.commit() ? null : snapshot.record(next.key());
+                Record record =
+                        isSigned(next.key(), next.commit(), Order.BY_COMMIT) ? null : snapshot.record(next.key());
                 if (record != null) {
                     batch.add(record);
                 }
@@ -88,8 +100,28 @@ public final class VersionSigner {
         return batch;
     }
 
+    /** Returns the record, and the unsigned ones among the next documents of its collection. */
+    private List<Record> batchById(Published snapshot, Record first, long size) {
+        List<Record> batch = new ArrayList<>(List.of(first));
+        try (IdOrderScan scan = new IdOrderScan(
+                snapshot.image(), new TreeSet<>(List.of(first.key().collection())), first.key())) {
+            for (int i = 1; i < size && scan.next(); i++) {
+                Record record = scan.record();
+                if (!isSigned(record.key(), record.commit(), Order.BY_ID)) {
+                    batch.add(record);
+                }
+            }
+        }
+        return batch;
+    }
+
+    private boolean isSigned(DocumentKey document, long commit, Order order) {
+        Signed signed = cache.get(new CacheKey(document, order));
+        return signed != null && signed.commit == commit;
+    }
+
     /** Signs the records in one batch, and returns the signature of the first. */
-    private Signed signBatch(List<Record> records) {
+    private Signed signBatch(List<Record> records, Order order) {
         List<byte[]> leaves = new ArrayList<>();
         List<@Nullable Delta> removals = new ArrayList<>();
         for (Record record : records) {
@@ -99,12 +131,14 @@ public final class VersionSigner {
         }
         MerkleBatch batch = new MerkleBatch(databaseId, leaves, signer);
         for (int i = 1; i < records.size(); i++) {
-            remember(records.get(i).key(), new Signed(records.get(i).commit(), batch, i, removals.get(i)));
+            remember(
+                    new CacheKey(records.get(i).key(), order),
+                    new Signed(records.get(i).commit(), batch, i, removals.get(i)));
         }
         return new Signed(records.getFirst().commit(), batch, 0, removals.getFirst());
     }
 
-    private void remember(DocumentKey key, Signed signed) {
+    private void remember(CacheKey key, Signed signed) {
         cache.putLast(key, signed);
         if (SyncThreshold.CACHED_SIGNED_VERSIONS.isExceededBy(cache.size())) {
             cache.pollFirstEntry();

@@ -30,6 +30,11 @@ public interface Snapshot extends AutoCloseable {
      */
     Cursor scan(byte[] from, byte @Nullable [] to, boolean reverse);
 
+    /** Like a forward {@link #scan}, for entries that are read once and should not displace others from a cache. */
+    default Cursor scanOnce(byte[] from, byte[] to) {
+        return scan(from, to, false);
+    }
+
     /**
      * Estimates the size of {@code from <= key < to}, for choosing between ranges. The unit is the backend's own, so
      * results are comparable only within one snapshot. This takes a few reads, whatever the range's size.

@@ -46,6 +46,8 @@ public enum Ablation {
     TAGCUT,
     /** A backfill that resumes drops the documents that had to be sent again. */
     NEEDLOST,
+    /** A backfill in id order resumes as if it had run in commit order. */
+    NOBASELINE,
     /** The documents of a progressive backfill become visible before the live lane's pending changes. */
     PROGLANE,
     /** Every backfill shows its documents early, even if other senders have completed the query. */

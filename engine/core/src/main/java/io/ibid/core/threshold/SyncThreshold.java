@@ -170,6 +170,13 @@ public enum SyncThreshold implements Threshold {
      * collection.
      */
     SHORTLIST_DOCUMENTS(Range.tunable(32_768, 1, 16)),
+    /** Documents of a lane's collections beyond which a backfill from nothing runs in id order. */
+    ID_ORDER_DOCUMENTS(Range.tunable(1_000, 0, 1)),
+    /**
+     * The mean stored size that those documents must exceed too. Away from the documents that were written with it,
+     * each takes a few more bytes on the wire.
+     */
+    ID_ORDER_DOCUMENT_BYTES(Range.tunable(200, 0, 1)),
     /** Entries of the change index that a sender reads before it yields the loop. */
     CHANGE_SCAN_ENTRIES(Range.tunable(1_000, 1, 8)),
     /** Changed documents that are matched against subscriptions before the sender yields the loop. */

@@ -122,6 +122,12 @@ final class CachedSnapshot implements Snapshot {
     }
 
     @Override
+    public Cursor scanOnce(byte[] from, byte[] to) {
+        checkOpen();
+        return storage.scanOnce(from, to);
+    }
+
+    @Override
     public long weight(byte[] from, byte[] to) {
         return storage.weight(from, to);
     }

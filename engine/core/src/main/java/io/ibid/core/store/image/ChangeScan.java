@@ -46,6 +46,25 @@ public final class ChangeScan implements AutoCloseable {
         }
     }
 
+    /** Returns the earliest commit after which the user collections have at most so many entries. */
+    public static long commitBeforeNewest(Image image, int entries) {
+        PriorityQueue<Long> newest = new PriorityQueue<>();
+        for (String collection : image.existing(null)) {
+            byte[] prefix = Keys.changes(image.collection(collection));
+            try (Cursor cursor = image.snapshot().scan(prefix, Keys.after(prefix), true)) {
+                while (cursor.next()) {
+                    byte[] key = cursor.key();
+                    long commit = Corruption.read(key, new ByteReader(key, prefix.length, key.length)::fixed64);
+                    newest.add(commit);
+                    if (newest.size() > entries + 1 && newest.remove() == commit) {
+                        break; // the collection's other entries are no newer
+                    }
+                }
+            }
+        }
+        return newest.size() > entries ? newest.element() : 0;
+    }
+
     private void add(String collection, long afterCommit, @Nullable DocumentKey afterDocument) {
         int number = image.collection(collection);
         if (number == 0) {

@@ -17,9 +17,14 @@ import java.util.stream.Stream;
  * blocks has a row of its own.
  *
  * @param isPartialEntry whether the segment's one block is the beginning of an entry
+ * @param baseline that of the sender's scan; 0 for none. It has an optional row beside those of the blocks
  */
 @SuppressWarnings("ArrayRecordComponent")
-public record SavedSegment(long id, StoreId sender, byte[] peerKey, boolean isPartialEntry, int blocks, long bytes) {
+public record SavedSegment(
+        long id, StoreId sender, byte[] peerKey, boolean isPartialEntry, int blocks, long bytes, long baseline) {
+    /** The block number under which the baseline is stored. */
+    private static final int BASELINE_ROW = -1;
+
     /** @throws MalformedException if the row is invalid */
     public static SavedSegment read(byte[] key, byte[] value) {
         ByteReader in = afterCommit(value);
@@ -29,9 +34,25 @@ public record SavedSegment(long id, StoreId sender, byte[] peerKey, boolean isPa
                 in.bytes(StoreIdentity.KEY_LENGTH),
                 in.varint(1) == 1,
                 in.varint(1 << 24),
-                in.varint(Integer.MAX_VALUE));
+                in.varint(Integer.MAX_VALUE),
+                0);
         in.expectEnd();
         return segment;
+    }
+
+    /** @throws MalformedException if the baseline's row is invalid */
+    public SavedSegment withBaselineFrom(Snapshot snapshot) {
+        byte[] row = snapshot.get(Keys.savedBlock(id, BASELINE_ROW));
+        return row == null
+                ? this
+                : new SavedSegment(
+                        id,
+                        sender,
+                        peerKey,
+                        isPartialEntry,
+                        blocks,
+                        bytes,
+                        afterCommit(row).varint());
     }
 
     /** Returns the segment that the key of a segment or of a block names. */
@@ -63,13 +84,18 @@ public record SavedSegment(long id, StoreId sender, byte[] peerKey, boolean isPa
         for (int number = 0; number < blocks; number++) {
             puts.add(new SidePut(Keys.savedBlock(id, number), block.apply(number)));
         }
+        if (baseline != 0) {
+            puts.add(new SidePut(
+                    Keys.savedBlock(id, BASELINE_ROW),
+                    new ByteWriter().varint(baseline).toByteArray()));
+        }
         return puts;
     }
 
     public static List<SidePut> removals(long id, int blocks) {
         return Stream.concat(
                         Stream.of(Keys.savedSegment(id)),
-                        IntStream.range(0, blocks).mapToObj(number -> Keys.savedBlock(id, number)))
+                        IntStream.range(BASELINE_ROW, blocks).mapToObj(number -> Keys.savedBlock(id, number)))
                 .map(key -> new SidePut(key, null))
                 .toList();
     }

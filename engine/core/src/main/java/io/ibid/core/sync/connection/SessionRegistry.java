@@ -428,7 +428,7 @@ public final class SessionRegistry implements SessionHost, SyncStatus.Connection
 
     private static void recordProgress(Session closed) {
         List<PeerProgress.LanePosition> lanes = closed.sender().positions().stream()
-                .map(lane -> new PeerProgress.LanePosition(lane.collections(), lane.commit()))
+                .map(lane -> new PeerProgress.LanePosition(lane.collections(), lane.isInIdOrder() ? 0 : lane.commit()))
                 .toList();
         RemotePeer remote = closed.remote();
         Recipient recipient =

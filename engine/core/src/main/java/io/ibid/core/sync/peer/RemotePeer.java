@@ -69,6 +69,11 @@ public record RemotePeer(
         return has(Message.Hello.RESUMES);
     }
 
+    /** Returns whether it understands the checkpoints of a backfill in id order. */
+    public boolean supportsBaselines() {
+        return has(Message.Hello.BASELINES);
+    }
+
     /** Returns whether it can be asked to send digests instead of changes. */
     public boolean supportsLazyPush() {
         return has(Message.Hello.LAZY);

@@ -132,12 +132,29 @@ public record ResumeToken(
             return out.u8(0).toByteArray();
         }
         return out.u8(1)
-                .varint(checkpoint.commit())
+                .varint(storedCommit(checkpoint))
                 .text(document.collection())
                 .blob(document.id().bytes())
                 .varint(checkpoint.readAt())
                 .fixed32(checkpoint.chain())
                 .toByteArray();
+    }
+
+    /**
+     * A position within its baseline is stored as a commit beyond {@code readAt}, which every sender rejects if an
+     * earlier release offers it. A later position is the same with and without the baseline.
+     */
+    private static long storedCommit(Message.Checkpoint checkpoint) {
+        return checkpoint.commit() + (checkpoint.commit() == checkpoint.baseline() ? checkpoint.readAt() : 0);
+    }
+
+    private static Message.Checkpoint readCheckpoint(ByteReader in) {
+        long stored = in.varint();
+        DocumentKey document = readDocument(in);
+        long readAt = in.varint();
+        long baseline = Math.max(0, stored - readAt);
+        return new Message.Checkpoint(
+                baseline == 0 ? stored : baseline, document, readAt, in.fixed32(), null, baseline);
     }
 
     private static void write(ByteWriter out, QueryKey key) {
@@ -172,12 +189,7 @@ public record ResumeToken(
     private static Partial readPartial(ByteReader in) {
         SortedSet<QueryKey> queries = readKeys(in);
         SortedMap<String, Long> tags = readTags(in);
-        Message.Checkpoint checkpoint = null;
-        if (in.u8() == 1) {
-            long commit = in.varint();
-            checkpoint = new Message.Checkpoint(commit, readDocument(in), in.varint(), in.fixed32());
-        }
-        return new Partial(queries, checkpoint, tags);
+        return new Partial(queries, in.u8() == 1 ? readCheckpoint(in) : null, tags);
     }
 
     private static DocumentKey readDocument(ByteReader in) {

@@ -126,7 +126,7 @@ public final class Receiver {
         setAside = new IncomingSetAside(context);
         memory = registry.staging().newAllowance();
         lanes = new ReceiveLanes(queries, session.creditBytes(host.config()), this::newStaging);
-        offers = new CheckpointOffers(host.config(), queries);
+        offers = new CheckpointOffers(host.config(), context.remote(), queries);
         reusable = new ReusableSegments(context);
         writer = new UnitWriter(context, evictions, setAside, new EvictedCopyFilter(context, evictions, tokens));
         unit = new UnitApplier(context, lanes, queries, evictions, tokens, writer);

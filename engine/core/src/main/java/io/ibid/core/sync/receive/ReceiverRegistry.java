@@ -77,7 +77,7 @@ public final class ReceiverRegistry {
             InterruptedTransfer transfer = transfers.computeIfAbsent(
                     saved.sender(), sender -> new InterruptedTransfer(peer, null, List.of(), new ArrayList<>()));
             Segment segment = new Segment(new Blocks(staging, saved), saved.isPartialEntry());
-            segment.seal(0, null, () -> true);
+            segment.sealSaved(saved.baseline());
             if (transfer.peer().equals(peer)) {
                 transfer.reusable().add(segment);
             } else {

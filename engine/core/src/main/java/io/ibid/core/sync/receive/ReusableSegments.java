@@ -93,10 +93,17 @@ final class ReusableSegments {
                                 .map(Piece::hash)
                                 .toList();
 
-                        context.session().send(new Message.Staged(description.runs, pieces));
+                        context.session().send(new Message.Staged(description.runs, pieces, baselineOf(whole)));
                         then.run();
                     });
                 });
+    }
+
+    /** Returns the baseline with which the sender can repeat the order of these segments. */
+    private long baselineOf(List<Segment> segments) {
+        return context.remote().supportsBaselines()
+                ? segments.stream().mapToLong(Segment::baseline).max().orElse(0)
+                : 0;
     }
 
     private void add(Segment segment) {

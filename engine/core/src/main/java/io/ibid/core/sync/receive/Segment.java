@@ -30,6 +30,9 @@ final class Segment {
     /** Null until a session has offered the segment. */
     private volatile Message.@Nullable Run run;
 
+    /** The baseline of the scan that has brought the entries; 0 for none. */
+    private volatile long baseline;
+
     private record Seal(long readAt, Message.@Nullable Checkpoint checkpoint, BooleanSupplier isFlushed) {}
 
     Segment(Blocks blocks, boolean isPartialEntry) {
@@ -43,6 +46,7 @@ final class Segment {
         Segment shared = new Segment(blocks, isPartialEntry);
         shared.seal = Objects.requireNonNull(seal);
         shared.run = run;
+        shared.baseline = baseline;
         return shared;
     }
 
@@ -74,6 +78,19 @@ final class Segment {
     /** @param isFlushed returns whether the spilled entries are written */
     void seal(long readAt, Message.@Nullable Checkpoint checkpoint, BooleanSupplier isFlushed) {
         seal = new Seal(readAt, checkpoint, isFlushed);
+        if (checkpoint != null && checkpoint.baseline() != 0) {
+            baseline = checkpoint.baseline();
+        }
+    }
+
+    /** Seals a segment that an earlier process has saved. */
+    void sealSaved(long savedBaseline) {
+        seal(0, null, () -> true);
+        baseline = savedBaseline;
+    }
+
+    long baseline() {
+        return baseline;
     }
 
     /** Returns the sender's commit at which the last entry of this sealed segment was read. */

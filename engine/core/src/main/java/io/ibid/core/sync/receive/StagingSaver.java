@@ -160,7 +160,8 @@ final class StagingSaver {
                         context.remote().peerKey().bytes(),
                         segment.isPartialEntry(),
                         blocks.size(),
-                        blocks.bytes())
+                        blocks.bytes(),
+                        segment.baseline())
                 .puts(blocks::read);
     }
 }

@@ -139,7 +139,7 @@ final class StagingStorage {
             while (rows.next()) {
                 try {
                     lastSegmentId = SavedSegment.idOf(rows.key());
-                    saved.add(SavedSegment.read(rows.key(), rows.value()));
+                    saved.add(SavedSegment.read(rows.key(), rows.value()).withBaselineFrom(snapshot));
                 } catch (MalformedException e) {
                     log.warn(
                             "Cannot read a part of an interrupted transfer, so it will be received again: {}",

@@ -2,6 +2,7 @@ package io.ibid.core.sync.send;
 
 import io.ibid.core.store.image.ChangeEntry;
 import io.ibid.core.store.image.ChangeScan;
+import io.ibid.core.store.image.IdOrderScan;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.read.ReadSettings;
 import io.ibid.core.store.record.DocumentKey;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -27,16 +29,28 @@ public record BacklogEstimate(long documents, long bytes) {
     private static final int ENTRIES_PER_DOCUMENT = 10;
 
     /**
-     * The position of a scan in the change index.
+     * The position of a {@link LaneScan}.
      *
      * @param collections the subscribed collections; null for all user collections
      * @param commit the scan has passed all earlier commits
      * @param document the scan has passed the commit up to this document; null if it has passed all of the commit
+     * @param baseline the scan treats all commits up to this one as a single commit; 0 for none
      */
     public record Position(
             @Nullable SortedSet<String> collections,
             long commit,
-            @Nullable DocumentKey document) {}
+            @Nullable DocumentKey document,
+            long baseline) {
+        /** The position after a whole commit. */
+        public Position(@Nullable SortedSet<String> collections, long commit) {
+            this(collections, commit, null, 0);
+        }
+
+        /** Returns whether the scan is within its baseline, so that documents of any earlier commit may follow. */
+        public boolean isInIdOrder() {
+            return commit == baseline && document != null;
+        }
+    }
 
     /** Counts the documents of one collection, and samples their sizes. */
     private static final class Sampler {
@@ -83,19 +97,32 @@ public record BacklogEstimate(long documents, long bytes) {
             SyncThreshold limit,
             Predicate<DocumentKey> counts) {
         SortedMap<String, Sampler> byCollection = new TreeMap<>();
+        Consumer<DocumentKey> count = key -> {
+            if (counts.test(key)) {
+                byCollection
+                        .computeIfAbsent(key.collection(), name -> new Sampler())
+                        .add(snapshot, key);
+            }
+        };
         long documents = 0;
-        try (ChangeScan scan = snapshot.changes(position.collections(), position.commit(), position.document())) {
+        DocumentKey lastId = position.isInIdOrder() ? position.document() : null;
+        if (lastId != null) {
+            try (IdOrderScan scan = new IdOrderScan(snapshot.image(), position.collections(), lastId)) {
+                for (; !limit.isReachedBy(documents) && scan.next(); documents++) {
+                    count.accept(scan.key());
+                }
+            }
+        }
+        try (ChangeScan scan = snapshot.changes(
+                position.collections(), position.commit(), lastId == null ? position.document() : null)) {
             ChangeEntry entry = scan.next();
             for (long entriesLeft = ENTRIES_PER_DOCUMENT * limit.value();
                     entriesLeft > 0 && entry != null && !limit.isReachedBy(documents);
                     entriesLeft--) {
-                if (!entry.evicted() && (remote == null || !remote.equals(entry.origin()))) {
+                boolean isCounted = lastId != null && entry.key().compareTo(lastId) > 0;
+                if (!isCounted && !entry.evicted() && (remote == null || !remote.equals(entry.origin()))) {
                     documents++;
-                    if (counts.test(entry.key())) {
-                        byCollection
-                                .computeIfAbsent(entry.key().collection(), name -> new Sampler())
-                                .add(snapshot, entry.key());
-                    }
+                    count.accept(entry.key());
                 }
                 entry = scan.next();
             }

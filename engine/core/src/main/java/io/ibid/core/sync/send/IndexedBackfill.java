@@ -36,7 +36,7 @@ final class IndexedBackfill {
 
     /**
      * The entries of the change index that the lane must send of these collections, up to a commit and in the order of
-     * the index. A document may have changed since, and then has another entry after that commit.
+     * its scan. A document may have changed since, and then has another entry after that commit.
      */
     record Shortlist(SortedSet<String> collections, long commit, List<ChangeEntry> entries) {}
 
@@ -55,14 +55,16 @@ final class IndexedBackfill {
 
     private final SendContext context;
     private final HeldInquiry.Candidates candidates;
+    private final long baseline;
     private final SortedMap<String, List<SubscriptionQuery>> queries = new TreeMap<>();
 
     /** Volatile, because the listing reads it off the loop. */
     private volatile Phase phase = new Planning();
 
-    IndexedBackfill(SendContext context, HeldInquiry.Candidates candidates) {
+    IndexedBackfill(SendContext context, HeldInquiry.Candidates candidates, long baseline) {
         this.context = context;
         this.candidates = candidates;
+        this.baseline = baseline;
     }
 
     /**
@@ -149,7 +151,7 @@ final class IndexedBackfill {
                 selected.forEach(key -> entries.add(Objects.requireNonNull(snapshot.lastChange(key))));
             }
         });
-        entries.sort(LaneScan.ORDER);
+        entries.sort(LaneScan.order(baseline));
         log.debug(
                 "The backfill of {} to {} has {} documents by indexes",
                 collections,

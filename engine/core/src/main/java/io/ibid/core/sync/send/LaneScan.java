@@ -2,8 +2,10 @@ package io.ibid.core.sync.send;
 
 import io.ibid.core.store.image.ChangeEntry;
 import io.ibid.core.store.image.ChangeScan;
+import io.ibid.core.store.image.IdOrderScan;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.Record;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;
@@ -14,26 +16,57 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Merges scans of the change index and lists of its entries, in the order of the index. It must be closed before its
- * snapshot.
+ * Merges the sources of a lane's changes, in the order of (commit, document). It must be closed before its snapshot.
+ *
+ * <p>A scan with a <i>baseline</i> treats all commits up to that one as a single commit. Their documents are then in id
+ * order, and are read one after the other from where they are stored, without a lookup for each. A document that
+ * changes leaves that commit for a later one, as it would leave any other. So the order is the same in every snapshot,
+ * and a position stays valid although no snapshot is kept.
  */
 final class LaneScan implements AutoCloseable {
-    static final Comparator<ChangeEntry> ORDER =
-            Comparator.comparingLong(ChangeEntry::commit).thenComparing(ChangeEntry::key);
+    /**
+     * One position of the scan.
+     *
+     * @param commit the commit to which the scan assigns the document
+     * @param change its origin is unknown if the record is present
+     * @param record the document, if the scan has read it anyway
+     */
+    record Step(long commit, ChangeEntry change, @Nullable Record record) {
+        /** Returns whether the document has changed since the baseline, so that a later step brings it. */
+        boolean isSuperseded() {
+            return change.commit() > commit;
+        }
+    }
 
-    private record Source(ChangeEntry first, Supplier<@Nullable ChangeEntry> rest) {}
+    private record Source(Step first, Supplier<@Nullable Step> rest) {}
+
+    private static final Comparator<Source> NEXT_FIRST = Comparator.comparingLong(
+                    (Source source) -> source.first.commit)
+            .thenComparing(source -> source.first.change.key());
 
     private final Published snapshot;
-    private final PriorityQueue<Source> sources = new PriorityQueue<>(2, Comparator.comparing(Source::first, ORDER));
-    private final List<ChangeScan> scans = new ArrayList<>(1);
+    private final long baseline;
+    private final PriorityQueue<Source> waiting = new PriorityQueue<>(2, NEXT_FIRST);
+    private final List<CollectionScan> scans = new ArrayList<>(1);
 
-    LaneScan(Published snapshot) {
+    /** The source of the last step. It is not read ahead, since its next document may be large. */
+    private Supplier<@Nullable Step> current = () -> null;
+
+    /** @param baseline 0 for none */
+    LaneScan(Published snapshot, long baseline) {
         this.snapshot = snapshot;
+        this.baseline = baseline;
+    }
+
+    /** Returns the order of a scan with this baseline. */
+    static Comparator<ChangeEntry> order(long baseline) {
+        return Comparator.comparingLong((ChangeEntry change) -> Math.max(baseline, change.commit()))
+                .thenComparing(ChangeEntry::key);
     }
 
     /** Adds the changes after a position, as {@link Published#changes} defines them. */
     void addChanges(@Nullable SortedSet<String> collections, long commit, @Nullable DocumentKey document) {
-        ChangeScan scan = snapshot.changes(collections, commit, document);
+        CollectionScan scan = new CollectionScan(collections, commit, document);
         scans.add(scan);
         add(scan::next);
     }
@@ -43,41 +76,90 @@ final class LaneScan implements AutoCloseable {
         int low = 0;
         for (int high = entries.size(); low < high; ) {
             int middle = (low + high) >>> 1;
-            if (isAfter(entries.get(middle), commit, document)) {
+            if (isAfter(stepOf(entries.get(middle)), commit, document)) {
                 high = middle;
             } else {
                 low = middle + 1;
             }
         }
         Iterator<ChangeEntry> rest = entries.listIterator(low);
-        add(() -> rest.hasNext() ? rest.next() : null);
+        add(() -> rest.hasNext() ? stepOf(rest.next()) : null);
     }
 
-    private static boolean isAfter(ChangeEntry entry, long commit, @Nullable DocumentKey document) {
-        return entry.commit() > commit
-                || (entry.commit() == commit && document != null && entry.key().compareTo(document) > 0);
+    private Step stepOf(ChangeEntry change) {
+        return new Step(Math.max(baseline, change.commit()), change, null);
     }
 
-    private void add(Supplier<@Nullable ChangeEntry> entries) {
-        ChangeEntry first = entries.get();
+    private static boolean isAfter(Step step, long commit, @Nullable DocumentKey document) {
+        return step.commit > commit
+                || (step.commit == commit
+                        && document != null
+                        && step.change.key().compareTo(document) > 0);
+    }
+
+    private void add(Supplier<@Nullable Step> steps) {
+        Step first = steps.get();
         if (first != null) {
-            sources.add(new Source(first, entries));
+            waiting.add(new Source(first, steps));
         }
     }
 
-    /** Returns the next entry, or null at the end. */
+    /** Returns the next step, or null at the end. */
     @Nullable
-    ChangeEntry next() {
-        Source source = sources.poll();
-        if (source == null) {
-            return null;
+    Step next() {
+        if (waiting.isEmpty()) {
+            return current.get();
         }
-        add(source.rest());
-        return source.first();
+        add(current);
+        Source source = waiting.remove();
+        current = source.rest;
+        return source.first;
     }
 
     @Override
     public void close() {
-        scans.forEach(ChangeScan::close);
+        scans.forEach(CollectionScan::close);
+    }
+
+    /** Scans the stored documents for the rest of the baseline, and then the change index. */
+    private final class CollectionScan {
+        private final @Nullable SortedSet<String> collections;
+
+        /** Null if the scan starts after the baseline. */
+        private @Nullable IdOrderScan documents;
+
+        /** Null until the scan has passed the baseline. */
+        private @Nullable ChangeScan changes;
+
+        CollectionScan(@Nullable SortedSet<String> collections, long commit, @Nullable DocumentKey document) {
+            this.collections = collections;
+            if (commit < baseline || (commit == baseline && document != null)) {
+                documents = new IdOrderScan(snapshot.image(), collections, document);
+            } else {
+                changes = snapshot.changes(collections, commit, document);
+            }
+        }
+
+        @Nullable
+        Step next() {
+            if (documents != null && documents.next()) {
+                Record record = documents.record();
+                return new Step(baseline, new ChangeEntry(record.commit(), record.key(), false, null), record);
+            }
+            if (changes == null) {
+                changes = snapshot.changes(collections, baseline, null);
+            }
+            ChangeEntry change = changes.next();
+            return change == null ? null : stepOf(change);
+        }
+
+        void close() {
+            if (documents != null) {
+                documents.close();
+            }
+            if (changes != null) {
+                changes.close();
+            }
+        }
     }
 }

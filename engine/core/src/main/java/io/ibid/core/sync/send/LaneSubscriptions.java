@@ -364,6 +364,14 @@ final class LaneSubscriptions {
         return after;
     }
 
+    /** Returns the latest {@link #originTrustedAfter} of all collections. */
+    long originsTrustedAfter() {
+        return all.stream()
+                .mapToLong(RemoteSubscription::originTrustedAfter)
+                .max()
+                .orElse(0);
+    }
+
     /** Returns the commit after which versions that came from the remote peer need not be sent back. */
     long originTrustedAfter(String collection) {
         long after = 0;

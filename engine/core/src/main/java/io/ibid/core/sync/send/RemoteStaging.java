@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -50,11 +51,14 @@ final class RemoteStaging {
     /** The positions in STAGED of the unused pieces. */
     private final Map<ContentHash, Deque<Integer>> pieces = new TreeMap<>();
 
+    private OptionalLong baseline = OptionalLong.empty();
+
     void on(Message.Staged staged) {
         if (phase != Phase.NONE) {
             throw new ProtocolException("a second STAGED");
         }
         phase = phase.transitionTo(Phase.OFFERED, this);
+        baseline = staged.runs().isEmpty() ? OptionalLong.empty() : OptionalLong.of(staged.baseline());
         for (int i = 0; i < staged.runs().size(); i++) {
             List<OfferedRun> alike = runs.computeIfAbsent(staged.runs().get(i).first(), first -> new ArrayList<>(1));
             if (alike.size() < ALIKE_RUNS_MAX) {
@@ -70,6 +74,11 @@ final class RemoteStaging {
     /** Returns whether the remote peer keeps staged changes until a CUT shows that the transfer is over. */
     boolean awaitsCut() {
         return phase == Phase.OFFERED;
+    }
+
+    /** Returns the baseline under which the staged runs were sent, which may be 0; empty if none are kept. */
+    OptionalLong baseline() {
+        return phase == Phase.NONE ? OptionalLong.empty() : baseline;
     }
 
     /** The unused runs that begin with this version. */

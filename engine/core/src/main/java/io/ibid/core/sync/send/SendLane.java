@@ -9,6 +9,7 @@ import io.ibid.core.sync.context.RecentChanges;
 import io.ibid.core.sync.send.IndexedBackfill.Shortlist;
 import io.ibid.core.sync.send.SendStream.Delivery;
 import io.ibid.core.sync.wire.Message;
+import io.ibid.core.threshold.Ablation;
 import io.ibid.core.threshold.SyncThreshold;
 import java.util.List;
 import java.util.Objects;
@@ -18,19 +19,20 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Picks the documents that one lane sends, and the base of each delta. It takes the documents of its {@link SendQueue}
- * first, then scans the change index for those that its subscriptions select. Loop only.
+ * first, then {@linkplain LaneScan scans} for those that its subscriptions select. Loop only.
  */
 final class SendLane {
     /** The position of a lane that was not opened yet, from which any rewind succeeds. */
     private static final long UNOPENED = Long.MAX_VALUE;
 
     private final SendContext context;
+    private final BackfillOrder order;
     private final SendStream stream;
     private final LaneSubscriptions subscriptions = new LaneSubscriptions();
     private final HeldInquiry.Candidates candidates;
 
     // The scan has passed this commit up to this document, or all of the commit if the document is null.
-    // A commit may hold more documents than a CHUNK.
+    // A commit may hold more documents than a CHUNK. Before the stream's baseline, the document is null.
     private long commit = UNOPENED;
     private @Nullable DocumentKey document;
 
@@ -58,8 +60,9 @@ final class SendLane {
     /** Set when the lane is rewound to commit 0, until no index helps or the scan has passed the shortlist. */
     private @Nullable IndexedBackfill indexed;
 
-    SendLane(SendContext context, SendStream stream) {
+    SendLane(SendContext context, BackfillOrder order, SendStream stream) {
         this.context = context;
+        this.order = order;
         this.stream = stream;
         this.candidates = new HeldInquiry.Candidates(context, stream.expectsInterruption());
     }
@@ -83,12 +86,12 @@ final class SendLane {
     // ---- the scan position
 
     BacklogEstimate.Position position() {
-        return new BacklogEstimate.Position(subscriptions.collections(), commit, document);
+        return new BacklogEstimate.Position(subscriptions.collections(), commit, document, stream.baseline());
     }
 
     /** Like {@link #position}, without the collections whose few documents are looked up. */
     BacklogEstimate.Position scanPosition() {
-        return new BacklogEstimate.Position(subscriptions.scannedCollections(), commit, document);
+        return new BacklogEstimate.Position(subscriptions.scannedCollections(), commit, document, stream.baseline());
     }
 
     private void seek(long toCommit, @Nullable DocumentKey toDocument) {
@@ -115,13 +118,14 @@ final class SendLane {
             seek(since, null);
         }
         dropShortlist(); // the subscriptions may have changed
-        indexed = commit == 0 ? new IndexedBackfill(context, candidates) : null;
-        stream.discardCheckpoints();
+        stream.restartScan(commit == 0 && number() != 0 ? order.choose(subscriptions) : stream.baseline());
+        indexed = commit == 0 ? new IndexedBackfill(context, candidates, stream.baseline()) : null;
     }
 
     /** Continues from where an earlier session was interrupted. */
     void resume(Message.BackfillOffer offer) {
         Message.Checkpoint checkpoint = offer.checkpoint();
+        stream.restartScan(Ablation.NOBASELINE.isOn() ? 0 : checkpoint.baseline());
         boolean isOfCut = checkpoint.document() == null && context.remote().resumesTransfers();
         if (subscriptions.areUnfiltered() || isOfCut) {
             seek(checkpoint.commit(), checkpoint.document());
@@ -350,14 +354,14 @@ final class SendLane {
                 return false;
             }
             if (commit <= shortlist.commit()) {
-                return scanIndex(snapshot, shortlist);
+                return scanStore(snapshot, shortlist);
             }
             dropShortlist();
         }
         RecentChanges recent = context.host().recentChanges();
-        return document == null && recent.covers(commit, snapshot.commitId())
+        return document == null && commit >= stream.baseline() && recent.covers(commit, snapshot.commitId())
                 ? scanRecent(snapshot, recent)
-                : scanIndex(snapshot, null);
+                : scanStore(snapshot, null);
     }
 
     /**
@@ -375,24 +379,25 @@ final class SendLane {
         List<ChangeEntry> pinned = subscriptions.pinnedDocuments().stream()
                 .filter(key -> shortlist == null || !shortlist.collections().contains(key.collection()))
                 .flatMap(key -> Stream.ofNullable(snapshot.lastChange(key)))
-                .sorted(LaneScan.ORDER)
+                .sorted(LaneScan.order(stream.baseline()))
                 .toList();
         scan.addListed(pinned, commit, document);
     }
 
-    private boolean scanIndex(Published snapshot, @Nullable Shortlist shortlist) {
-        try (LaneScan scan = new LaneScan(snapshot)) {
+    private boolean scanStore(Published snapshot, @Nullable Shortlist shortlist) {
+        try (LaneScan scan = new LaneScan(snapshot, stream.baseline())) {
             addSources(scan, snapshot, shortlist);
             for (int i = 0; !SyncThreshold.CHANGE_SCAN_ENTRIES.isReachedBy(i); i++) {
                 if (stream.isFull() || candidates.isFull()) {
                     return false;
                 }
-                ChangeEntry entry = scan.next();
-                if (entry == null) {
+                LaneScan.Step step = scan.next();
+                if (step == null) {
                     return true;
                 }
-                if (mayBeNew(entry)) {
-                    Record record = snapshot.record(entry.key());
+                ChangeEntry entry = step.change();
+                if (!step.isSuperseded() && mayBeNew(entry)) {
+                    Record record = step.record() != null ? step.record() : snapshot.record(entry.key());
                     if (record != null && record.commit() == entry.commit()) {
                         appendIfSelected(entry, record);
                     } else if (shortlist == null || entry.commit() > shortlist.commit()) {
@@ -400,10 +405,10 @@ final class SendLane {
                                 "the change index names a version of " + entry.key() + " that is not stored");
                     }
                 }
-                seek(entry.commit(), entry.key());
+                seek(step.commit(), entry.key());
                 // A checkpoint names its document to the remote peer.
-                if (!isStaged(entry.commit(), entry.key()) && context.mayRead(entry.key())) {
-                    stream.checkpoint(entry.commit(), entry.key(), checked);
+                if (!isStaged(step.commit(), entry.key()) && context.mayRead(entry.key())) {
+                    stream.checkpoint(step.commit(), entry.key(), checked);
                 }
             }
         }
@@ -482,7 +487,7 @@ final class SendLane {
             return false;
         }
         DocumentKey last = stagedUpTo.document();
-        return changedAt < stagedUpTo.commit() || last == null || key.compareTo(last) <= 0;
+        return Math.max(changedAt, stream.baseline()) < stagedUpTo.commit() || last == null || key.compareTo(last) <= 0;
     }
 
     @Override

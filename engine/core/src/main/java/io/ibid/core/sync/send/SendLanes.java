@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SendLanes {
     private final SendContext context;
+    private final BackfillOrder order;
 
     /** The stream of each lane number that was ever used. A backfill lane that reuses a number continues its stream. */
     private final ByLane<SendStream> streams = new ByLane<>();
@@ -33,12 +34,13 @@ final class SendLanes {
 
     SendLanes(SendContext context) {
         this.context = context;
+        this.order = new BackfillOrder(context);
         this.live = newLane(0);
         this.all = List.of(live);
     }
 
     private SendLane newLane(int number) {
-        return new SendLane(context, streams.get(number, n -> new SendStream(n, context, this::takeTagChanges)));
+        return new SendLane(context, order, streams.get(number, n -> new SendStream(n, context, this::takeTagChanges)));
     }
 
     SendLane live() {
@@ -109,6 +111,9 @@ final class SendLanes {
         }
         live.onCut(commit);
         context.staging().onCut(hasBackfill());
+        if (!hasBackfill()) {
+            order.reset();
+        }
     }
 
     void close() {

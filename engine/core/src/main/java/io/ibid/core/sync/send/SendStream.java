@@ -7,6 +7,7 @@ import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.env.Logs;
 import io.ibid.core.memory.MemoryUse;
 import io.ibid.core.relay.RelayPolicy;
+import io.ibid.core.relay.VersionSigner;
 import io.ibid.core.settings.SyncScope;
 import io.ibid.core.store.decision.OwnChanges;
 import io.ibid.core.store.decision.WriteRightsHistory;
@@ -74,6 +75,9 @@ final class SendStream {
      * everything, because this link may break before one large frame has crossed it.
      */
     private boolean isCatchingUp;
+
+    /** The {@linkplain LaneScan baseline} by which the entries and their checkpoints are ordered; 0 for none. */
+    private long baseline;
 
     /** Only the live lane can be other than eager. */
     private Push push = Push.EAGER;
@@ -147,7 +151,10 @@ final class SendStream {
         RelayPolicy.Offer offer;
         VersionVector earlierWork;
         try (Published snapshot = context.published()) {
-            offer = relay.offer(snapshot, record);
+            offer = relay.offer(
+                    snapshot,
+                    record,
+                    record.commit() <= baseline ? VersionSigner.Order.BY_ID : VersionSigner.Order.BY_COMMIT);
             earlierWork = offer.sendsStored() && relay.isForbidden(record.key())
                     ? workOfEarlierUsers(snapshot, record)
                     : null;
@@ -349,7 +356,13 @@ final class SendStream {
         context.statistics().countSentDocument();
     }
 
-    void discardCheckpoints() {
+    long baseline() {
+        return baseline;
+    }
+
+    /** Discards the unreported checkpoints, because the scan starts again with this baseline. */
+    void restartScan(long newBaseline) {
+        baseline = newBaseline;
         buffer.discardCheckpoints();
     }
 
@@ -364,7 +377,8 @@ final class SendStream {
                 last.document(),
                 readAt,
                 snapshot.chainTail(readAt).orElseThrow(),
-                last.checked());
+                last.checked(),
+                baseline);
     }
 
     // ---- flow control
@@ -488,6 +502,6 @@ final class SendStream {
         bytesSinceCut = 0;
         shapes = null;
         rightsHistory = null;
-        discardCheckpoints();
+        restartScan(0);
     }
 }

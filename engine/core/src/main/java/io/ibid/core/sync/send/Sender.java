@@ -368,7 +368,7 @@ public final class Sender {
         }
         BacklogEstimate.Position start = toReconcile.isEmpty()
                 ? lane.scanPosition()
-                : new BacklogEstimate.Position(members.scannedCollections(), 0, null);
+                : new BacklogEstimate.Position(members.scannedCollections(), 0);
         // Receivers use only the estimates of backfills, and this one costs as much as sending the changes.
         boolean isEstimateSkipped = lane == lanes.live() && session.isCrowded();
         BacklogEstimate backlog = members.isEmpty() || isEstimateSkipped

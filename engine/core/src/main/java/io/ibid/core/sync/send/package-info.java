@@ -18,7 +18,8 @@
  *
  * <p>A lane avoids the scan of a collection if its subscriptions name a few ids
  * ({@link LaneSubscriptions#pinnedDocuments}), or if a backfill from nothing can use secondary indexes
- * ({@link IndexedBackfill}).
+ * ({@link IndexedBackfill}). A large backfill from nothing reads the documents in id order instead of the change
+ * index ({@link LaneScan}, {@link BackfillOrder}).
  *
  * <h2>When a CUT may be sent</h2>
  *

@@ -99,6 +99,7 @@ final class Handshake {
                 | Message.Hello.ROUTING
                 | Message.Hello.RECEIPTS
                 | Message.Hello.RESUMES
+                | Message.Hello.BASELINES
                 | Message.Hello.RENEWALS
                 | Message.Hello.LOSSES
                 | Message.Hello.OPENING_ACTORS

@@ -72,7 +72,7 @@ final class LagCounter {
                                 .toList());
         collections.removeIf(name ->
                 name.equals(DocumentKey.SMALL_PEER_INFO) || !scopes.of(name).admits(peer.isServer()));
-        return new BacklogEstimate.Position(collections, lane.commit(), lane.document());
+        return new BacklogEstimate.Position(collections, lane.commit(), lane.document(), lane.baseline());
     }
 
     /**

@@ -119,7 +119,7 @@ record PeerStatus(
 
     private static List<BacklogEstimate.Position> resumePositions(PeerProgress peer) {
         return peer.resumePositions().stream()
-                .map(lane -> new BacklogEstimate.Position(lane.collections(), lane.commit(), null))
+                .map(lane -> new BacklogEstimate.Position(lane.collections(), lane.commit()))
                 .toList();
     }
 

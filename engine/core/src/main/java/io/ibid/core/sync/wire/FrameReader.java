@@ -297,16 +297,14 @@ public final class FrameReader {
     private Message.BackfillOffer interruptedBackfill() {
         List<Long> queries = numbers();
         long commit = unsigned();
-        int flags = in.varint(MessageType.OFFER_DOCUMENT | MessageType.OFFER_CHECKED);
+        int flags = in.varint(MessageType.OFFER_DOCUMENT | MessageType.OFFER_CHECKED | MessageType.OFFER_BASELINE);
         DocumentKey document = (flags & MessageType.OFFER_DOCUMENT) != 0
                 ? dictionaries().document(in).key()
                 : null;
-        Message.Checkpoint checkpoint = new Message.Checkpoint(
-                commit,
-                document,
-                unsigned(),
-                in.fixed32(),
-                (flags & MessageType.OFFER_CHECKED) != 0 ? positionBefore(commit) : null);
+        Message.Checkpoint checkpoint = withOptionalFields(
+                new Message.Checkpoint(commit, document, unsigned(), in.fixed32()),
+                (flags & MessageType.OFFER_CHECKED) != 0,
+                (flags & MessageType.OFFER_BASELINE) != 0);
         return new Message.BackfillOffer(queries, checkpoint, tags(true), needed());
     }
 
@@ -333,13 +331,10 @@ public final class FrameReader {
     }
 
     private Message chunk() {
-        int flags = in.varint(MessageType.LANE_MASK
-                | MessageType.HAS_TAGS
-                | MessageType.CHUNK_READ_AT
-                | MessageType.CHUNK_CHECKPOINT
-                | MessageType.CHUNK_CHECKED);
-        if ((flags & (MessageType.CHUNK_CHECKPOINT | MessageType.CHUNK_CHECKED)) == MessageType.CHUNK_CHECKED) {
-            throw new ProtocolException("CHUNK with a checked position but no checkpoint");
+        int flags = in.u8();
+        if ((flags & MessageType.CHUNK_CHECKPOINT) == 0
+                && (flags & (MessageType.CHUNK_CHECKED | MessageType.CHUNK_BASELINE)) != 0) {
+            throw new ProtocolException("CHUNK with a baseline or a checked position but no checkpoint");
         }
         if ((flags & MessageType.CHUNK_READ_AT) != 0) {
             previousCommit += in.zigzag();
@@ -395,12 +390,20 @@ public final class FrameReader {
 
     private Message.Checkpoint checkpoint(int flags) {
         Message.ScanPosition sent = positionBefore(previousCommit);
-        return new Message.Checkpoint(
-                sent.commit(),
-                sent.document(),
-                previousCommit,
-                in.fixed32(),
-                (flags & MessageType.CHUNK_CHECKED) != 0 ? positionBefore(sent.commit()) : null);
+        return withOptionalFields(
+                new Message.Checkpoint(sent.commit(), sent.document(), previousCommit, in.fixed32()),
+                (flags & MessageType.CHUNK_CHECKED) != 0,
+                (flags & MessageType.CHUNK_BASELINE) != 0);
+    }
+
+    private Message.Checkpoint withOptionalFields(Message.Checkpoint sent, boolean hasChecked, boolean hasBaseline) {
+        Message.ScanPosition checked = hasChecked ? positionBefore(sent.commit()) : null;
+        long baseline = hasBaseline ? requireUnsigned(sent.commit() - unsigned()) : 0;
+        if (checked != null && checked.commit() < baseline) {
+            throw new ProtocolException(
+                    "a checkpoint that is checked at " + checked.commit() + ", before its baseline " + baseline);
+        }
+        return new Message.Checkpoint(sent.commit(), sent.document(), sent.readAt(), sent.chain(), checked, baseline);
     }
 
     private Message.ScanPosition positionBefore(long commit) {

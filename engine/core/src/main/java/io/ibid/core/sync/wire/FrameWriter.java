@@ -238,12 +238,13 @@ public final class FrameWriter {
         Message.Checkpoint checkpoint = backfill.checkpoint();
         out.varint(checkpoint.commit())
                 .u8((checkpoint.document() == null ? 0 : MessageType.OFFER_DOCUMENT)
-                        | (checkpoint.checked() == null ? 0 : MessageType.OFFER_CHECKED));
+                        | (checkpoint.checked() == null ? 0 : MessageType.OFFER_CHECKED)
+                        | (checkpoint.baseline() == 0 ? 0 : MessageType.OFFER_BASELINE));
         if (checkpoint.document() != null) {
             dictionaries().document(out, checkpoint.document());
         }
         out.varint(checkpoint.readAt()).fixed32(checkpoint.chain());
-        checked(checkpoint);
+        optionalFields(checkpoint);
         if (backfill.tags().isEmpty()) {
             out.varint(0);
         } else {
@@ -269,7 +270,8 @@ public final class FrameWriter {
                 | (m.tags().isEmpty() ? 0 : MessageType.HAS_TAGS)
                 | (hasReadAt ? MessageType.CHUNK_READ_AT : 0)
                 | (checkpoint == null ? 0 : MessageType.CHUNK_CHECKPOINT)
-                | (checkpoint == null || checkpoint.checked() == null ? 0 : MessageType.CHUNK_CHECKED));
+                | (checkpoint == null || checkpoint.checked() == null ? 0 : MessageType.CHUNK_CHECKED)
+                | (checkpoint == null || checkpoint.baseline() == 0 ? 0 : MessageType.CHUNK_BASELINE));
         if (hasReadAt) {
             out.zigzag(m.readAt() - previousCommit);
             previousCommit = m.readAt();
@@ -279,15 +281,18 @@ public final class FrameWriter {
             out.varint(m.readAt() - checkpoint.commit());
             dictionaries().document(out, checkpoint.document());
             out.fixed32(checkpoint.chain());
-            checked(checkpoint);
+            optionalFields(checkpoint);
         }
-        out.blob(lane(m.lane()).take(m.length()));
+        lane(m.lane()).moveTo(out, m.length());
     }
 
-    private void checked(Message.Checkpoint checkpoint) {
+    private void optionalFields(Message.Checkpoint checkpoint) {
         Message.ScanPosition checked = checkpoint.checked();
         if (checked != null) {
             dictionaries().document(out.varint(checkpoint.commit() - checked.commit()), checked.document());
+        }
+        if (checkpoint.baseline() != 0) {
+            out.varint(checkpoint.commit() - checkpoint.baseline());
         }
     }
 

@@ -6,13 +6,13 @@ import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.PlainFields;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.ByteWriter;
-import java.util.Arrays;
 import java.util.List;
 
 /** Buffers the stream of one lane. Entries go in whole, and CHUNKs take the bytes out at any boundary. */
 public final class LaneWriter {
     private final EntryWriter entries;
     private final ByteWriter entry = new ByteWriter();
+    private final ByteWriter entryLength = new ByteWriter(16);
     private byte[] stream = new byte[0];
     private int start;
     private int end;
@@ -64,11 +64,11 @@ public final class LaneWriter {
                     "the change of document " + key.id() + " in " + key.collection() + " takes " + entry.size()
                             + " bytes; " + SyncThreshold.ENTRY_BYTES.value() + " are allowed");
         }
-        ByteWriter length = new ByteWriter(16).varint(entry.size());
-        int bytes = length.size() + entry.size();
+        entryLength.clear().varint(entry.size());
+        int bytes = entryLength.size() + entry.size();
         ensureCapacity(bytes);
-        length.copyTo(stream, end);
-        entry.copyTo(stream, end + length.size());
+        entryLength.copyTo(stream, end);
+        entry.copyTo(stream, end + entryLength.size());
         end += bytes;
         if (SyncThreshold.LANE_BUFFER_BYTES.isExceededBy(entry.size())) {
             entry.discardBuffer();
@@ -103,9 +103,16 @@ public final class LaneWriter {
 
     /** Removes and returns up to {@code max} bytes. */
     byte[] take(int max) {
-        byte[] bytes = Arrays.copyOfRange(stream, start, start + Math.min(max, pending()));
-        skip(bytes.length);
-        return bytes;
+        ByteWriter blob = new ByteWriter();
+        moveTo(blob, max);
+        return blob.from(0).blob();
+    }
+
+    /** Removes up to {@code max} bytes, and writes them as a blob. */
+    void moveTo(ByteWriter frame, int max) {
+        int length = Math.min(max, pending());
+        frame.varint(length).bytes(stream, start, length);
+        skip(length);
     }
 
     /** Removes bytes that need not be sent. */

@@ -94,6 +94,8 @@ public sealed interface Message {
          * back.
          */
         public static final long OPENING_ACTORS = 524_288;
+        /** A {@link Checkpoint} and {@link Staged} may have a baseline, so a backfill may run in id order. */
+        public static final long BASELINES = 16_384;
 
         public static final int PEER_KEY_BYTES = 33;
         public static final int NONCE_BYTES = 16;
@@ -175,15 +177,17 @@ public sealed interface Message {
      * @param readAt the commit of the snapshot that the lane last read
      * @param chain the first bytes of the commit chain at {@code readAt}
      * @param checked up to here the lane has also sent the documents that left its queries; null if that is not stated
+     * @param baseline the scan treats all commits up to this one as a part of it, so no position is earlier; 0 for none
      */
     record Checkpoint(
             long commit,
             @Nullable DocumentKey document,
             long readAt,
             int chain,
-            @Nullable ScanPosition checked) {
+            @Nullable ScanPosition checked,
+            long baseline) {
         public Checkpoint(long commit, @Nullable DocumentKey document, long readAt, int chain) {
-            this(commit, document, readAt, chain, null);
+            this(commit, document, readAt, chain, null, 0);
         }
     }
 
@@ -210,8 +214,9 @@ public sealed interface Message {
      * may {@link Reuse} each item once, until the ACK of a CUT that leaves no backfill open.
      *
      * @param pieces the {@link Piece}s of entries that have arrived in part
+     * @param baseline that of the {@link Checkpoint}s with which the runs arrived; 0 for none
      */
-    record Staged(List<Run> runs, List<ContentHash> pieces) implements Message {
+    record Staged(List<Run> runs, List<ContentHash> pieces, long baseline) implements Message {
         public Staged {
             runs = List.copyOf(runs);
             pieces = List.copyOf(pieces);

@@ -51,12 +51,14 @@ enum MessageType {
 
     static final int OFFER_DOCUMENT = 0x01;
     static final int OFFER_CHECKED = 0x02;
+    static final int OFFER_BASELINE = 0x04;
 
     static final int LANE_MASK = 0x07;
     static final int HAS_TAGS = 0x08;
     static final int CHUNK_READ_AT = 0x10;
     static final int CHUNK_CHECKPOINT = 0x20;
     static final int CHUNK_CHECKED = 0x40;
+    static final int CHUNK_BASELINE = 0x80;
     static final int CUT_REVISION = 0x10;
     static final int CUT_FORGET = 0x20;
 

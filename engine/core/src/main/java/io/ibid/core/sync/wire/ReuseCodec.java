@@ -18,6 +18,9 @@ final class ReuseCodec {
         staged.runs().forEach(run -> write(out.fixed32(run.first()).varint(run.entries()), run.hash()));
         out.varint(staged.pieces().size());
         staged.pieces().forEach(piece -> write(out, piece));
+        if (staged.baseline() != 0) {
+            out.varint(staged.baseline());
+        }
         return out.toByteArray();
     }
 
@@ -38,8 +41,12 @@ final class ReuseCodec {
         for (int left = count(in, "pieces", Limits.STAGED_PIECES); left > 0; left--) {
             pieces.add(readHash(in));
         }
+        long baseline = in.remaining() == 0 ? 0 : in.varint();
+        if (baseline < 0) {
+            throw new ProtocolException("STAGED with a baseline of 2^63 or more");
+        }
         in.expectEnd();
-        return new Message.Staged(runs, pieces);
+        return new Message.Staged(runs, pieces, baseline);
     }
 
     private static int count(ByteReader in, String items, long max) {

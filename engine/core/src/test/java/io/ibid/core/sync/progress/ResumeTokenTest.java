@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.sync.subscription.QueryKey;
+import io.ibid.core.sync.wire.Message;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
@@ -53,6 +54,19 @@ class ResumeTokenTest {
         ResumeToken token = token(queries(2)).advanced(200, 8, position, queries(2), new TreeMap<>(), NOW);
         assertThat(ResumeToken.decode(token.encode())).isEqualTo(token);
         assertThat(token.asOf()).isEqualTo(50);
+    }
+
+    private static ResumeToken partialAt(long commit, long baseline) {
+        DocumentKey document = new DocumentKey("c0", DocumentId.of(Value.of("c")));
+        Message.Checkpoint checkpoint = new Message.Checkpoint(commit, document, 90, 7, null, baseline);
+        return token(queries(0)).withPartial(new ResumeToken.Partial(queries(1), checkpoint, Message.NO_TAGS));
+    }
+
+    @Test
+    void a_checkpoint_in_id_order_is_stored_as_one_that_earlier_releases_reject() {
+        assertThat(ResumeToken.decode(partialAt(80, 80).encode())).isEqualTo(partialAt(80, 80));
+        assertThat(partialAt(80, 80).encode()).isEqualTo(partialAt(90 + 80, 0).encode());
+        assertThat(ResumeToken.decode(partialAt(90, 80).encode())).isEqualTo(partialAt(90, 0));
     }
 
     /** Stores hold these bytes, so they never change. */

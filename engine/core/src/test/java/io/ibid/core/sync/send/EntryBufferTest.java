@@ -37,7 +37,7 @@ class EntryBufferTest {
     }
 
     private void offer(String... ids) {
-        remote.on(new Message.Staged(List.of(run(ids)), List.of()));
+        remote.on(new Message.Staged(List.of(run(ids)), List.of(), 0));
     }
 
     private static Message.Run run(String... ids) {
@@ -77,7 +77,7 @@ class EntryBufferTest {
 
     @Test
     void runs_that_begin_alike_are_each_reused() {
-        remote.on(new Message.Staged(List.of(run("a"), run("a", "b"), run("a", "c")), List.of()));
+        remote.on(new Message.Staged(List.of(run("a"), run("a", "b"), run("a", "c")), List.of(), 0));
         scan("a", "b", "a", "c", "a");
         buffer.releaseHeld();
         assertThat(Stream.generate(() -> buffer.takeReference().index()).limit(3))

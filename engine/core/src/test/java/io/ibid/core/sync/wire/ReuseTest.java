@@ -57,7 +57,7 @@ class ReuseTest {
     void the_bytes_of_the_messages_are_fixed() {
         ContentHash hash = new ContentHash(1, 2);
         List<Message> messages = List.of(
-                new Message.Staged(List.of(new Message.Run(3, 4, hash)), List.of(hash)),
+                new Message.Staged(List.of(new Message.Run(3, 4, hash)), List.of(hash), 0),
                 new Message.Reuse(1, true, 5, 6));
         String hex = "00000000000000010000000000000002";
         String frame = "0010" + "8a27" + "01" + "00000003" + "04" + hex + "01" + hex + "8b03" + "090506";
@@ -72,7 +72,7 @@ class ReuseTest {
         ContentHash hash = new ContentHash(1, 2);
         FrameWriter writer = FrameTest.greeting();
         writer.add(new Message.Staged(
-                Collections.nCopies(runs, new Message.Run(3, 4, hash)), Collections.nCopies(pieces, hash)));
+                Collections.nCopies(runs, new Message.Run(3, 4, hash)), Collections.nCopies(pieces, hash), 0));
         return FrameTest.read(FrameTest.greeted(), writer.take());
     }
 
@@ -88,16 +88,56 @@ class ReuseTest {
     @Test
     void a_run_of_no_entries_is_rejected() {
         FrameWriter writer = FrameTest.greeting();
-        writer.add(new Message.Staged(List.of(new Message.Run(3, 0, new ContentHash(1, 2))), List.of()));
+        writer.add(new Message.Staged(List.of(new Message.Run(3, 0, new ContentHash(1, 2))), List.of(), 0));
         assertThatThrownBy(() -> FrameTest.read(FrameTest.greeted(), writer.take()))
                 .hasMessageContaining("a run of no entries");
+    }
+
+    private static Message.Chunk chunkWithBaseline(long baseline, long checkedAt) {
+        DocumentKey key = new DocumentKey("c", DocumentId.of(Value.of("a")));
+        Message.Checkpoint checkpoint =
+                new Message.Checkpoint(5, key, 9, 7, new Message.ScanPosition(checkedAt, key), baseline);
+        return new Message.Chunk(1, 1, 9, Message.NO_TAGS, 0, List.of(), checkpoint);
+    }
+
+    @Test
+    void the_bytes_of_a_baseline_are_fixed() {
+        Message.Chunk chunk = chunkWithBaseline(2, 3);
+        Message.BackfillOffer offer =
+                new Message.BackfillOffer(List.of(1L), chunk.checkpoint(), Message.NO_TAGS, List.of());
+        List<Message> messages = List.of(
+                chunk,
+                new Message.Staged(List.of(), List.of(), 2),
+                new Message.Resume(
+                        StoreId.of(new byte[StoreId.LENGTH]),
+                        1,
+                        2,
+                        List.of(),
+                        Message.NO_TAGS,
+                        List.of(),
+                        List.of(offer)));
+        FrameWriter writer = FrameTest.greeting();
+        messages.forEach(writer::add);
+        byte[] frame = writer.take();
+        assertThat(FrameTest.read(FrameTest.greeted(), frame)).isEqualTo(messages);
+        assertThat(HexFormat.of().formatHex(frame))
+                .startsWith("0010" + "08f1911304000001630261610000000702010300" + "8a03000002")
+                .endsWith("050701" + "0900000007" + "0201" + "03" + "0000");
+    }
+
+    @Test
+    void a_position_before_the_baseline_is_rejected() {
+        FrameWriter writer = FrameTest.greeting();
+        writer.add(chunkWithBaseline(4, 3));
+        assertThatThrownBy(() -> FrameTest.read(FrameTest.greeted(), writer.take()))
+                .hasMessageContaining("checked at 3, before its baseline 4");
     }
 
     @Test
     void the_bytes_of_a_checked_position_are_fixed() {
         Message.ScanPosition checked = new Message.ScanPosition(3, new DocumentKey("c", DocumentId.of(Value.of("a"))));
         Message.Checkpoint checkpoint =
-                new Message.Checkpoint(5, new DocumentKey("c", DocumentId.of(Value.of("b"))), 9, 7, checked);
+                new Message.Checkpoint(5, new DocumentKey("c", DocumentId.of(Value.of("b"))), 9, 7, checked, 0);
         List<Message> messages = List.of(
                 new Message.Chunk(1, 1, 9, Message.NO_TAGS, 0, List.of(), checkpoint),
                 new Message.Resume(
