@@ -15,6 +15,8 @@ public final class Arrivals {
 
     public static final Arrivals NONE = new Arrivals(new Dot[0], new long[0]);
 
+    private static final Slots NO_SLOTS = new Slots(0);
+
     private final Dot[] dots;
     private final long[] commits;
 
@@ -73,17 +75,12 @@ public final class Arrivals {
 
     /** Returns the table of exactly these dots, which may repeat. New dots are {@link #PENDING}. */
     public Arrivals of(Dot[] cells) {
-        if (cells.length == 1) {
-            return restrictedTo(cells, PENDING);
-        }
-        Dot[] found = new Dot[cells.length];
-        int n = 0;
-        for (Dot dot : cells) {
-            if (!isAmongFirst(found, n, dot)) {
-                found[n++] = dot;
-            }
-        }
-        return restrictedTo(sortedOnce(found, n), PENDING);
+        return restrictedTo(cells.length == 1 ? cells : distinctDots(cells, NO_SLOTS), PENDING);
+    }
+
+    /** Returns the table of a new document that has these slots, and further cells with these dots unless null. */
+    public static Arrivals pending(@Nullable Dot[] cells, Slots slots) {
+        return NONE.restrictedTo(distinctDots(cells, slots), PENDING);
     }
 
     private Arrivals restrictedTo(Dot[] live, long commit) {
@@ -97,8 +94,17 @@ public final class Arrivals {
 
     /** Returns the dots of all cells, each once, sorted. */
     static Dot[] distinctDots(Slots slots) {
-        Dot[] found = new Dot[4];
+        return distinctDots(NONE.dots, slots);
+    }
+
+    private static Dot[] distinctDots(@Nullable Dot[] cells, Slots slots) {
+        Dot[] found = new Dot[cells.length + 4];
         int n = 0;
+        for (Dot dot : cells) {
+            if (dot != null && !isAmongFirst(found, n, dot)) {
+                found[n++] = dot;
+            }
+        }
         for (int i = 0; i < slots.size(); i++) {
             Slot slot = slots.slot(i);
             for (int j = 0; j < slot.size(); j++) {

@@ -34,7 +34,7 @@ public record Delta(
         @Nullable Hint hint) {
 
     /** The epochs of a document from which no counter was ever removed. */
-    static final SortedMap<Path, Dot> NO_EPOCHS = Collections.emptySortedMap();
+    public static final SortedMap<Path, Dot> NO_EPOCHS = Collections.emptySortedMap();
 
     /**
      * Returns a delta that only names the events. Its floor is the whole vector, so it applies only at a receiver that

@@ -30,6 +30,7 @@ public final class DeltaCodec {
 
     private static final int COMPLETE = 1;
     private static final int HINT = 2;
+    private static final Slots NO_SLOTS = new Slots(0);
 
     private DeltaCodec() {}
 
@@ -40,10 +41,18 @@ public final class DeltaCodec {
     }
 
     public static void write(ByteWriter out, Delta delta) {
+        DotCodec dots = DotCodec.within(delta.vv());
+        writeHead(out, delta, dots);
+        writeSlots(out, delta.slots(), dots);
+        if (delta.hint() != null) {
+            Cbor.write(out, delta.hint().fields());
+        }
+    }
+
+    /** Writes all that comes before the slots. */
+    public static void writeHead(ByteWriter out, Delta delta, DotCodec dots) {
         out.u8((delta.complete() ? COMPLETE : 0) | (delta.hint() == null ? 0 : HINT));
-        VersionVector vv = delta.vv();
-        vv.write(out);
-        DotCodec dots = DotCodec.within(vv);
+        delta.vv().write(out);
         writeVector(out, delta.reap(), dots);
         if (!delta.complete()) {
             writeVector(out, delta.floor(), dots);
@@ -53,10 +62,6 @@ public final class DeltaCodec {
             CellCodec.writePath(out, path);
             dots.write(out, epoch);
         });
-        writeSlots(out, delta.slots(), dots);
-        if (delta.hint() != null) {
-            Cbor.write(out, delta.hint().fields());
-        }
     }
 
     private static void writeVector(ByteWriter out, VersionVector vector, DotCodec dots) {
@@ -70,12 +75,16 @@ public final class DeltaCodec {
         out.varint(slots.size());
         for (int i = 0; i < slots.size(); i++) {
             CellCodec.writeKey(out, slots.key(i));
-            Slot slot = slots.slot(i);
-            out.varint(slot.size());
-            for (int j = 0; j < slot.size(); j++) {
-                dots.write(out, slot.dot(j));
-                CellCodec.write(out, slot.cell(j), dots);
-            }
+            writeSlot(out, slots.slot(i), dots);
+        }
+    }
+
+    /** Writes what follows a slot's key. */
+    public static void writeSlot(ByteWriter out, Slot slot, DotCodec dots) {
+        out.varint(slot.size());
+        for (int i = 0; i < slot.size(); i++) {
+            dots.write(out, slot.dot(i));
+            CellCodec.write(out, slot.cell(i), dots);
         }
     }
 
@@ -93,24 +102,31 @@ public final class DeltaCodec {
 
     /** Reads one delta and stops after it. */
     public static Delta read(ByteReader in) {
-        int flags = in.u8();
-        if (flags > (COMPLETE | HINT)) {
-            throw new MalformedException("unknown delta flags " + flags);
-        }
         try {
-            boolean complete = (flags & COMPLETE) != 0;
-            VersionVector vv = VersionVector.read(in);
-            DotCodec dots = DotCodec.within(vv);
-            VersionVector reap = readVector(in, dots);
-            VersionVector floor = complete ? VersionVector.EMPTY : readVector(in, dots);
-            SortedMap<Path, Dot> epochs = readEpochs(in, dots);
-            Slots slots = readSlots(in, dots);
-            Hint hint = (flags & HINT) == 0 ? null : readHint(in);
-            return new Delta(vv, reap, epochs, slots, complete, floor, hint).requireValid();
+            boolean hasHint = (in.peek() & HINT) != 0;
+            Delta head = readHead(in);
+            Slots slots = readSlots(in, DotCodec.within(head.vv()));
+            Hint hint = hasHint ? readHint(in) : null;
+            return new Delta(head.vv(), head.reap(), head.epochs(), slots, head.complete(), head.floor(), hint)
+                    .requireValid();
         } catch (IllegalArgumentException e) {
             // The {@code ofSorted} factories reject unsorted input.
             throw new MalformedException("a delta is out of order: " + e.getMessage());
         }
+    }
+
+    /** Reads all that comes before the slots, as a delta without slots and hint. It is not validated. */
+    public static Delta readHead(ByteReader in) {
+        int flags = in.u8();
+        if (flags > (COMPLETE | HINT)) {
+            throw new MalformedException("unknown delta flags " + flags);
+        }
+        boolean complete = (flags & COMPLETE) != 0;
+        VersionVector vv = VersionVector.read(in);
+        DotCodec dots = DotCodec.within(vv);
+        VersionVector reap = readVector(in, dots);
+        VersionVector floor = complete ? VersionVector.EMPTY : readVector(in, dots);
+        return new Delta(vv, reap, readEpochs(in, dots), NO_SLOTS, complete, floor, null);
     }
 
     private static VersionVector readVector(ByteReader in, DotCodec dots) {
@@ -151,7 +167,8 @@ public final class DeltaCodec {
         return slots;
     }
 
-    private static Slot readSlot(ByteReader in, SlotKey key, DotCodec dots) {
+    /** Reads what follows a slot's key. */
+    public static Slot readSlot(ByteReader in, SlotKey key, DotCodec dots) {
         int size = in.count(3);
         Dot[] cellDots = new Dot[size];
         Cell[] cells = new Cell[size];

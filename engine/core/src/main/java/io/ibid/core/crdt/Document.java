@@ -172,6 +172,11 @@ public final class Document {
         return Variants.read(this);
     }
 
+    /** Returns the value that one slot other than EXIST shows by itself, or null. A map's marker shows an empty map. */
+    public @Nullable Node variant(int index) {
+        return Variants.variant(slots.slot(index), epoch(slots.key(index).path()));
+    }
+
     /**
      * Returns the values that concurrent writes have left at the path, the shown one first. There is one element for
      * each live cell of a register or an attachment, and one for each other type. The list is empty if the field is

@@ -74,14 +74,14 @@ final class Variants {
 
     private @Nullable Field field(int from, int to, int depth) {
         if (to == from + 1 && slots.key(from).path().depth() == depth) {
-            Node only = variant(from);
+            Node only = document.variant(from);
             return only == null ? null : new Field(only, List.of());
         }
         List<Node> found = new ArrayList<>(2);
         Dot marker = null;
         int i = from;
         for (; i < to && slots.key(i).path().depth() == depth; i++) {
-            Node node = variant(i);
+            Node node = document.variant(i);
             if (node instanceof Node.Branch map) {
                 marker = map.dot();
             } else if (node != null) {
@@ -99,15 +99,11 @@ final class Variants {
         return new Field(found.get(0), List.copyOf(found.subList(1, found.size())));
     }
 
-    private @Nullable Node variant(int index) {
-        return variant(slots.slot(index), document.epoch(slots.key(index).path()));
-    }
-
     /**
      * Returns the value that one slot shows by itself, or null if it is absent. A map marker shows a map without
      * fields.
      */
-    private static @Nullable Node variant(Slot slot, Dot rememberedEpoch) {
+    static @Nullable Node variant(Slot slot, Dot rememberedEpoch) {
         int winner = slot.winner();
         if (winner < 0) {
             return null;

@@ -136,7 +136,7 @@ final class BinaryReader {
     }
 
     /** Appends the deterministic CBOR of the next value. Strings, numbers and containers are not decoded. */
-    private void cbor(ByteWriter out, int limit, int depth) {
+    void cbor(ByteWriter out, int limit, int depth) {
         int tag = BinaryLayout.tagByte(bytes, at, limit);
         int start = at++;
         switch (Tag.BY_NUMBER[tag & BinaryLayout.TAG_MASK]) {

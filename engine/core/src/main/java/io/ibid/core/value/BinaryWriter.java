@@ -65,20 +65,6 @@ public final class BinaryWriter {
         return this;
     }
 
-    /** Like {@link #key}, for a name in the binary form whose order the caller has checked. */
-    void encodedKey(byte[] name) {
-        out.bytes(name);
-        keyWritten = true;
-    }
-
-    /** Writes a register whose value is the next one in validated CBOR. */
-    void opaque(CborReader cbor) {
-        if (!cbor.scalarToBinary(out)) {
-            value(cbor.value(0));
-        }
-        afterValue();
-    }
-
     /** Copies the next field, with its name and value, from another map. The order of its name is not checked. */
     public BinaryWriter field(View map, int index) {
         if (depth == 0 || keyWritten) {

@@ -40,13 +40,37 @@ public final class ByteWriter {
     /** Writes an unsigned number in 1 to 10 bytes, with 7 bits each, lowest first. */
     public ByteWriter varint(long value) {
         reserve(VARINT_MAX);
+        size = putVarint(buffer, size, value);
+        return this;
+    }
+
+    /** Writes a byte and then a varint. */
+    public ByteWriter u8Varint(int first, long value) {
+        reserve(1 + VARINT_MAX);
+        buffer[size] = (byte) first;
+        size = putVarint(buffer, size + 1, value);
+        return this;
+    }
+
+    /** Writes a varint into an array that has space for it, and returns the position after it. */
+    public static int putVarint(byte[] bytes, int start, long value) {
+        int at = start;
         long rest = value;
         while ((rest & ~0x7fL) != 0) {
-            buffer[size++] = (byte) (rest | 0x80);
+            bytes[at++] = (byte) (rest | 0x80);
             rest >>>= 7;
         }
-        buffer[size++] = (byte) rest;
-        return this;
+        bytes[at] = (byte) rest;
+        return at + 1;
+    }
+
+    /** Returns the number of bytes that a varint takes. */
+    public static int varintLength(long value) {
+        int length = 1;
+        for (long rest = value >>> 7; rest != 0; rest >>>= 7) {
+            length++;
+        }
+        return length;
     }
 
     /** Writes a signed number as a varint that is short if the number is small, whatever its sign. */
@@ -236,6 +260,11 @@ public final class ByteWriter {
     /** Copies the written bytes into an array, which must have space for them. */
     public void copyTo(byte[] target, int offset) {
         System.arraycopy(buffer, 0, target, offset, size);
+    }
+
+    /** Replaces a byte that has been written. */
+    public void set(int position, int value) {
+        buffer[position] = (byte) value;
     }
 
     /** Empties the writer and frees its buffer. */

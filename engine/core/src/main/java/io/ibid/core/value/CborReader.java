@@ -35,12 +35,17 @@ public final class CborReader {
         this(in, true, budget);
     }
 
-    /** Copies the next value, with the checks of {@link Cbor#read}, and returns its {@link Nesting#depth}. */
-    public int copyTo(ByteWriter out) {
-        int start = in.position();
-        int depth = skip();
-        out.bytes(in.buffer(), start, in.position() - start);
-        return depth;
+    /** Whether the next value begins like a struct. */
+    public boolean isAtStruct() {
+        return in.peek() >> 5 == CborWriter.MAP;
+    }
+
+    /**
+     * Passes over the next value with the checks of {@link Cbor#read}, and returns its {@link Nesting#depth}. The budget
+     * is charged as if the value were decoded, which it may be later, unless it is a single string or number.
+     */
+    public int validate() {
+        return validate(0);
     }
 
     /** Passes over the next value without allocating memory for it. Checks only the lengths. */
@@ -79,58 +84,84 @@ public final class CborReader {
         };
     }
 
-    /**
-     * Validates and skips the next value, and returns its depth. Strings and numbers are checked without being decoded.
-     */
-    private int skip() {
-        int initial = in.peek();
-        int major = initial >> 5;
+    /** Returns the greatest depth that is reached. */
+    private int validate(int depth) {
+        int initial = in.u8();
         int info = initial & 0x1f;
-        if (major == CborWriter.TEXT && info != INDEFINITE) {
-            in.skip(1);
-            int length = length(info, 1);
-            Utf8.requireValid(in.buffer(), in.position(), length);
-            in.skip(length);
-        } else if (isSmallInteger(initial)) {
-            in.skip(1);
-            argument(info);
-        } else if (initial == CborWriter.FLOAT64) {
-            requireMinimal(Double.longBitsToDouble(in.skip(1).fixed64()));
-        } else if (initial == CborWriter.FALSE || initial == CborWriter.TRUE) {
-            in.skip(1);
-        } else {
-            return Nesting.depth(value(0));
+        long bytes = ParseBudget.NUMBER_BYTES;
+        switch (initial >> 5) {
+            case CborWriter.UNSIGNED, CborWriter.NEGATIVE -> {
+                if (info >= 24 && argument(info) < 0) {
+                    throw malformed("An integer beyond 64 bits");
+                }
+            }
+            case CborWriter.TEXT -> {
+                int length = length(info, 1);
+                Utf8.requireValid(in.buffer(), in.position(), length);
+                in.skip(length);
+                bytes = (long) ParseBudget.TEXT_BYTES + length;
+            }
+            case CborWriter.BYTES -> {
+                int length = length(info, 1);
+                in.skip(length);
+                budget.charge((long) ParseBudget.BINARY_BYTES + length);
+                return depth;
+            }
+            case CborWriter.ARRAY -> {
+                return validateElements(length(info, 1), Nesting.enter(depth));
+            }
+            case CborWriter.MAP -> {
+                return validateFields(length(info, 2), Nesting.enter(depth));
+            }
+            case CborWriter.TAG -> throw malformed("Tags are not supported");
+            default -> {
+                if (initial != CborWriter.FLOAT64) {
+                    simple(initial);
+                    return depth;
+                }
+                requireMinimal(Double.longBitsToDouble(in.fixed64()));
+            }
         }
-        return 0;
+        if (depth > 0) {
+            budget.charge(bytes);
+        }
+        return depth;
     }
 
-    /**
-     * Converts the next value, which {@link #copyTo} has checked, to the binary form. Returns false and reads nothing
-     * if it must be decoded.
-     */
-    boolean scalarToBinary(ByteWriter out) {
-        int initial = in.peek();
-        int major = initial >> 5;
-        if (major == CborWriter.TEXT) {
-            int length = length(in.u8() & 0x1f, 1);
-            out.u8(Tag.TEXT.ordinal()).varint(length).bytes(in.buffer(), in.position(), length);
-            in.skip(length);
-        } else if (isSmallInteger(initial)) {
-            long argument = argument(in.u8() & 0x1f);
-            out.u8(Tag.INT.ordinal()).zigzag(major == CborWriter.NEGATIVE ? ~argument : argument);
-        } else if (initial == CborWriter.FLOAT64) {
-            out.u8(Tag.FLOAT.ordinal()).fixed64(in.skip(1).fixed64());
-        } else if (initial == CborWriter.FALSE || initial == CborWriter.TRUE) {
-            out.u8((in.u8() == CborWriter.TRUE ? Tag.TRUE : Tag.FALSE).ordinal());
-        } else {
-            return false;
+    private int validateElements(int count, int depth) {
+        budget.charge(ParseBudget.ARRAY_BYTES + (long) ParseBudget.ELEMENT_BYTES * count);
+        int deepest = depth;
+        for (int i = 0; i < count; i++) {
+            deepest = Math.max(deepest, validate(depth));
         }
-        return true;
+        return deepest;
     }
 
-    /** Returns whether the byte starts an integer with an argument of at most 32 bits. */
-    private static boolean isSmallInteger(int initial) {
-        return initial >= 0 && initial >> 5 <= CborWriter.NEGATIVE && (initial & 0x1f) <= 26;
+    private int validateFields(int count, int depth) {
+        budget.charge(ParseBudget.STRUCT_BYTES);
+        int deepest = depth;
+        for (int i = 0, before = 0, beforeEnd = 0; i < count; i++) {
+            int start = in.position();
+            key(before, beforeEnd);
+            before = start;
+            beforeEnd = in.position();
+            deepest = Math.max(deepest, validate(depth));
+        }
+        return deepest;
+    }
+
+    /** Reads the name of a field, given the range of the previous one, which is empty for the first. */
+    private String key(int before, int beforeEnd) {
+        int start = in.position();
+        int initial = in.u8();
+        if (initial >> 5 != CborWriter.TEXT) {
+            throw malformed("Non-string map key");
+        }
+        String name = name(initial & 0x1f);
+        if (canonical && Arrays.compareUnsigned(in.buffer(), before, beforeEnd, in.buffer(), start, in.position()) >= 0) {
+            throw malformed("Keys out of order");
+        }
+        return name;
     }
 
     private Value binary(int info) {
@@ -320,16 +351,7 @@ public final class CborReader {
         int beforeEnd = 0;
         for (int i = 0; indefinite ? in.peek() != CborWriter.BREAK : i < count; i++) {
             int start = in.position();
-            int initial = in.u8();
-            if (initial >> 5 != CborWriter.TEXT) {
-                throw malformed("Non-string map key");
-            }
-            String name = name(initial & 0x1f);
-            if (canonical
-                    && i > 0
-                    && Arrays.compareUnsigned(in.buffer(), before, beforeEnd, in.buffer(), start, in.position()) >= 0) {
-                throw malformed("Keys out of order");
-            }
+            String name = key(before, beforeEnd);
             before = start;
             beforeEnd = in.position();
             fields.put(name, value(depth));

@@ -398,7 +398,7 @@ public final class Apply {
                 tables.collection(key.collection()),
                 key,
                 null,
-                writer.encode(document),
+                writer.encode(document, removed -> Removals.purge(removed, change.hlc())),
                 null,
                 document::vv,
                 new ChangeValue(false, sender, false, 0, signed));

@@ -295,7 +295,7 @@ final class UnitDecision {
                 PlainDocument plain = staged.plain();
                 if (plain != null && retained.toMerge(key) == null) {
                     yield unit.reception()
-                            .selects(key.collection(), plain.toRecord(key).row());
+                            .selects(key.collection(), plain.toRow(key));
                 }
                 Document document = new Document();
                 document.merge(staged.delta(), 1);

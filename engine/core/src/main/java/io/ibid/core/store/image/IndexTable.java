@@ -67,8 +67,14 @@ public final class IndexTable {
             if (!index.reaches(id) || DocumentEntries.areEqual(index, before, after)) {
                 continue;
             }
-            List<Entry> old = before == null ? List.of() : DocumentEntries.of(index, before);
             List<Entry> now = after == null ? List.of() : DocumentEntries.of(index, after);
+            if (before == null) {
+                for (int i = 0; i < now.size(); i++) {
+                    batch.put(now.get(i).key(), now.get(i).value());
+                }
+                continue;
+            }
+            List<Entry> old = DocumentEntries.of(index, before);
             forEachAbsent(old, now, entry -> batch.removeOnce(entry.key()));
             forEachAbsent(now, old, entry -> batch.put(entry.key(), entry.value()));
         }

@@ -1,7 +1,7 @@
 package io.ibid.core.store.image;
 
+import io.ibid.core.crdt.Slots;
 import io.ibid.core.crdt.Cell;
-import io.ibid.core.crdt.Document;
 import io.ibid.core.crdt.Slot;
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.storage.Batch;
@@ -72,9 +72,9 @@ public final class References {
             return Collections.emptySortedSet();
         }
         SortedSet<AttachmentId> ids = new TreeSet<>();
-        Document document = record.document();
-        for (int i = 0; i < document.slots().size(); i++) {
-            Slot slot = document.slots().slot(i);
+        Slots slots = record.typedSlots();
+        for (int i = 0; i < slots.size(); i++) {
+            Slot slot = slots.slot(i);
             for (int j = 0; j < slot.size(); j++) {
                 AttachmentId id =
                         slot.cell(j) instanceof Cell.Attachment(var token) ? AttachmentToken.idOf(token) : null;

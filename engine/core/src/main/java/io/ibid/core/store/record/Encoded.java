@@ -26,10 +26,9 @@ public record Encoded(
 
     /** Returns the stored record for a commit. */
     public byte[] at(long commit) {
-        ByteWriter head = new ByteWriter(16).u8(flags).varint(commit);
-        byte[] record = new byte[head.size() + body.length];
-        head.copyTo(record, 0);
-        System.arraycopy(body, 0, record, head.size(), body.length);
+        byte[] record = new byte[1 + ByteWriter.varintLength(commit) + body.length];
+        record[0] = (byte) flags;
+        System.arraycopy(body, 0, record, ByteWriter.putVarint(record, 1, commit), body.length);
         return record;
     }
 

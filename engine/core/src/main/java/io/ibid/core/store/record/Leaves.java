@@ -1,5 +1,7 @@
 package io.ibid.core.store.record;
 
+import org.jspecify.annotations.Nullable;
+import io.ibid.core.crdt.Dot;
 import io.ibid.core.crdt.Document;
 import io.ibid.core.crdt.Field;
 import io.ibid.core.crdt.Node;
@@ -20,14 +22,11 @@ import java.util.List;
  */
 final class Leaves {
 
-    /** Marks a leaf that does not fully express its slot. */
-    static final int EXCEPTION = -1;
-
     private final Slots slots;
     private final Reading reading;
     private final List<String> keys = new ArrayList<>();
     private final BitSet expressed = new BitSet();
-    private int[] slotsByLeaf = new int[32];
+    private @Nullable Dot[] dots = new Dot[32];
     private int size;
     private boolean isTyped;
     private boolean isHidden;
@@ -80,28 +79,30 @@ final class Leaves {
     }
 
     private void add(int slot) {
-        if (size == slotsByLeaf.length) {
-            slotsByLeaf = Arrays.copyOf(slotsByLeaf, size * 2);
+        if (size == dots.length) {
+            dots = Arrays.copyOf(dots, size * 2);
         }
         // A slot is missing only under an ablation that keeps several types in one slot.
         boolean whole = slot >= 0 && slots.slot(slot).size() == 1;
-        slotsByLeaf[size++] = whole ? slot : EXCEPTION;
+        dots[size++] = whole ? slots.slot(slot).dot(0) : null;
         if (whole) {
             expressed.set(slot);
         }
     }
 
-    /** Returns the number of registers and attachments that are shown. */
-    int size() {
-        return size;
+    /** Returns the event of each register and attachment that is shown; null if it does not express its slot. */
+    @Nullable Dot[] dots() {
+        return Arrays.copyOf(dots, size);
     }
 
-    /** Returns the slot that a leaf expresses, or {@link #EXCEPTION}. */
-    int slot(int leaf) {
-        return slotsByLeaf[leaf];
-    }
-
-    boolean expresses(int slot) {
-        return expressed.get(slot);
+    /** Returns the slots that the value does not express. */
+    Slots rest() {
+        Slots rest = new Slots();
+        for (int i = 0; i < slots.size(); i++) {
+            if (!expressed.get(i)) {
+                rest.append(slots.key(i), slots.slot(i));
+            }
+        }
+        return rest;
     }
 }

@@ -1,26 +1,28 @@
 package io.ibid.core.store.record;
 
+import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.Dot;
 import io.ibid.core.crdt.Known;
-import io.ibid.core.crdt.VersionVector;
+import io.ibid.core.crdt.SlotKey;
+import io.ibid.core.crdt.Slots;
 import io.ibid.core.threshold.StoreThreshold;
-import io.ibid.core.value.ByteWriter;
-import io.ibid.core.value.RecentShapes;
-import io.ibid.core.value.Shape;
-import io.ibid.core.value.View;
+import io.ibid.core.value.FlatMap;
+import io.ibid.core.value.MalformedException;
+import io.ibid.core.value.MapFlattener;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A stored document as it is sent to a peer that has nothing of it, read straight from its record. It has only
- * registers, each with one cell, and no removals. The receiver's counterpart is {@link PlainDocument}. Its arrays must
- * not be changed.
+ * A stored document as it is sent to a peer that has nothing of it, read straight from its record. The leaves of its
+ * value stay bytes, and only the record's exceptions become cells. The receiver's counterpart is {@link PlainDocument}.
+ * The arrays must not be changed.
  *
- * @param dots the events of EXIST and of each leaf
- * @param leaves the CBOR of all leaves, one after the other
- * @param ends the end offset of each leaf in {@code leaves}
+ * @param dots the event of each leaf; null if the leaf's slot is among the exceptions
+ * @param rest the delta of the whole document without the leaves: its slots are EXIST and the exceptions
+ * @param places for each slot of {@code rest}, the number of leaves that sort before it
  */
 @SuppressWarnings("ArrayRecordComponent")
-public record PlainFields(VersionVector vv, Dot[] dots, Shape shape, ByteWriter leaves, int[] ends) {
+public record PlainFields(FlatMap leaves, @Nullable Dot[] dots, Delta rest, int[] places) {
 
     /** Whether a receiver with this base has nothing of the document. */
     public static boolean isWantedWhole(Known base) {
@@ -28,44 +30,44 @@ public record PlainFields(VersionVector vv, Dot[] dots, Shape shape, ByteWriter 
                 || (base instanceof Known.ByVector byVector && byVector.vector().isEmpty());
     }
 
-    /** Returns null unless the document is plain; then a delta must be extracted. */
-    public static @Nullable PlainFields of(Record record, RecentShapes shapes) {
-        return record.isTombstone() ? null : record.guarded(() -> read(record, shapes));
+    /** Returns null for a tombstone and for a very wide document; then a delta must be extracted. */
+    public static @Nullable PlainFields of(Record record, MapFlattener flattener) {
+        return record.isTombstone() ? null : record.guarded(() -> read(record, flattener));
     }
 
-    private static @Nullable PlainFields read(Record record, RecentShapes shapes) {
-        TailReader tail = record.tail();
-        if (!tail.isPlain()) {
+    private static @Nullable PlainFields read(Record record, MapFlattener flattener) {
+        FlatMap leaves = flattener.flatten(record.view(), StoreThreshold.PLAIN_DOCUMENT_SLOTS.intValue() - 1);
+        StoreThreshold.PLAIN_DOCUMENT_SLOTS.observe(leaves == null);
+        if (leaves == null) {
             return null;
         }
-        View map = record.view();
-        ByteWriter leaves = new ByteWriter(Math.min(record.sizeBytes(), 4 << 10));
-        for (int i = 0; i <= shapes.size(); i++) {
-            Shape shape = i < shapes.size() ? shapes.get(i) : newShape(map);
-            int[] ends = new int[shape == null ? 0 : shape.paths().size()];
-            if (shape != null && shape.toCbor(map, leaves.clear(), ends)) {
-                shapes.use(shape);
-                return new PlainFields(tail.vv(), dots(tail, ends.length + 1), shape, leaves, ends);
-            }
+        @Nullable Dot[] dots = new Dot[leaves.paths().length];
+        Delta rest = record.tail().withoutLeaves(dots);
+        Slots slots = rest.slots();
+        int[] places = new int[slots.size()];
+        for (int i = 0; i < places.length; i++) {
+            places[i] = slots.key(i).type() == null ? 0 : placeOf(slots.key(i), leaves, dots);
         }
-        return null;
+        return new PlainFields(leaves, dots, rest, places);
     }
 
-    private static @Nullable Shape newShape(View map) {
-        Shape shape = Shape.of(map, StoreThreshold.PLAIN_DOCUMENT_SLOTS.intValue());
-        boolean isTooWide = shape != null
-                && StoreThreshold.PLAIN_DOCUMENT_SLOTS.isExceededBy(
-                        shape.paths().size() + 1L);
-        return isTooWide ? null : shape;
+    private static int placeOf(SlotKey key, FlatMap leaves, @Nullable Dot[] dots) {
+        int leaf = Arrays.binarySearch(leaves.paths(), key.path());
+        if (leaf < 0) {
+            return -leaf - 1;
+        }
+        if (leaves.ranks()[leaf] == key.rank() && dots[leaf] != null) {
+            throw new MalformedException("The slot " + key + " appears twice in the record");
+        }
+        return leaves.ranks()[leaf] < key.rank() ? leaf + 1 : leaf;
     }
 
-    private static Dot[] dots(TailReader tail, int count) {
-        tail.events();
-        Dot[] dots = new Dot[count];
-        for (int i = 0; i < count; i++) {
-            dots[i] = tail.nextEvent();
+    /** Returns the number of the document's slots. */
+    public int size() {
+        int size = places.length;
+        for (Dot dot : dots) {
+            size += dot == null ? 0 : 1;
         }
-        tail.expectEnd();
-        return dots;
+        return size;
     }
 }

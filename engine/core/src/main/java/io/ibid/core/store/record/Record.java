@@ -1,5 +1,6 @@
 package io.ibid.core.store.record;
 
+import io.ibid.core.crdt.Slots;
 import io.ibid.core.crdt.Arrivals;
 import io.ibid.core.crdt.Document;
 import io.ibid.core.crdt.Hint;
@@ -224,6 +225,11 @@ public final class Record {
             }
             return tail(in).document(view(), null);
         });
+    }
+
+    /** Decodes the slots, except for the registers that the value expresses, which are most of a document. */
+    public Slots typedSlots() {
+        return Corruption.read(storedKey, () -> tail().typedSlots(view()));
     }
 
     TailReader tail() {

@@ -1,5 +1,9 @@
 package io.ibid.core.store.record;
 
+import org.jspecify.annotations.Nullable;
+import java.util.function.Consumer;
+import io.ibid.core.value.ByteReader;
+import io.ibid.core.value.MapAssembler;
 import io.ibid.core.crdt.Arrivals;
 import io.ibid.core.crdt.Cell;
 import io.ibid.core.crdt.Document;
@@ -13,7 +17,6 @@ import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.Cbor;
 import io.ibid.core.value.FieldType;
 import io.ibid.core.value.Path;
-import io.ibid.core.value.Shape;
 import io.ibid.core.value.Value;
 
 /**
@@ -35,6 +38,9 @@ public final class RecordWriter {
     private final ByteWriter body = new ByteWriter(1024);
     private final BinaryWriter value = new BinaryWriter(body);
     private final TailWriter tail;
+
+    /** Null until a received document is encoded. */
+    private @Nullable MapAssembler assembler;
 
     public RecordWriter(Names names) {
         this.tail = new TailWriter(body, names);
@@ -81,17 +87,60 @@ public final class RecordWriter {
         return new Encoded(flags, takeBody(), valueBytes, 0, tail.greatestActor(), 0, false);
     }
 
-    /** Encodes a document that is new here: the same bytes as if it had been merged into an empty one first. */
-    public Encoded encode(PlainDocument document) {
-        Shape shape = document.shape();
+    /**
+     * Encodes a document that is new here: the same bytes as if it had been merged into an empty one first.
+     *
+     * @param purge purges the removals that are due. It may be given a document that lacks live slots
+     */
+    public Encoded encode(PlainDocument document, Consumer<Document> purge) {
+        MapAssembler map = assembler == null ? new MapAssembler(body) : assembler;
+        assembler = map;
         body.clear();
-        shape.toBinary(document.leaves(), value);
+        map.begin();
+        return document instanceof PlainDocument.Registers registers
+                ? registers(registers, map)
+                : cells((PlainDocument.Cells) document, map, purge);
+    }
+
+    private Encoded registers(PlainDocument.Registers document, MapAssembler map) {
+        ByteReader shape = document.shape().reader();
+        int size = shape.count(2);
+        byte[] paths = shape.buffer();
+        byte[] leaves = document.leaves().buffer();
+        for (int i = 0, path = shape.position(), leaf = document.leaves().position(); i < size; i++) {
+            path = map.field(paths, path);
+            leaf = map.leaf(false, leaves, leaf);
+        }
+        int flags = endValue(map, false);
         int valueBytes = body.size();
         tail.plain(document.vv(), Arrivals.NONE.of(document.dots()), document.dots());
-        int flags = RecordFlags.EXISTS
-                | (shape.paths().isEmpty() ? 0 : RecordFlags.FIELDS)
-                | (shape.isNested() ? RecordFlags.TYPED : 0);
         return new Encoded(flags, takeBody(), valueBytes, 0, tail.greatestActor(), 0, false);
+    }
+
+    private Encoded cells(PlainDocument.Cells document, MapAssembler map, Consumer<Document> purge) {
+        PlainValue fields = new PlainValue(document, map, value);
+        if (!fields.write()) {
+            Document merged = new Document();
+            merged.merge(document.toDelta(), Arrivals.PENDING);
+            purge.accept(merged);
+            return encode(merged, Arrivals.PENDING, 0);
+        }
+        int flags = endValue(map, fields.hasTypedLeaves());
+        int valueBytes = body.size();
+        Document rest = fields.rest();
+        if (removals(rest) > 0) {
+            purge.accept(rest);
+        }
+        @Nullable Dot[] dots = fields.leafDots();
+        tail.any(rest, Arrivals.pending(dots, rest.slots()), rest.slots(), dots, Arrivals.PENDING);
+        return new Encoded(flags, takeBody(), valueBytes, removals(rest), tail.greatestActor(), 0, fields.hasTokens());
+    }
+
+    /** Returns the record's flags. */
+    private static int endValue(MapAssembler map, boolean hasTypedLeaves) {
+        return RecordFlags.EXISTS
+                | (map.end() ? RecordFlags.FIELDS : 0)
+                | (map.isNested() || hasTypedLeaves ? RecordFlags.TYPED : 0);
     }
 
     /** Encodes a document as it becomes when this event overwrites some of its fields. */
@@ -239,12 +288,16 @@ public final class RecordWriter {
             flags = leaves.flags();
             valueBytes = body.size();
         }
-        tail.any(document, leaves, commit);
+        tail.any(document, document.arrivals(), leaves.rest(), leaves.dots(), commit);
+        return new Encoded(flags, takeBody(), valueBytes, removals(document), tail.greatestActor(), hour, true);
+    }
+
+    private static int removals(Document document) {
         int removals = 0;
         for (int i = 0; i < document.slots().size(); i++) {
             removals += document.slots().slot(i).isLive() ? 0 : 1;
         }
-        return new Encoded(flags, takeBody(), valueBytes, removals, tail.greatestActor(), hour, true);
+        return removals;
     }
 
     private byte[] takeBody() {

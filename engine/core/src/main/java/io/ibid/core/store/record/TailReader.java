@@ -1,5 +1,6 @@
 package io.ibid.core.store.record;
 
+import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.Actor;
 import io.ibid.core.crdt.Arrivals;
 import io.ibid.core.crdt.Cell;
@@ -30,6 +31,9 @@ final class TailReader {
     private final long commit;
     private final int flags;
     private final VersionVector vv;
+    private VersionVector reap = VersionVector.EMPTY;
+    private long reapCommit;
+    private SortedMap<Path, Dot> epochs = Delta.NO_EPOCHS;
     private Dot[] eventDots = new Dot[0];
     private long[] eventCommits = new long[0];
 
@@ -78,23 +82,55 @@ final class TailReader {
      */
     Document document(@Nullable View value, @Nullable Hint hint) {
         DotCodec dots = DotCodec.within(vv);
-        long reapCommit = 0;
-        VersionVector reap = VersionVector.EMPTY;
+        removals(dots);
+        Arrivals arrivals = events();
+        Slots slots = exist(value == null ? 4 : value.size() + 2);
+        if (value != null) {
+            leaves(slots, value, Path.ROOT, true);
+        }
+        exceptions(slots, dots);
+        return Document.restore(vv, reap, reapCommit, epochs, slots, arrivals, hint);
+    }
+
+    /**
+     * Reads the rest, and returns the delta of the whole document without the slots that its value expresses.
+     *
+     * @param leafDots receives the event of each register and attachment in the value; null for an exception
+     */
+    Delta withoutLeaves(@Nullable Dot[] leafDots) {
+        DotCodec dots = DotCodec.within(vv);
+        removals(dots);
+        events();
+        Slots slots = exist(isPlain() ? 1 : 8);
+        for (int i = 0; i < leafDots.length; i++) {
+            leafDots[i] = nextEventOrException();
+        }
+        exceptions(slots, dots);
+        return new Delta(vv, reap, epochs, slots, !reap.isEmpty(), VersionVector.EMPTY, null);
+    }
+
+    /** Reads the rest, and returns all slots but the registers that the value expresses. */
+    Slots typedSlots(View value) {
+        DotCodec dots = DotCodec.within(vv);
+        removals(dots);
+        events();
+        Slots slots = exist(8);
+        leaves(slots, value, Path.ROOT, false);
+        exceptions(slots, dots);
+        return slots;
+    }
+
+    private void removals(DotCodec dots) {
         if (RecordFlags.has(flags, TailWriter.REAP)) {
             reapCommit = absolute(in.varint());
             reap = reap(dots);
         }
-        SortedMap<Path, Dot> epochs = new TreeMap<>();
         if (RecordFlags.has(flags, TailWriter.EPOCHS)) {
+            epochs = new TreeMap<>();
             for (int i = in.count(3); i > 0; i--) {
                 epochs.put(CellCodec.readPath(in), dots.read(in));
             }
         }
-        Arrivals arrivals = events();
-        Slots slots = new Slots(value == null ? 4 : value.size() + 2);
-        cells(slots, value, dots);
-        in.expectEnd();
-        return Document.restore(vv, reap, reapCommit, epochs, slots, arrivals, hint);
     }
 
     private VersionVector reap(DotCodec dots) {
@@ -137,31 +173,36 @@ final class TailReader {
         return eventDots[(int) index];
     }
 
-    private void cells(Slots slots, @Nullable View value, DotCodec dots) {
+    private Slots exist(int capacity) {
+        Slots slots = new Slots(capacity);
         if (RecordFlags.has(flags, TailWriter.EXIST)) {
             slots.append(SlotKey.EXIST, Slot.of(nextEvent(), Cell.EXISTS));
         }
-        if (value != null) {
-            leaves(slots, value, Path.ROOT);
-        }
-        if (RecordFlags.has(flags, TailWriter.EXCEPTIONS)) {
-            for (int i = in.count(5); i > 0; i--) {
-                SlotKey key = CellCodec.readKey(in);
-                if (slots.get(key) != null) {
-                    throw new MalformedException("The slot " + key + " appears twice in the record");
-                }
-                slots.put(key, exception(key, dots));
-            }
-        }
+        return slots;
     }
 
-    private void leaves(Slots slots, View map, Path path) {
+    /** Reads the exceptions, with which the tail ends. */
+    private void exceptions(Slots slots, DotCodec dots) {
+        for (int i = RecordFlags.has(flags, TailWriter.EXCEPTIONS) ? in.count(5) : 0; i > 0; i--) {
+            SlotKey key = CellCodec.readKey(in);
+            int before = slots.size();
+            slots.put(key, exception(key, dots));
+            if (slots.size() == before) {
+                throw new MalformedException("The slot " + key + " appears twice in the record");
+            }
+        }
+        in.expectEnd();
+    }
+
+    private void leaves(Slots slots, View map, Path path, boolean withRegisters) {
         int size = map.size();
         for (int i = 0; i < size; i++) {
             View child = map.child(i);
             FieldType type = child.fieldType();
             if (type == FieldType.MAP) {
-                leaves(slots, child, path.child(map.name(i)));
+                leaves(slots, child, path.child(map.name(i)), withRegisters);
+            } else if (type == FieldType.REGISTER && !withRegisters) {
+                nextEventOrException();
             } else if (type == FieldType.REGISTER || type == FieldType.ATTACHMENT) {
                 leaf(slots, map, i, path, child);
             }

@@ -1,5 +1,6 @@
 package io.ibid.core.store.record;
 
+import org.jspecify.annotations.Nullable;
 import io.ibid.core.crdt.Arrivals;
 import io.ibid.core.crdt.CellCodec;
 import io.ibid.core.crdt.Document;
@@ -39,6 +40,7 @@ final class TailWriter {
     void plain(Document document, long commit) {
         Slots slots = document.slots();
         head(document, EXIST, commit);
+        events(document.vv(), document.arrivals(), commit);
         if (events.size() > 1) {
             for (int i = 0; i < slots.size(); i++) {
                 out.varint(event(slots.slot(i).dot(0)) + 1L);
@@ -58,31 +60,31 @@ final class TailWriter {
         }
     }
 
-    void any(Document document, Leaves leaves, long commit) {
-        Slots slots = document.slots();
-        boolean exist = slots.size() > 0 && slots.key(0).type() == null && isSingle(slots.slot(0));
-        int exceptions = 0;
-        for (int i = exist ? 1 : 0; i < slots.size(); i++) {
-            exceptions += leaves.expresses(i) ? 0 : 1;
-        }
-        head(document, (exist ? EXIST : 0) | (exceptions > 0 ? EXCEPTIONS : 0), commit);
+    /**
+     * Writes the tail of any document.
+     *
+     * @param rest EXIST and the other slots that the value does not express
+     * @param leafDots the event of each register and attachment in the value; null if its slot is among the rest
+     */
+    void any(Document document, Arrivals arrivals, Slots rest, @Nullable Dot[] leafDots, long commit) {
+        boolean exist = rest.size() > 0 && rest.key(0).type() == null && isSingle(rest.slot(0));
+        int first = exist ? 1 : 0;
+        head(document, (exist ? EXIST : 0) | (rest.size() > first ? EXCEPTIONS : 0), commit);
+        events(document.vv(), arrivals, commit);
         if (events.size() > 1) {
             if (exist) {
-                out.varint(event(slots.slot(0).dot(0)) + 1L);
+                out.varint(event(rest.slot(0).dot(0)) + 1L);
             }
-            for (int i = 0; i < leaves.size(); i++) {
-                int slot = leaves.slot(i);
-                out.varint(slot == Leaves.EXCEPTION ? 0 : event(slots.slot(slot).dot(0)) + 1L);
+            for (Dot dot : leafDots) {
+                out.varint(dot == null ? 0 : event(dot) + 1L);
             }
         }
-        if (exceptions > 0) {
-            out.varint(exceptions);
+        if (rest.size() > first) {
+            out.varint(rest.size() - first);
             DotCodec dots = DotCodec.within(document.vv());
-            for (int i = exist ? 1 : 0; i < slots.size(); i++) {
-                if (!leaves.expresses(i)) {
-                    CellCodec.writeKey(out, slots.key(i));
-                    exception(slots.slot(i), dots);
-                }
+            for (int i = first; i < rest.size(); i++) {
+                CellCodec.writeKey(out, rest.key(i));
+                exception(rest.slot(i), dots);
             }
         }
     }
@@ -123,7 +125,6 @@ final class TailWriter {
                 });
             }
         }
-        events(vv, document.arrivals(), commit);
     }
 
     private void events(VersionVector vv, Arrivals arrivals, long commit) {

@@ -1,5 +1,6 @@
 package io.ibid.core.sync.context;
 
+import io.ibid.core.value.MapFlattener;
 import io.ibid.core.store.Commit;
 import io.ibid.core.store.change.Touch;
 import io.ibid.core.store.image.ChangeEntry;
@@ -8,7 +9,6 @@ import io.ibid.core.store.record.PlainFields;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.threshold.QueryThreshold;
 import io.ibid.core.threshold.SyncThreshold;
-import io.ibid.core.value.RecentShapes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RecentChanges {
     private final ChangeHistory history = new ChangeHistory();
+    private final MapFlattener flattener = new MapFlattener();
     private List<ChangeEntry> entries = new ArrayList<>();
 
     // The entries are those of the commits in the range (from, upTo].
@@ -76,13 +77,13 @@ public final class RecentChanges {
     }
 
     /** Like {@link PlainFields#of}, but converts a small document of the newest commit only once for all senders. */
-    public @Nullable PlainFields plainFields(Record record, RecentShapes shapes) {
+    public @Nullable PlainFields plainFields(Record record) {
         boolean isShared = record.commit() == upTo
                 && from < upTo
                 && !QueryThreshold.RECENT_RECORD_BYTES.isExceededBy(record.sizeBytes());
         return isShared
-                ? converted.computeIfAbsent(record.key(), key -> PlainFields.of(record, shapes))
-                : PlainFields.of(record, shapes);
+                ? converted.computeIfAbsent(record.key(), key -> PlainFields.of(record, flattener))
+                : PlainFields.of(record, flattener);
     }
 
     public ChangeHistory history() {

@@ -1,6 +1,5 @@
 package io.ibid.core.sync.receive;
 
-import io.ibid.core.crdt.CellCodec;
 import io.ibid.core.crdt.DeltaCodec;
 import io.ibid.core.crdt.Dot;
 import io.ibid.core.crdt.DotCodec;
@@ -14,10 +13,9 @@ import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.DocumentId;
-import io.ibid.core.value.Shape;
+import io.ibid.core.store.record.Shape;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 
@@ -42,7 +40,7 @@ final class StagedBlock {
         ByteReader in = new ByteReader(bytes);
         this.bytes = bytes;
         this.collections = readList(in, ByteReader::text);
-        this.shapes = readList(in, paths -> Objects.requireNonNull(Shape.of(readList(paths, CellCodec::readPath))));
+        this.shapes = readList(in, Shape::read);
         this.vectors = readList(in, VersionVector::read);
         this.starts = new int[in.count(1)];
         for (int i = 0; i < starts.length; i++) {
@@ -76,7 +74,8 @@ final class StagedBlock {
     private IncomingUnit.Staged read(DocumentKey key, ByteReader in) {
         int shape = (int) in.varint();
         if (shape == DELTA) {
-            return new IncomingUnit.Staged(key, DeltaCodec.read(in));
+            PlainDocument plain = PlainDocument.Cells.of(in);
+            return plain == null ? new IncomingUnit.Staged(key, DeltaCodec.read(in)) : new IncomingUnit.Staged(key, plain);
         }
         VersionVector vv = vectors.get((int) in.varint());
         DotCodec codec = DotCodec.within(vv);
@@ -84,7 +83,7 @@ final class StagedBlock {
         for (int i = 0; i < dots.length; i++) {
             dots[i] = codec.read(in);
         }
-        return new IncomingUnit.Staged(key, new PlainDocument(vv, dots, shapes.get(shape - 1), in));
+        return new IncomingUnit.Staged(key, new PlainDocument.Registers(vv, dots, shapes.get(shape - 1), in));
     }
 
     /** Encodes blocks, and reuses its buffers. Loop only. */
@@ -106,7 +105,7 @@ final class StagedBlock {
             }
             ByteWriter tables = entry.clear();
             writeList(tables, collections, ByteWriter::text);
-            writeList(tables, shapes, (out, shape) -> writeList(out, shape.paths(), CellCodec::writePath));
+            writeList(tables, shapes, (out, shape) -> shape.write(out));
             writeList(tables, vectors, (out, vector) -> vector.write(out));
             byte[] block = new byte[tables.size() + entries.size()];
             tables.copyTo(block, 0);
@@ -128,10 +127,16 @@ final class StagedBlock {
                     .varint(numberOf(key.collection(), collections))
                     .blob(key.id().bytes())
                     .blob(signature == null ? UNSIGNED : signature.encode());
-            if (plain == null) {
+            if (plain instanceof PlainDocument.Registers registers) {
+                writeRegisters(registers);
+            } else if (plain instanceof PlainDocument.Cells cells) {
+                entry.varint(DELTA).bytes(cells.bytes());
+            } else {
                 DeltaCodec.write(entry.varint(DELTA), next.delta());
-                return;
             }
+        }
+
+        private void writeRegisters(PlainDocument.Registers plain) {
             entry.varint(numberOf(plain.shape(), shapes) + 1L).varint(numberOf(plain.vv(), vectors));
             DotCodec codec = DotCodec.within(plain.vv());
             entry.varint(plain.dots().length);

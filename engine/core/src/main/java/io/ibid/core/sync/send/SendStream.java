@@ -25,7 +25,6 @@ import io.ibid.core.sync.wire.ProtocolException;
 import io.ibid.core.sync.wire.SetAsideReason;
 import io.ibid.core.threshold.Ablation;
 import io.ibid.core.threshold.SyncThreshold;
-import io.ibid.core.value.RecentShapes;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.function.Supplier;
@@ -83,9 +82,6 @@ final class SendStream {
     private Push push = Push.EAGER;
 
     /** Allocated on demand and dropped at the CUT, to keep idle sessions small. */
-    private @Nullable RecentShapes shapes;
-
-    /** Also allocated on demand and dropped at the CUT. */
     private @Nullable WriteRightsHistory rightsHistory;
 
     /** @param tagChanges called once for each CHUNK, which carries the result */
@@ -264,7 +260,7 @@ final class SendStream {
         DocumentKey key = record.key();
         PlainFields plain = isDigest || !PlainFields.isWantedWhole(base) || buffer.mayBeStaged(key, record.vv())
                 ? null
-                : context.host().recentChanges().plainFields(record, shapes());
+                : context.host().recentChanges().plainFields(record);
         if (plain != null && EntryBounds.surelyFits(plain, record.sizeBytes())) {
             buffer.append(key, plain, signature);
             onWritten(key);
@@ -287,13 +283,6 @@ final class SendStream {
         buffer.append(key, delta, signature);
         onWritten(key);
         return true;
-    }
-
-    private RecentShapes shapes() {
-        if (shapes == null) {
-            shapes = new RecentShapes();
-        }
-        return shapes;
     }
 
     private void onWritten(DocumentKey key) {
@@ -500,7 +489,6 @@ final class SendStream {
         push = isLazy() ? push : Push.EAGER;
         documentsSinceCut = 0;
         bytesSinceCut = 0;
-        shapes = null;
         rightsHistory = null;
         restartScan(0);
     }

@@ -84,6 +84,11 @@ final class Dictionary<T> {
         return numberByValue.getOrDefault(value, 0);
     }
 
+    /** Whether this very object has the number. */
+    boolean holds(int number, T value) {
+        return number <= used && values[number - 1] == value;
+    }
+
     /** For the writer: adds a value that has no number yet, so that {@link #numberOf} finds it. */
     void addIndexed(T value) {
         if (next < used) {

@@ -1,5 +1,6 @@
 package io.ibid.core.sync.wire;
 
+import java.util.Arrays;
 import io.ibid.core.crdt.Actor;
 import io.ibid.core.crdt.CellCodec;
 import io.ibid.core.crdt.Dot;
@@ -9,7 +10,6 @@ import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.ParseBudget;
-import io.ibid.core.value.Path;
 
 /** Reads what {@link DictionaryWriter} writes, and keeps the same dictionaries. */
 final class DictionaryReader {
@@ -19,7 +19,7 @@ final class DictionaryReader {
     private final ParseBudget budget;
     private final Dictionary<Actor> actors;
     private final Dictionary<String> collections;
-    private final Dictionary<Path> paths;
+    private final Dictionary<ReceivedPath> paths;
     private final Dictionary<Dictionary.Document> documents;
     private long previousHlc;
     private long previousFloor;
@@ -106,14 +106,14 @@ final class DictionaryReader {
         return collection;
     }
 
-    Path path(ByteReader in) {
+    ReceivedPath path(ByteReader in) {
         long number = in.varint();
         if (number != 0) {
             return paths.get(number);
         }
         int start = in.position();
-        Path path = CellCodec.readPath(in);
-        budget.charge((long) ParseBudget.TEXT_BYTES * path.depth());
+        ReceivedPath path = new ReceivedPath(CellCodec.readPath(in), Arrays.copyOfRange(in.buffer(), start, in.position()));
+        budget.charge((long) ParseBudget.TEXT_BYTES * path.depth);
         if (!SyncThreshold.DICTIONARY_VALUE_BYTES.isExceededBy(in.position() - start)) {
             paths.add(path);
         }

@@ -23,6 +23,9 @@ final class DictionaryWriter {
     private long previousHlc;
     private long previousFloor;
 
+    /** The number of the last path. Documents of one shape name their paths in the order of their numbers. */
+    private int previousPath;
+
     DictionaryWriter(long firstHlc) {
         this.previousHlc = firstHlc;
         this.previousFloor = firstHlc;
@@ -44,8 +47,11 @@ final class DictionaryWriter {
     }
 
     void actor(ByteWriter out, Actor actor) {
-        out.varint(actorNumber(actor));
-        defineActor(out, actor);
+        int number = actorNumber(actor);
+        out.varint(number);
+        if (number == 0) {
+            defineActor(out, actor);
+        }
     }
 
     /** Returns 0 if the actor has no number yet, and then {@link #defineActor} must follow. */
@@ -95,7 +101,8 @@ final class DictionaryWriter {
     }
 
     void path(ByteWriter out, Path path) {
-        int number = paths.numberOf(path);
+        int number = paths.holds(previousPath + 1, path) ? previousPath + 1 : paths.numberOf(path);
+        previousPath = number;
         out.varint(number);
         if (number == 0) {
             int start = out.size();

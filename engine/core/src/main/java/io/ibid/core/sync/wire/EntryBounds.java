@@ -44,12 +44,12 @@ public final class EntryBounds {
      * its delta.
      */
     public static boolean surelyFits(PlainFields document, int recordBytes) {
-        long pathChars = document.shape().pathChars();
-        long cells = document.dots().length;
-        return document.vv().size() <= SyncThreshold.SMALL_VECTOR_ACTORS.value()
-                && cells <= SyncThreshold.SMALL_ENTRY_DOTS.value()
-                && bytesAtMost(pathChars, 3L * document.vv().size() + cells, recordBytes)
-                        <= SyncThreshold.ENTRY_BYTES.value();
+        Delta rest = document.rest();
+        long pathChars = document.leaves().pathChars() + pathChars(rest);
+        long items = document.dots().length + items(rest);
+        return rest.vv().size() <= SyncThreshold.SMALL_VECTOR_ACTORS.value()
+                && items <= SyncThreshold.SMALL_ENTRY_DOTS.value()
+                && bytesAtMost(pathChars, items, recordBytes) <= SyncThreshold.ENTRY_BYTES.value();
     }
 
     private static long bytesAtMost(long pathChars, long items, int recordBytes) {

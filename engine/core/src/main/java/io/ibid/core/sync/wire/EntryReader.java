@@ -138,15 +138,23 @@ final class EntryReader {
         }
         SortedMap<Path, Dot> epochs = (head & EntryWriter.HAS_EPOCHS) == 0 ? Collections.emptySortedMap() : epochs(in);
         int size = in.count(1);
-        boolean mayBePlain = (head & ~EntryWriter.IS_FRESH) == EntryWriter.KIND_DELTA && reap.isEmpty();
-        PlainSlots first = mayBePlain ? plainSlots(in, size, vv) : null;
-        PlainDocument plain = first != null && first.size() == size ? first.toDocument(vv) : null;
-        if (plain != null) {
+        boolean isWhole = (head & (EntryWriter.HAS_FLOOR | EntryWriter.HAS_HINT)) == 0 && (isComplete || reap.isEmpty());
+        Slots slots;
+        if (isWhole && mayBePlain(in, size, vv)) {
+            PlainSlots leaves = plainSlots == null ? new PlainSlots(chunkBytes) : plainSlots;
+            plainSlots = leaves;
+            int entryBytes = in.remaining();
+            Delta rest = new Delta(vv, reap, epochs, split(in, size, leaves), isComplete, VersionVector.EMPTY, null);
             in.expectEnd();
-            document.remember(vv, reap);
-            return new Message.Entry(document.key(), plain);
+            PlainDocument plain = leaves.toDocument(rest.requireValid(), in.buffer(), entryBytes);
+            if (plain != null) {
+                document.remember(vv, reap);
+                return new Message.Entry(document.key(), plain);
+            }
+            slots = leaves.toSlots(rest.slots(), in.buffer());
+        } else {
+            slots = slots(in, size);
         }
-        Slots slots = slots(in, size, first == null ? new Slots(Math.min(size, 1024)) : first.toSlots());
         VersionVector floor = isComplete ? VersionVector.EMPTY : reap;
         if ((head & EntryWriter.HAS_FLOOR) != 0) {
             floor = floor.join(floor(in, knownVv));
@@ -165,47 +173,69 @@ final class EntryReader {
         int size = in.count(3);
         SortedMap<Path, Dot> epochs = new TreeMap<>();
         for (int i = 0; i < size; i++) {
-            Path path = path(in);
+            Path path = path(in).path;
             epochs.put(path, dictionaries.dot(in));
         }
         return epochs;
     }
 
-    /**
-     * Reads EXIST and the registers that follow it, each with one cell. Returns null and reads nothing if the entry
-     * cannot be plain.
-     */
-    private @Nullable PlainSlots plainSlots(ByteReader in, int size, VersionVector vv) {
-        if (size == 0
-                || !isOneCell(in.peek(), SlotKey.EXIST.rank())
-                || StoreThreshold.PLAIN_DOCUMENT_SLOTS.isExceededBy(size)
-                || vv.size() > StoreThreshold.DOCUMENT_ACTORS.value()) {
-            return null;
-        }
-        PlainSlots slots = plainSlots == null ? new PlainSlots(chunkBytes) : plainSlots;
-        plainSlots = slots;
-        slots.begin(dot(in, in.u8()));
+    /** Whether the slots begin with EXIST, and are few enough for a plain document. */
+    private static boolean mayBePlain(ByteReader in, int size, VersionVector vv) {
+        return size > 0
+                && (in.peek() & EntryWriter.RANK_MASK) == SlotKey.EXIST.rank()
+                && !StoreThreshold.PLAIN_DOCUMENT_SLOTS.isExceededBy(size)
+                && vv.size() <= StoreThreshold.DOCUMENT_ACTORS.value()
+                && !Ablation.BADDOT.isOn();
+    }
+
+    /** Reads all slots. It only validates the leaves, and returns EXIST and the exceptions. */
+    private Slots split(ByteReader in, int size, PlainSlots leaves) {
+        Slots rest = new Slots();
+        rest.append(SlotKey.EXIST, slot(in, SlotKey.EXIST, in.u8()));
+        leaves.begin(size - 1);
         CborReader values = new CborReader(in, budget);
-        for (int i = 1; i < size && isOneCell(in.peek(), FieldType.REGISTER.rank()); i++) {
+        for (int i = 1; i < size; i++) {
             int tag = in.u8();
-            Path path = path(in);
-            slots.add(path, dot(in, tag), values);
+            int rank = tag & EntryWriter.RANK_MASK;
+            if (rank == 0) {
+                throw new ProtocolException("CHUNK with an entry that has EXIST twice");
+            }
+            ReceivedPath path = path(in);
+            if (isLeaf(tag) && path.depth > 0) {
+                Dot dot = dot(in, tag);
+                if (rank == FieldType.ATTACHMENT.rank() && !values.isAtStruct()) {
+                    throw invalidToken();
+                }
+                int start = in.position();
+                int depth = values.validate();
+                leaves.addLeaf(path, rank, dot, start, in.position(), depth);
+            } else {
+                SlotKey key = CellCodec.key(path.path, rank);
+                rest.append(key, slot(in, key, tag));
+                leaves.addException(path, rank);
+            }
         }
-        return slots;
+        return rest;
     }
 
     /**
      * Reads the path of a slot or an epoch. It is charged in full even if the wire has only its number, because staging
      * spells it out.
      */
-    private Path path(ByteReader in) {
-        Path path = dictionaries.path(in);
-        budget.charge(ITEM_BYTES + path.chars());
+    private ReceivedPath path(ByteReader in) {
+        ReceivedPath path = dictionaries.path(in);
+        budget.charge(ITEM_BYTES + path.chars);
         return path;
     }
 
-    private static boolean isOneCell(int tag, int rank) {
-        return (tag & ~EntryWriter.SAME_DOT) == (EntryWriter.ONE_CELL | rank);
+    /** Whether the tag is that of a register or an attachment with one cell, which is no removal. */
+    private static boolean isLeaf(int tag) {
+        int rank = (tag & ~EntryWriter.SAME_DOT) ^ EntryWriter.ONE_CELL;
+        return rank == FieldType.REGISTER.rank() || rank == FieldType.ATTACHMENT.rank();
+    }
+
+    private static ProtocolException invalidToken() {
+        return new ProtocolException("CHUNK with an attachment token that is not an object");
     }
 
     /** Returns the dot of a slot with one cell. */
@@ -216,15 +246,19 @@ final class EntryReader {
         return previousDot;
     }
 
-    /** Appends slots until there are so many. */
-    private Slots slots(ByteReader in, int size, Slots slots) {
+    private Slots slots(ByteReader in, int size) {
+        Slots slots = new Slots(Math.min(size, 1024));
         while (slots.size() < size) {
             int tag = in.u8();
             int rank = tag & EntryWriter.RANK_MASK;
-            SlotKey key = rank == 0 ? SlotKey.EXIST : CellCodec.key(path(in), rank);
-            slots.append(key, (tag & EntryWriter.ONE_CELL) != 0 ? one(in, key.type(), tag) : several(in, key.type()));
+            SlotKey key = rank == 0 ? SlotKey.EXIST : CellCodec.key(path(in).path, rank);
+            slots.append(key, slot(in, key, tag));
         }
         return slots;
+    }
+
+    private Slot slot(ByteReader in, SlotKey key, int tag) {
+        return (tag & EntryWriter.ONE_CELL) != 0 ? one(in, key.type(), tag) : several(in, key.type());
     }
 
     private Slot one(ByteReader in, @Nullable FieldType type, int tag) {
@@ -259,7 +293,7 @@ final class EntryReader {
                 if (Cbor.read(in, budget) instanceof Value.Struct token) {
                     yield new Cell.Attachment(token);
                 }
-                throw new ProtocolException("CHUNK with an attachment token that is not an object");
+                throw invalidToken();
             }
             case PN_COUNTER -> new Cell.PnCounter(Cbor.read(in, budget));
             case COUNTER -> {
@@ -320,7 +354,7 @@ final class EntryReader {
         int tag = in.u8();
         int rank = tag & EntryWriter.RANK_MASK;
         FieldType type =
-                rank == 0 ? null : CellCodec.key(dictionaries.path(in), rank).type();
+                rank == 0 ? null : CellCodec.key(dictionaries.path(in).path, rank).type();
         boolean hasOneCell = (tag & EntryWriter.ONE_CELL) != 0;
         for (int left = hasOneCell ? 1 : in.count(3); left > 0; left--) {
             Dot dot = hasOneCell ? dot(in, tag) : dictionaries.dot(in);

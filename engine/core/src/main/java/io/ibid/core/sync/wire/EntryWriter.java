@@ -1,5 +1,7 @@
 package io.ibid.core.sync.wire;
 
+import io.ibid.core.value.FlatMap;
+import org.jspecify.annotations.Nullable;
 import io.ibid.core.crdt.Actor;
 import io.ibid.core.crdt.Cell;
 import io.ibid.core.crdt.Delta;
@@ -12,9 +14,7 @@ import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.PlainFields;
 import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.Cbor;
-import io.ibid.core.value.FieldType;
 import io.ibid.core.value.Path;
-import java.util.List;
 
 /**
  * Encodes one document's delta for the stream of a lane. Vectors carry only what has changed since the document was
@@ -52,8 +52,18 @@ final class EntryWriter {
     }
 
     void write(ByteWriter out, DocumentKey key, Delta delta) {
-        ByteWriter name = new ByteWriter(32);
-        Dictionary.Document document = dictionaries.document(name, key);
+        write(out, key, delta, null);
+    }
+
+    /** Writes the same bytes as for the delta of the whole document. */
+    void write(ByteWriter out, DocumentKey key, PlainFields plain) {
+        write(out, key, plain.rest(), plain);
+    }
+
+    /** @param plain has the leaves that the delta lacks; null if it lacks none */
+    private void write(ByteWriter out, DocumentKey key, Delta delta, @Nullable PlainFields plain) {
+        int headAt = out.size();
+        Dictionary.Document document = dictionaries.document(out.u8(0), key);
         boolean isFresh =
                 !document.vv().isAtMost(delta.vv()) || !document.reap().isAtMost(delta.reap());
         VersionVector knownVv = isFresh ? VersionVector.EMPTY : document.vv();
@@ -65,7 +75,7 @@ final class EntryWriter {
         head |= delta.epochs().isEmpty() ? 0 : HAS_EPOCHS;
         head |= floor.isEmpty() ? 0 : HAS_FLOOR;
         head |= delta.hint() == null ? 0 : HAS_HINT;
-        out.u8(head).bytes(name.toByteArray());
+        out.set(headAt, head);
         VersionVector changed = beyond(delta.vv(), knownVv);
         dictionaries.vector(out, changed);
         previousDot = greatest(changed);
@@ -79,7 +89,11 @@ final class EntryWriter {
                 dictionaries.dot(out, epoch);
             });
         }
-        slots(out, delta.slots());
+        if (plain == null) {
+            slots(out, delta.slots());
+        } else {
+            slots(out, plain);
+        }
         if ((head & HAS_FLOOR) != 0) {
             floor(out, floor, knownVv);
         }
@@ -87,26 +101,6 @@ final class EntryWriter {
             Cbor.write(out, delta.hint().fields());
         }
         document.remember(delta.vv(), delta.reap());
-    }
-
-    /** Writes the same bytes as for the delta of the whole document. */
-    void write(ByteWriter out, DocumentKey key, PlainFields plain) {
-        ByteWriter name = new ByteWriter(32);
-        Dictionary.Document document = dictionaries.document(name, key);
-        boolean isFresh =
-                !document.vv().isAtMost(plain.vv()) || !document.reap().isEmpty();
-        out.u8(KIND_DELTA | (isFresh ? IS_FRESH : 0)).bytes(name.toByteArray());
-        VersionVector changed = beyond(plain.vv(), isFresh ? VersionVector.EMPTY : document.vv());
-        dictionaries.vector(out, changed);
-        previousDot = greatest(changed);
-        List<Path> paths = plain.shape().paths();
-        out.varint(paths.size() + 1L);
-        slotOfOneCell(out, SlotKey.EXIST.rank(), Path.ROOT, plain.dots()[0]);
-        for (int i = 0, start = 0; i < paths.size(); start = plain.ends()[i++]) {
-            slotOfOneCell(out, FieldType.REGISTER.rank(), paths.get(i), plain.dots()[i + 1]);
-            out.bytes(plain.leaves(), start, plain.ends()[i]);
-        }
-        document.remember(plain.vv(), VersionVector.EMPTY);
     }
 
     /** Writes only which events the document has, see {@link Delta#digest}. */
@@ -152,15 +146,40 @@ final class EntryWriter {
     private void slots(ByteWriter out, Slots slots) {
         out.varint(slots.size());
         for (int i = 0; i < slots.size(); i++) {
-            Slot slot = slots.slot(i);
-            SlotKey key = slots.key(i);
-            if (slot.size() == 1) {
-                int removal = slot.cell(0) instanceof Cell.Tomb ? ONE_TOMB : 0;
-                slotOfOneCell(out, key.rank() | removal, key.path(), slot.dot(0));
-                content(out, slot.cell(0), slot.dot(0));
-            } else {
-                slotOfSeveralCells(out, key, slot);
+            slot(out, slots.key(i), slots.slot(i));
+        }
+    }
+
+    private void slots(ByteWriter out, PlainFields plain) {
+        Slots rest = plain.rest().slots();
+        out.varint(plain.size());
+        int leaf = 0;
+        for (int i = 0; i < rest.size(); leaf = plain.places()[i++]) {
+            leaves(out, plain, leaf, plain.places()[i]);
+            slot(out, rest.key(i), rest.slot(i));
+        }
+        leaves(out, plain, leaf, plain.dots().length);
+    }
+
+    private void leaves(ByteWriter out, PlainFields plain, int from, int to) {
+        FlatMap leaves = plain.leaves();
+        int[] ends = leaves.ends();
+        for (int i = from, start = from == 0 ? 0 : ends[from - 1]; i < to; start = ends[i++]) {
+            Dot dot = plain.dots()[i];
+            if (dot != null) {
+                slotOfOneCell(out, leaves.ranks()[i], leaves.paths()[i], dot);
+                out.bytes(leaves.cbor(), start, ends[i] - start);
             }
+        }
+    }
+
+    private void slot(ByteWriter out, SlotKey key, Slot slot) {
+        if (slot.size() == 1) {
+            int removal = slot.cell(0) instanceof Cell.Tomb ? ONE_TOMB : 0;
+            slotOfOneCell(out, key.rank() | removal, key.path(), slot.dot(0));
+            content(out, slot.cell(0), slot.dot(0));
+        } else {
+            slotOfSeveralCells(out, key, slot);
         }
     }
 
