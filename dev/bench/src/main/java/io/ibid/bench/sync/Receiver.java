@@ -1,5 +1,6 @@
 package io.ibid.bench.sync;
 
+import io.ibid.bench.StoreVariant;
 import io.ibid.bench.side.PutSizes;
 import io.ibid.core.query.data.ResultRow;
 import io.ibid.core.value.Value;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 final class Receiver {
 
     private static final String ALL = "SELECT * FROM orders";
-    private static final String COUNT = "SELECT COUNT(*) AS n FROM orders";
+    private static final String COUNT = "SELECT COUNT(*) AS n FROM ";
     private static final String ONE = "SELECT counter FROM orders WHERE _id = :id";
     private static final long WAIT_NS = 120_000_000_000L;
 
@@ -33,6 +34,7 @@ final class Receiver {
     private final List<AutoCloseable> open = new ArrayList<>();
     private @Nullable OpenDatabase database;
     private String address = "";
+    private String collection = "";
     private long syncsBefore;
 
     private Receiver(PrintStream out) {
@@ -61,6 +63,7 @@ final class Receiver {
         return switch (command) {
             case "clock" -> "ok " + System.nanoTime();
             case "open" -> open(Path.of(arguments[0]), arguments[1]);
+            case "till" -> openTill(Path.of(arguments[0]), arguments[1], CatalogueBenchmark.Till.valueOf(arguments[2]));
             case "start" -> start();
             case "sync" -> sync(Integer.parseInt(arguments[0]));
             case "stop" -> stop();
@@ -84,12 +87,26 @@ final class Receiver {
     }
 
     private String open(Path folder, String sender) throws Exception {
+        collection = "orders";
+        return open(DatabaseOptions.peer(folder, Sender.DATABASE), sender, ALL, List.of());
+    }
+
+    private String openTill(Path folder, String sender, CatalogueBenchmark.Till till) throws Exception {
+        collection = till.collection();
+        DatabaseOptions options = StoreVariant.ENCRYPTED.chosenIn(DatabaseOptions.peer(folder, Sender.DATABASE));
+        return open(options, sender, till.subscription(), till.indexStatements());
+    }
+
+    private String open(DatabaseOptions options, String sender, String subscription, List<String> statements) throws Exception {
         close();
-        OpenDatabase opened = OpenDatabase.open(DatabaseOptions.peer(folder, Sender.DATABASE));
+        OpenDatabase opened = OpenDatabase.open(options);
         database = opened;
         syncsBefore = opened.syncs();
         address = sender;
-        open.add(opened.subscribe(ALL, Value.Struct.EMPTY));
+        for (String statement : statements) {
+            opened.execute(statement, Value.Struct.EMPTY, ExecuteOptions.FLEXIBLE).close();
+        }
+        open.add(opened.subscribe(subscription, Value.Struct.EMPTY));
         return "ok";
     }
 
@@ -126,7 +143,7 @@ final class Receiver {
     }
 
     private long count() {
-        try (Execution execution = database().execute(COUNT, Value.Struct.EMPTY, ExecuteOptions.FLEXIBLE)) {
+        try (Execution execution = database().execute(COUNT + collection, Value.Struct.EMPTY, ExecuteOptions.FLEXIBLE)) {
             ResultRow row = execution.next();
             return row != null && row.value().get("n") instanceof Value.Int n ? n.value() : -1;
         }

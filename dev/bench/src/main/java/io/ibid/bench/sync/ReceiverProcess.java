@@ -33,6 +33,11 @@ final class ReceiverProcess implements AutoCloseable {
         call("open " + folder + " " + sender);
     }
 
+    /** Opens an encrypted database in the folder, with the till's indexes and subscription. */
+    void openTill(Path folder, String sender, CatalogueBenchmark.Till till) {
+        call("till " + folder + " " + sender + " " + till);
+    }
+
     /**
      * Dials, and waits until the given number of documents is visible.
      *

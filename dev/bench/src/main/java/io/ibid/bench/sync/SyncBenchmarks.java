@@ -18,6 +18,7 @@ public final class SyncBenchmarks {
                 new LargeSyncBenchmark("sync/first-small", 50_000, 1_000_000),
                 new UpdateLatencyBenchmark("sync/update-latency", DOCUMENTS, 20, true),
                 new UpdateLatencyBenchmark("sync/update-after-silence", DOCUMENTS, 100, false),
+                new CatalogueBenchmark("sync/catalogue", DOCUMENTS),
                 new UpdateBytesBenchmark("sync/update-bytes", DOCUMENTS),
                 new ReconnectBenchmark("sync/reconnect", DOCUMENTS),
                 new HundredChangesBenchmark("sync/hundred-changes", DOCUMENTS));

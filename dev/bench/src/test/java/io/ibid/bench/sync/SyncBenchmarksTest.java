@@ -29,6 +29,7 @@ final class SyncBenchmarksTest {
                         "sync/first-small",
                         "sync/update-latency",
                         "sync/update-after-silence",
+                        "sync/catalogue",
                         "sync/update-bytes",
                         "sync/reconnect",
                         "sync/hundred-changes");
@@ -80,6 +81,14 @@ final class SyncBenchmarksTest {
             assertThat(frames.get(1).turn()).isEqualTo(frames.get(0).turn() + 1);
             sender.checkDurability();
         }
+    }
+
+    @Test
+    @Tag("long")
+    void the_catalogue_is_compared_with_plain_documents() throws IOException, InterruptedException {
+        List<Measurement> lines = new CatalogueBenchmark("sync/test", 200).run(Settings.trial(folder));
+        assertThat(lines).extracting(Measurement::reference).containsExactly("plain", "plain", "plain+indexes", "plain");
+        assertThat(lines).allSatisfy(line -> assertThat(line.ratio()).isPositive());
     }
 
     @Test
