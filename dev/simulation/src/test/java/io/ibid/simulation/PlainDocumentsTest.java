@@ -2,6 +2,12 @@ package io.ibid.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.value.Value;
+import io.ibid.core.value.Path;
+import io.ibid.core.value.DocumentId;
+import io.ibid.core.query.data.Typing;
+import io.ibid.core.query.data.Modification;
 import io.ibid.core.crdt.DeltaCodec;
 import io.ibid.core.crdt.Known;
 import io.ibid.core.store.image.ChangeEntry;
@@ -43,7 +49,7 @@ class PlainDocumentsTest {
     }
 
     private static List<String> download(long plainSlots, String query, long stagedBytesInMemory) {
-        Tuning tuning = Tuning.production().with(StoreThreshold.PLAIN_DOCUMENT_SLOTS, plainSlots);
+        Tuning tuning = Tuning.production().with(StoreThreshold.PLAIN_DOCUMENT_SLOTS, plainSlots).with(StoreThreshold.KEPT_FIELD_REMOVAL_MS, 2_000);
         try (Tuning.Scope scope = tuning.install()) {
             Lab lab = new Lab(stagedBytesInMemory, 1 << 20, 256 << 20);
             SimulatedPeer server = lab.peer(true);
@@ -56,6 +62,12 @@ class PlainDocumentsTest {
             });
             lab.write(server, t -> Lab.set(t, "cars", "c2", "miles", 1_000));
             lab.write(server, t -> Lab.delete(t, "cars", "c4"));
+            // The device purges the first removal as it stores the document, and keeps the second.
+            update(lab, server, "c10", new Modification.Unset(Path.of("miles")));
+            lab.run(3_000);
+            update(lab, server, "c12", new Modification.Unset(Path.of("miles")));
+            update(lab, server, "c14", new Modification.Increment(Path.of("trips", "long"), 3));
+            update(lab, server, "c16", new Modification.Increment(Path.of("miles"), 3));
 
             // The device has its own version of one document, and has evicted its own version of another.
             lab.start(device, List.of(server));
@@ -68,8 +80,20 @@ class PlainDocumentsTest {
             assertThat(Lab.field(device, "cars", "c2", "miles")).isEqualTo("1000");
             assertThat(Lab.field(device, "cars", "c6", "owner")).isEqualTo("ann");
             assertThat(Lab.field(device, "cars", "c6", "miles")).isEqualTo("6");
+            try (Published state = Lab.process(device).database().published()) {
+                assertThat(state.record(car("c10")).document().reap().size()).isOne();
+                assertThat(state.record(car("c12")).document().reap().size()).isZero();
+            }
             return contents(device);
         }
+    }
+
+    private static DocumentKey car(String id) {
+        return new DocumentKey("cars", DocumentId.of(Value.of(id)));
+    }
+
+    private static void update(Lab lab, SimulatedPeer peer, String id, Modification modification) {
+        lab.write(peer, t -> t.update("cars", car(id).id(), List.of(modification), Typing.FLEXIBLE));
     }
 
     @Test

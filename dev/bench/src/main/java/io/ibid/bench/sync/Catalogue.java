@@ -15,7 +15,7 @@ import java.util.Locale;
 import java.util.Random;
 
 /**
- * Writes a till's catalogue as it is after a year. Each product has about 22 fields, three nested maps and two
+ * Writes a till's catalogue as it is after a year. Each product has about 20 fields, three nested maps and two
  * counters. Three further writers have counted, edited and removed fields, and have given every tenth product a photo.
  * Each writer is one opening of the database, which has its own actor, as another peer would.
  */

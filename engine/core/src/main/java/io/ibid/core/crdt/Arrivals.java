@@ -15,6 +15,9 @@ public final class Arrivals {
 
     public static final Arrivals NONE = new Arrivals(new Dot[0], new long[0]);
 
+    /** Up to this size, a scan finds a dot faster than a binary search. */
+    private static final int SCANNED_DOTS_MAX = 16;
+
     private static final Slots NO_SLOTS = new Slots(0);
 
     private final Dot[] dots;
@@ -56,7 +59,7 @@ public final class Arrivals {
 
     /** Returns the dot's position, or a negative number. */
     public int indexOf(Dot dot) {
-        return Arrays.binarySearch(dots, dot);
+        return dots.length > SCANNED_DOTS_MAX ? Arrays.binarySearch(dots, dot) : scan(dots, dots.length, dot);
     }
 
     /** Returns the commit at which the dot arrived, or {@link #PENDING} for an unknown dot. */
@@ -80,7 +83,10 @@ public final class Arrivals {
 
     /** Returns the table of a new document that has these slots, and further cells with these dots unless null. */
     public static Arrivals pending(@Nullable Dot[] cells, Slots slots) {
-        return NONE.restrictedTo(distinctDots(cells, slots), PENDING);
+        Dot[] dots = distinctDots(cells, slots);
+        long[] commits = new long[dots.length];
+        Arrays.fill(commits, PENDING);
+        return new Arrivals(dots, commits);
     }
 
     private Arrivals restrictedTo(Dot[] live, long commit) {
@@ -134,12 +140,17 @@ public final class Arrivals {
 
     /** Checks the first few dots, which make up nearly all documents. The later sort removes any other duplicates. */
     private static boolean isAmongFirst(Dot[] found, int n, Dot dot) {
-        for (int i = Math.min(n, 8) - 1; i >= 0; i--) {
-            if (found[i].equals(dot)) {
-                return true;
+        return scan(found, Math.min(n, SCANNED_DOTS_MAX), dot) >= 0 || (n > SCANNED_DOTS_MAX && found[n - 1].equals(dot));
+    }
+
+    private static int scan(Dot[] dots, int size, Dot dot) {
+        long hlc = dot.hlc();
+        for (int i = 0; i < size; i++) {
+            if (dots[i].hlc() == hlc && dots[i].equals(dot)) {
+                return i;
             }
         }
-        return n > 8 && found[n - 1].equals(dot);
+        return -1;
     }
 
     @Override

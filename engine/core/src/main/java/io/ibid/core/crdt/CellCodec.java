@@ -8,8 +8,6 @@ import io.ibid.core.value.FieldType;
 import io.ibid.core.value.MalformedException;
 import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
-import java.util.ArrayList;
-import java.util.List;
 
 /**
  * Encodes slot keys and cells, in the same form for the change log and for the wire. Values are deterministic CBOR, and
@@ -115,18 +113,19 @@ public final class CellCodec {
     }
 
     public static void writePath(ByteWriter out, Path path) {
-        out.varint(path.depth());
-        for (String key : path.keys()) {
-            out.text(key);
+        int depth = path.depth();
+        out.varint(depth);
+        for (int i = 0; i < depth; i++) {
+            out.text(path.key(i));
         }
     }
 
     public static Path readPath(ByteReader in) {
         int depth = in.varint(StoreThreshold.FIELD_PATH_KEYS.intValue());
-        List<String> keys = new ArrayList<>(depth);
+        String[] keys = new String[depth];
         for (int i = 0; i < depth; i++) {
-            keys.add(in.text());
+            keys[i] = in.name();
         }
-        return new Path(keys);
+        return Path.of(keys);
     }
 }

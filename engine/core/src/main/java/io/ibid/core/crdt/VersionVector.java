@@ -14,6 +14,9 @@ public final class VersionVector {
 
     public static final VersionVector EMPTY = new VersionVector(new Actor[0], new long[0]);
 
+    /** Up to this size, a scan finds an actor faster than a binary search. */
+    private static final int SCANNED_ACTORS_MAX = 16;
+
     private final Actor[] actors;
     private final long[] hlcs;
 
@@ -63,8 +66,13 @@ public final class VersionVector {
         return hlcs[index];
     }
 
-    /** Returns the entry's position, or a negative number. */
+    /** Returns the entry's position, or {@code -(insertion point) - 1}. */
     public int indexOf(Actor actor) {
+        for (int i = 0; i < actors.length && actors.length <= SCANNED_ACTORS_MAX; i++) {
+            if (actors[i].low() == actor.low() && actors[i].high() == actor.high()) {
+                return i;
+            }
+        }
         return Arrays.binarySearch(actors, actor);
     }
 

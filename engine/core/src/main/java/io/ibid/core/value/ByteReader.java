@@ -46,11 +46,15 @@ public final class ByteReader {
     }
 
     private long longVarint() {
+        byte[] bytes = buffer;
         long value = 0;
         for (int shift = 0; shift < 64; shift += 7) {
-            int next = u8();
+            if (position >= end) {
+                throw over(1);
+            }
+            int next = bytes[position++];
             value |= (next & 0x7fL) << shift;
-            if (next < 0x80) {
+            if (next >= 0) {
                 if (next == 0 && shift > 0) {
                     throw new MalformedException("Non-minimal varint at byte " + (position - 1));
                 }
@@ -74,7 +78,7 @@ public final class ByteReader {
      */
     public int count(int bytesPerItemMin) {
         long count = varint();
-        if (count < 0 || count > remaining() / Math.max(bytesPerItemMin, 1)) {
+        if (count < 0 || count > end - position || count * bytesPerItemMin > end - position) {
             throw new MalformedException("A count of " + Long.toUnsignedString(count) + " items, but only "
                     + remaining() + " bytes are left");
         }
@@ -121,6 +125,13 @@ public final class ByteReader {
     /** Reads a varint length, and a string of that many bytes. */
     public String text() {
         return rawText(count(1));
+    }
+
+    /** Like {@link #text}, for the name of a field. Recent names share one string. */
+    public String name() {
+        int length = count(1);
+        position += length;
+        return Names.of(buffer, position - length, length);
     }
 
     /** Reads a string of the given number of bytes. */

@@ -40,7 +40,11 @@ public final class ByteWriter {
     /** Writes an unsigned number in 1 to 10 bytes, with 7 bits each, lowest first. */
     public ByteWriter varint(long value) {
         reserve(VARINT_MAX);
-        size = putVarint(buffer, size, value);
+        if ((value & ~0x7fL) == 0) {
+            buffer[size++] = (byte) value;
+        } else {
+            size = putVarint(buffer, size, value);
+        }
         return this;
     }
 

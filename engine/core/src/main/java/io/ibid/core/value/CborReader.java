@@ -273,7 +273,7 @@ public final class CborReader {
     /** Reads a length or count of items, each of which takes at least the given number of the remaining bytes. */
     private int length(int info, int bytesEach) {
         long length = argument(info);
-        if (length < 0 || length > in.remaining() / bytesEach) {
+        if (length < 0 || length > Integer.MAX_VALUE || length * bytesEach > in.remaining()) {
             throw malformed("A length of " + Long.toUnsignedString(length) + " with " + in.remaining() + " bytes left");
         }
         return (int) length;

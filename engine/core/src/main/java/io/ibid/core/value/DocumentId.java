@@ -85,10 +85,16 @@ public final class DocumentId implements Comparable<DocumentId> {
     public static DocumentId read(ByteReader in, int length, ParseBudget budget) {
         byte[] canonical = in.bytes(length);
         int head = length == 0 ? -1 : canonical[0] & 0xff;
-        // Nearly all ids are strings, and a short one has its length in its first byte.
-        boolean isShortText = length <= 24 && head == (CborWriter.TEXT << 5 | (length - 1)) && length > 0;
-        Value value =
-                isShortText ? new Value.Text(Utf8.decode(canonical, 1, length - 1)) : Cbor.decode(canonical, budget);
+        // Nearly all ids are strings, and a short one has its length in its first or its second byte.
+        Value value;
+        if (length > 0 && length <= 24 && head == (CborWriter.TEXT << 5 | (length - 1))) {
+            value = new Value.Text(Utf8.decode(canonical, 1, length - 1));
+        } else if (length >= 26 && head == (CborWriter.TEXT << 5 | 24) && canonical[1] == length - 2) {
+            budget.charge(ParseBudget.TEXT_BYTES + length - 2L);
+            value = new Value.Text(Utf8.decode(canonical, 2, length - 2));
+        } else {
+            value = Cbor.decode(canonical, budget);
+        }
         return decoded(value, problem(length), canonical);
     }
 

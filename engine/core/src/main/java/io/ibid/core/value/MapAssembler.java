@@ -222,7 +222,8 @@ public final class MapAssembler {
             order[i] = i;
         }
         Arrays.sort(order, (a, b) -> compareNames(first + a, first + b));
-        int[] bounds = Arrays.copyOfRange(starts, first, entries + 1);
+        int[] bounds = new int[order.length + 1];
+        System.arraycopy(starts, first, bounds, 0, order.length);
         bounds[order.length] = out.size();
         byte[] unsorted = Arrays.copyOfRange(out.buffer(), bounds[0], out.size());
         out.truncate(bounds[0]);

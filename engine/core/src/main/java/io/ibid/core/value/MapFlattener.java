@@ -127,7 +127,7 @@ public final class MapFlattener {
     /** Reads an unexpected name, and expects it after the previous field from now on. */
     private KnownField learn(KnownField map, @Nullable KnownField previous, ByteReader in) {
         int start = in.position();
-        String name = in.text();
+        String name = in.name();
         KnownField field = map.children.get(name);
         if (field == null) {
             int depth = Nesting.enter(map.path.depth());

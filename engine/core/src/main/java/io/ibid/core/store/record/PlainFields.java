@@ -46,13 +46,16 @@ public record PlainFields(FlatMap leaves, @Nullable Dot[] dots, Delta rest, int[
         Slots slots = rest.slots();
         int[] places = new int[slots.size()];
         for (int i = 0; i < places.length; i++) {
-            places[i] = slots.key(i).type() == null ? 0 : placeOf(slots.key(i), leaves, dots);
+            places[i] = slots.key(i).type() == null ? 0 : placeOf(slots.key(i), i == 0 ? 0 : places[i - 1], leaves, dots);
         }
         return new PlainFields(leaves, dots, rest, places);
     }
 
-    private static int placeOf(SlotKey key, FlatMap leaves, @Nullable Dot[] dots) {
-        int leaf = Arrays.binarySearch(leaves.paths(), key.path());
+    private static int placeOf(SlotKey key, int from, FlatMap leaves, @Nullable Dot[] dots) {
+        if (from == dots.length) {
+            return from;
+        }
+        int leaf = Arrays.binarySearch(leaves.paths(), from, dots.length, key.path());
         if (leaf < 0) {
             return -leaf - 1;
         }

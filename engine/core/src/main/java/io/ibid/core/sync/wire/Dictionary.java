@@ -84,9 +84,9 @@ final class Dictionary<T> {
         return numberByValue.getOrDefault(value, 0);
     }
 
-    /** Whether this very object has the number. */
+    /** Whether the value has this number. */
     boolean holds(int number, T value) {
-        return number <= used && values[number - 1] == value;
+        return number <= used && value.equals(values[number - 1]);
     }
 
     /** For the writer: adds a value that has no number yet, so that {@link #numberOf} finds it. */

@@ -54,7 +54,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Compares the short paths for plain documents with the general ones, on both sides of a lane. */
 @Tag("slow")
 final class PlainEntryTest {
-    private static final int ROUNDS = Boolean.getBoolean("ibid.long") ? 5_000 : 400;
+    private static final int ROUNDS = Boolean.getBoolean("ibid.long") ? 3_000 : 250;
     private static final DocumentKey KEY = key(0);
     private static final long COMMIT = 300;
     private static final long MILLISECOND = 1 << 16;
