@@ -106,8 +106,9 @@ public final class Arrivals {
     private static Dot[] distinctDots(@Nullable Dot[] cells, Slots slots) {
         Dot[] found = new Dot[cells.length + 4];
         int n = 0;
-        for (Dot dot : cells) {
-            if (dot != null && !isAmongFirst(found, n, dot)) {
+        for (int i = 0; i < cells.length; i++) {
+            Dot dot = cells[i];
+            if (dot != null && (i == 0 || !dot.equals(cells[i - 1])) && !isAmongFirst(found, n, dot)) {
                 found[n++] = dot;
             }
         }

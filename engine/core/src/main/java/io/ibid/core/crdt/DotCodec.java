@@ -37,7 +37,10 @@ public interface DotCodec {
      */
     static DotCodec within(VersionVector vv) {
         return new DotCodec() {
+            // The last dot other than ZERO, and its encoding. Neighbouring cells mostly have the same event.
             private Dot last = Dot.ZERO;
+            private long lastNumber;
+            private long lastDistance;
 
             @Override
             public void write(ByteWriter out, Dot dot) {
@@ -45,30 +48,37 @@ public interface DotCodec {
                     out.u8(0);
                     return;
                 }
-                int index = vv.indexOf(dot.actor());
-                if (index < 0) {
-                    throw new AssertionError("the actor of " + dot + " is not in the version vector " + vv);
+                if (!dot.equals(last)) {
+                    int index = vv.indexOf(dot.actor());
+                    if (index < 0) {
+                        throw new AssertionError("the actor of " + dot + " is not in the version vector " + vv);
+                    }
+                    remember(dot, index + 1, vv.hlc(index) - dot.hlc());
                 }
-                out.varint(index + 1L);
-                out.varint(vv.hlc(index) - dot.hlc());
+                out.varint(lastNumber).varint(lastDistance);
             }
 
             @Override
             public Dot read(ByteReader in) {
-                int index = in.varint(vv.size()) - 1;
-                if (index < 0) {
+                int number = in.varint(vv.size());
+                if (number == 0) {
                     return Dot.ZERO;
                 }
                 long distance = in.varint();
-                if (Long.compareUnsigned(distance, vv.hlc(index)) >= 0) {
-                    throw new MalformedException("a dot has a timestamp before the epoch");
-                }
-                long hlc = vv.hlc(index) - distance;
-                // Neighbouring cells mostly have the same event, and can share the object too.
-                if (hlc != last.hlc() || !vv.actor(index).equals(last.actor())) {
-                    last = new Dot(hlc, vv.actor(index));
+                if (number != lastNumber || distance != lastDistance) {
+                    long newest = vv.hlc(number - 1);
+                    if (Long.compareUnsigned(distance, newest) >= 0) {
+                        throw new MalformedException("a dot has a timestamp before the epoch");
+                    }
+                    remember(new Dot(newest - distance, vv.actor(number - 1)), number, distance);
                 }
                 return last;
+            }
+
+            private void remember(Dot dot, int number, long distance) {
+                last = dot;
+                lastNumber = number;
+                lastDistance = distance;
             }
         };
     }

@@ -115,7 +115,7 @@ public final class Slots {
     }
 
     /** As {@link #append}, for callers that scan sorted slots themselves. */
-    void appendTrusted(SlotKey key, Slot slot) {
+    public void appendTrusted(SlotKey key, Slot slot) {
         if (size == keys.length) {
             keys = Arrays.copyOf(keys, size * 2);
             slots = Arrays.copyOf(slots, size * 2);

@@ -39,10 +39,10 @@ public final class ByteWriter {
 
     /** Writes an unsigned number in 1 to 10 bytes, with 7 bits each, lowest first. */
     public ByteWriter varint(long value) {
-        reserve(VARINT_MAX);
-        if ((value & ~0x7fL) == 0) {
+        if ((value & ~0x7fL) == 0 && size < buffer.length) {
             buffer[size++] = (byte) value;
         } else {
+            reserve(VARINT_MAX);
             size = putVarint(buffer, size, value);
         }
         return this;

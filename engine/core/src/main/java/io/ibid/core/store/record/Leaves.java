@@ -100,7 +100,7 @@ final class Leaves {
         Slots rest = new Slots();
         for (int i = 0; i < slots.size(); i++) {
             if (!expressed.get(i)) {
-                rest.append(slots.key(i), slots.slot(i));
+                rest.appendTrusted(slots.key(i), slots.slot(i));
             }
         }
         return rest;

@@ -52,7 +52,7 @@ final class PlainValue {
     /** Writes all fields. Returns false at a name with variants of several types, which needs a full reading. */
     boolean write() {
         byte[] bytes = in.buffer();
-        rest.slots().append(SlotKey.EXIST, DeltaCodec.readSlot(in.skip(2), SlotKey.EXIST, dots));
+        rest.slots().appendTrusted(SlotKey.EXIST, DeltaCodec.readSlot(in.skip(2), SlotKey.EXIST, dots));
         for (int i = 1; i < leafDots.length; i++) {
             int path = in.position();
             int rankAt = MapAssembler.pathEnd(bytes, path);
@@ -96,7 +96,7 @@ final class PlainValue {
     private boolean exception(byte[] bytes, int path) {
         SlotKey key = CellCodec.readKey(in);
         Slot slot = DeltaCodec.readSlot(in, key, dots);
-        rest.slots().append(key, slot);
+        rest.slots().appendTrusted(key, slot);
         Node shown = rest.variant(rest.slots().size() - 1);
         if (shown == null) {
             return true;

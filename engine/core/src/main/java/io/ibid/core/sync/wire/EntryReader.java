@@ -211,7 +211,7 @@ final class EntryReader {
                 leaves.addLeaf(path, rank, dot, start, in.position(), depth);
             } else {
                 SlotKey key = CellCodec.key(path.path, rank);
-                rest.append(key, slot(in, key, tag));
+                rest.appendTrusted(key, slot(in, key, tag)); // PlainSlots checks the order of all slots
                 leaves.addException(path, rank);
             }
         }
