@@ -2,20 +2,20 @@ package io.ibid.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.core.store.record.DocumentKey;
-import io.ibid.core.value.Value;
-import io.ibid.core.value.Path;
-import io.ibid.core.value.DocumentId;
-import io.ibid.core.query.data.Typing;
-import io.ibid.core.query.data.Modification;
 import io.ibid.core.crdt.DeltaCodec;
 import io.ibid.core.crdt.Known;
+import io.ibid.core.query.data.Modification;
+import io.ibid.core.query.data.Typing;
 import io.ibid.core.store.image.ChangeEntry;
 import io.ibid.core.store.image.ChangeScan;
 import io.ibid.core.store.read.Published;
+import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.threshold.Tuning;
+import io.ibid.core.value.DocumentId;
+import io.ibid.core.value.Path;
+import io.ibid.core.value.Value;
 import io.ibid.simulation.machine.SimulatedPeer;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -49,7 +49,9 @@ class PlainDocumentsTest {
     }
 
     private static List<String> download(long plainSlots, String query, long stagedBytesInMemory) {
-        Tuning tuning = Tuning.production().with(StoreThreshold.PLAIN_DOCUMENT_SLOTS, plainSlots).with(StoreThreshold.KEPT_FIELD_REMOVAL_MS, 2_000);
+        Tuning tuning = Tuning.production()
+                .with(StoreThreshold.PLAIN_DOCUMENT_SLOTS, plainSlots)
+                .with(StoreThreshold.KEPT_FIELD_REMOVAL_MS, 2_000);
         try (Tuning.Scope scope = tuning.install()) {
             Lab lab = new Lab(stagedBytesInMemory, 1 << 20, 256 << 20);
             SimulatedPeer server = lab.peer(true);

@@ -1,14 +1,14 @@
 package io.ibid.bench.sync;
 
 import io.ibid.core.query.data.ResultRow;
-import io.ibid.runtime.statement.ExecuteOptions;
-import io.ibid.runtime.statement.Execution;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.AttachmentToken;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
+import io.ibid.runtime.statement.ExecuteOptions;
+import io.ibid.runtime.statement.Execution;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -35,8 +35,13 @@ final class Catalogue {
     private static final String UPDATE = "UPDATE COLLECTION products (stock COUNTER, sold COUNTER, photo ATTACHMENT) ";
     private static final String SALE = "APPLY stock INCREMENT BY -3, sold INCREMENT BY 3 WHERE number % ";
     private static final List<List<String>> EDITS_BY_WRITER = List.of(
-            List.of(SALE + "5 > 0", "SET price.net = price.net + 10, price.gross = price.gross + 12 WHERE number % 2 = 0"),
-            List.of(SALE + "3 > 0", "UNSET promotion WHERE number % 4 > 0", "SET note = 'ask first' WHERE number % 7 = 0"),
+            List.of(
+                    SALE + "5 > 0",
+                    "SET price.net = price.net + 10, price.gross = price.gross + 12 WHERE number % 2 = 0"),
+            List.of(
+                    SALE + "3 > 0",
+                    "UNSET promotion WHERE number % 4 > 0",
+                    "SET note = 'ask first' WHERE number % 7 = 0"),
             List.of("SET shelf.aisle = 9 WHERE number % 3 = 0", "SET photo = :photo WHERE number % 10 = 0"));
     private static final String PRODUCT = """
             {"_id": "%016x%08x", "number": %d, "name": "product %x", "barcode": "400%010d", "category": "category %d",
@@ -93,7 +98,8 @@ final class Catalogue {
 
     private static List<Value> read(OpenDatabase database) {
         List<Value> documents = new ArrayList<>();
-        try (Execution rows = database.execute("SELECT * FROM products ORDER BY number", Value.Struct.EMPTY, ExecuteOptions.FLEXIBLE)) {
+        try (Execution rows = database.execute(
+                "SELECT * FROM products ORDER BY number", Value.Struct.EMPTY, ExecuteOptions.FLEXIBLE)) {
             for (ResultRow row = rows.next(); row != null; row = rows.next()) {
                 documents.add(row.value());
             }
@@ -109,6 +115,7 @@ final class Catalogue {
     }
 
     private static void execute(OpenDatabase database, String statement, String name, Value argument) {
-        database.execute(statement, Value.Struct.builder(1).put(name, argument).build(), ExecuteOptions.FLEXIBLE).close();
+        database.execute(statement, Value.Struct.builder(1).put(name, argument).build(), ExecuteOptions.FLEXIBLE)
+                .close();
     }
 }

@@ -39,7 +39,8 @@ record CatalogueBenchmark(String name, int products) implements Benchmark {
         List<String> indexStatements() {
             List<String> fields = this == AGED_INDEXED || this == PLAIN_INDEXED ? Catalogue.INDEXED_FIELDS : List.of();
             return fields.stream()
-                    .map(field -> "CREATE INDEX by_" + field.replace('.', '_') + " ON " + collection() + " (" + field + ")")
+                    .map(field ->
+                            "CREATE INDEX by_" + field.replace('.', '_') + " ON " + collection() + " (" + field + ")")
                     .toList();
         }
     }

@@ -97,14 +97,16 @@ final class Receiver {
         return open(options, sender, till.subscription(), till.indexStatements());
     }
 
-    private String open(DatabaseOptions options, String sender, String subscription, List<String> statements) throws Exception {
+    private String open(DatabaseOptions options, String sender, String subscription, List<String> statements)
+            throws Exception {
         close();
         OpenDatabase opened = OpenDatabase.open(options);
         database = opened;
         syncsBefore = opened.syncs();
         address = sender;
         for (String statement : statements) {
-            opened.execute(statement, Value.Struct.EMPTY, ExecuteOptions.FLEXIBLE).close();
+            opened.execute(statement, Value.Struct.EMPTY, ExecuteOptions.FLEXIBLE)
+                    .close();
         }
         open.add(opened.subscribe(subscription, Value.Struct.EMPTY));
         return "ok";
@@ -143,7 +145,8 @@ final class Receiver {
     }
 
     private long count() {
-        try (Execution execution = database().execute(COUNT + collection, Value.Struct.EMPTY, ExecuteOptions.FLEXIBLE)) {
+        try (Execution execution =
+                database().execute(COUNT + collection, Value.Struct.EMPTY, ExecuteOptions.FLEXIBLE)) {
             ResultRow row = execution.next();
             return row != null && row.value().get("n") instanceof Value.Int n ? n.value() : -1;
         }

@@ -87,7 +87,9 @@ final class SyncBenchmarksTest {
     @Tag("long")
     void the_catalogue_is_compared_with_plain_documents() throws IOException, InterruptedException {
         List<Measurement> lines = new CatalogueBenchmark("sync/test", 200).run(Settings.trial(folder));
-        assertThat(lines).extracting(Measurement::reference).containsExactly("plain", "plain", "plain+indexes", "plain");
+        assertThat(lines)
+                .extracting(Measurement::reference)
+                .containsExactly("plain", "plain", "plain+indexes", "plain");
         assertThat(lines).allSatisfy(line -> assertThat(line.ratio()).isPositive());
     }
 

@@ -141,7 +141,8 @@ public final class Arrivals {
 
     /** Checks the first few dots, which make up nearly all documents. The later sort removes any other duplicates. */
     private static boolean isAmongFirst(Dot[] found, int n, Dot dot) {
-        return scan(found, Math.min(n, SCANNED_DOTS_MAX), dot) >= 0 || (n > SCANNED_DOTS_MAX && found[n - 1].equals(dot));
+        return scan(found, Math.min(n, SCANNED_DOTS_MAX), dot) >= 0
+                || (n > SCANNED_DOTS_MAX && found[n - 1].equals(dot));
     }
 
     private static int scan(Dot[] dots, int size, Dot dot) {

@@ -158,7 +158,8 @@ public final class CborReader {
             throw malformed("Non-string map key");
         }
         String name = name(initial & 0x1f);
-        if (canonical && Arrays.compareUnsigned(in.buffer(), before, beforeEnd, in.buffer(), start, in.position()) >= 0) {
+        if (canonical
+                && Arrays.compareUnsigned(in.buffer(), before, beforeEnd, in.buffer(), start, in.position()) >= 0) {
             throw malformed("Keys out of order");
         }
         return name;

@@ -294,8 +294,7 @@ final class UnitDecision {
             case SOME -> {
                 PlainDocument plain = staged.plain();
                 if (plain != null && retained.toMerge(key) == null) {
-                    yield unit.reception()
-                            .selects(key.collection(), plain.toRow(key));
+                    yield unit.reception().selects(key.collection(), plain.toRow(key));
                 }
                 Document document = new Document();
                 document.merge(staged.delta(), 1);

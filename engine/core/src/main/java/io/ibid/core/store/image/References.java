@@ -1,8 +1,8 @@
 package io.ibid.core.store.image;
 
-import io.ibid.core.crdt.Slots;
 import io.ibid.core.crdt.Cell;
 import io.ibid.core.crdt.Slot;
+import io.ibid.core.crdt.Slots;
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.Cursor;

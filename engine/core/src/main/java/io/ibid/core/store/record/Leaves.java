@@ -1,8 +1,7 @@
 package io.ibid.core.store.record;
 
-import org.jspecify.annotations.Nullable;
-import io.ibid.core.crdt.Dot;
 import io.ibid.core.crdt.Document;
+import io.ibid.core.crdt.Dot;
 import io.ibid.core.crdt.Field;
 import io.ibid.core.crdt.Node;
 import io.ibid.core.crdt.Reading;
@@ -15,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes the value of a document that is not plain, and tracks which slots that value fully expresses. These are the
@@ -91,7 +91,8 @@ final class Leaves {
     }
 
     /** Returns the event of each register and attachment that is shown; null if it does not express its slot. */
-    @Nullable Dot[] dots() {
+    @Nullable
+    Dot[] dots() {
         return Arrays.copyOf(dots, size);
     }
 

@@ -1,6 +1,5 @@
 package io.ibid.core.store.record;
 
-import io.ibid.core.query.data.Row;
 import io.ibid.core.crdt.Cell;
 import io.ibid.core.crdt.CellCodec;
 import io.ibid.core.crdt.Delta;
@@ -12,6 +11,7 @@ import io.ibid.core.crdt.Slot;
 import io.ibid.core.crdt.SlotKey;
 import io.ibid.core.crdt.Slots;
 import io.ibid.core.crdt.VersionVector;
+import io.ibid.core.query.data.Row;
 import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.Cbor;
@@ -62,8 +62,7 @@ public sealed interface PlainDocument {
                         new SlotKey(CellCodec.readPath(paths), FieldType.REGISTER),
                         Slot.of(dots[dots.length == 1 ? 0 : i], new Cell.Register(Cbor.read(values))));
             }
-            return new Delta(
-                    vv, VersionVector.EMPTY, Delta.NO_EPOCHS, slots, false, VersionVector.EMPTY, null);
+            return new Delta(vv, VersionVector.EMPTY, Delta.NO_EPOCHS, slots, false, VersionVector.EMPTY, null);
         }
     }
 

@@ -46,7 +46,8 @@ public record PlainFields(FlatMap leaves, @Nullable Dot[] dots, Delta rest, int[
         Slots slots = rest.slots();
         int[] places = new int[slots.size()];
         for (int i = 0; i < places.length; i++) {
-            places[i] = slots.key(i).type() == null ? 0 : placeOf(slots.key(i), i == 0 ? 0 : places[i - 1], leaves, dots);
+            places[i] =
+                    slots.key(i).type() == null ? 0 : placeOf(slots.key(i), i == 0 ? 0 : places[i - 1], leaves, dots);
         }
         return new PlainFields(leaves, dots, rest, places);
     }

@@ -1,10 +1,10 @@
 package io.ibid.core.store.record;
 
-import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.crdt.CellCodec;
 import io.ibid.core.crdt.DeltaCodec;
 import io.ibid.core.crdt.DotCodec;
 import io.ibid.core.query.data.Row;
+import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.Cbor;

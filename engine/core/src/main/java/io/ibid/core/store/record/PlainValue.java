@@ -45,7 +45,8 @@ final class PlainValue {
         this.counters = counters;
         this.in = document.slots();
         this.dots = DotCodec.within(head.vv());
-        this.rest = Document.restore(head.vv(), head.reap(), reapCommit, head.epochs(), new Slots(8), Arrivals.NONE, null);
+        this.rest =
+                Document.restore(head.vv(), head.reap(), reapCommit, head.epochs(), new Slots(8), Arrivals.NONE, null);
         this.leafDots = new Dot[in.count(4)];
     }
 

@@ -1,9 +1,9 @@
 package io.ibid.core.store.record;
 
-import io.ibid.core.crdt.Slots;
 import io.ibid.core.crdt.Arrivals;
 import io.ibid.core.crdt.Document;
 import io.ibid.core.crdt.Hint;
+import io.ibid.core.crdt.Slots;
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.query.data.Row;
 import io.ibid.core.query.data.Typing;

@@ -1,9 +1,5 @@
 package io.ibid.core.store.record;
 
-import org.jspecify.annotations.Nullable;
-import java.util.function.Consumer;
-import io.ibid.core.value.ByteReader;
-import io.ibid.core.value.MapAssembler;
 import io.ibid.core.crdt.Arrivals;
 import io.ibid.core.crdt.Cell;
 import io.ibid.core.crdt.Document;
@@ -13,11 +9,15 @@ import io.ibid.core.crdt.Slot;
 import io.ibid.core.crdt.Slots;
 import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.value.BinaryWriter;
+import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.Cbor;
 import io.ibid.core.value.FieldType;
+import io.ibid.core.value.MapAssembler;
 import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes documents as records (docs/internals/storage.md): flags, commit, value and tail.

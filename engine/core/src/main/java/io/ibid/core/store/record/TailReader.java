@@ -1,10 +1,10 @@
 package io.ibid.core.store.record;
 
-import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.Actor;
 import io.ibid.core.crdt.Arrivals;
 import io.ibid.core.crdt.Cell;
 import io.ibid.core.crdt.CellCodec;
+import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.Document;
 import io.ibid.core.crdt.Dot;
 import io.ibid.core.crdt.DotCodec;

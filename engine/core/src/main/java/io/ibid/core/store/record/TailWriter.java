@@ -1,6 +1,5 @@
 package io.ibid.core.store.record;
 
-import org.jspecify.annotations.Nullable;
 import io.ibid.core.crdt.Arrivals;
 import io.ibid.core.crdt.CellCodec;
 import io.ibid.core.crdt.Document;
@@ -10,6 +9,7 @@ import io.ibid.core.crdt.Slot;
 import io.ibid.core.crdt.Slots;
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.value.ByteWriter;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes the tail of a record: the document's causal metadata, relative to its value. {@link TailReader} decodes it.

@@ -1,6 +1,5 @@
 package io.ibid.core.sync.context;
 
-import io.ibid.core.value.MapFlattener;
 import io.ibid.core.store.Commit;
 import io.ibid.core.store.change.Touch;
 import io.ibid.core.store.image.ChangeEntry;
@@ -9,6 +8,7 @@ import io.ibid.core.store.record.PlainFields;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.threshold.QueryThreshold;
 import io.ibid.core.threshold.SyncThreshold;
+import io.ibid.core.value.MapFlattener;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

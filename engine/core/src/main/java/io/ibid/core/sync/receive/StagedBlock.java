@@ -7,13 +7,13 @@ import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.store.change.IncomingUnit;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.PlainDocument;
+import io.ibid.core.store.record.Shape;
 import io.ibid.core.store.record.VersionSignature;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.DocumentId;
-import io.ibid.core.store.record.Shape;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -75,7 +75,9 @@ final class StagedBlock {
         int shape = (int) in.varint();
         if (shape == DELTA) {
             PlainDocument plain = PlainDocument.Cells.of(in);
-            return plain == null ? new IncomingUnit.Staged(key, DeltaCodec.read(in)) : new IncomingUnit.Staged(key, plain);
+            return plain == null
+                    ? new IncomingUnit.Staged(key, DeltaCodec.read(in))
+                    : new IncomingUnit.Staged(key, plain);
         }
         VersionVector vv = vectors.get((int) in.varint());
         DotCodec codec = DotCodec.within(vv);

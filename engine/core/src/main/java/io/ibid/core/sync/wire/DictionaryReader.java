@@ -1,6 +1,5 @@
 package io.ibid.core.sync.wire;
 
-import java.util.Arrays;
 import io.ibid.core.crdt.Actor;
 import io.ibid.core.crdt.CellCodec;
 import io.ibid.core.crdt.Dot;
@@ -10,6 +9,7 @@ import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.ParseBudget;
+import java.util.Arrays;
 
 /** Reads what {@link DictionaryWriter} writes, and keeps the same dictionaries. */
 final class DictionaryReader {
@@ -112,7 +112,8 @@ final class DictionaryReader {
             return paths.get(number);
         }
         int start = in.position();
-        ReceivedPath path = new ReceivedPath(CellCodec.readPath(in), Arrays.copyOfRange(in.buffer(), start, in.position()));
+        ReceivedPath path =
+                new ReceivedPath(CellCodec.readPath(in), Arrays.copyOfRange(in.buffer(), start, in.position()));
         budget.charge((long) ParseBudget.TEXT_BYTES * path.depth);
         if (!SyncThreshold.DICTIONARY_VALUE_BYTES.isExceededBy(in.position() - start)) {
             paths.add(path);

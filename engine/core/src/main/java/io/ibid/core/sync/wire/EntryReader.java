@@ -138,7 +138,8 @@ final class EntryReader {
         }
         SortedMap<Path, Dot> epochs = (head & EntryWriter.HAS_EPOCHS) == 0 ? Collections.emptySortedMap() : epochs(in);
         int size = in.count(1);
-        boolean isWhole = (head & (EntryWriter.HAS_FLOOR | EntryWriter.HAS_HINT)) == 0 && (isComplete || reap.isEmpty());
+        boolean isWhole =
+                (head & (EntryWriter.HAS_FLOOR | EntryWriter.HAS_HINT)) == 0 && (isComplete || reap.isEmpty());
         Slots slots;
         if (isWhole && mayBePlain(in, size, vv)) {
             PlainSlots leaves = plainSlots == null ? new PlainSlots(chunkBytes) : plainSlots;
@@ -353,8 +354,9 @@ final class EntryReader {
     private void skipSlot(ByteReader in) {
         int tag = in.u8();
         int rank = tag & EntryWriter.RANK_MASK;
-        FieldType type =
-                rank == 0 ? null : CellCodec.key(dictionaries.path(in).path, rank).type();
+        FieldType type = rank == 0
+                ? null
+                : CellCodec.key(dictionaries.path(in).path, rank).type();
         boolean hasOneCell = (tag & EntryWriter.ONE_CELL) != 0;
         for (int left = hasOneCell ? 1 : in.count(3); left > 0; left--) {
             Dot dot = hasOneCell ? dot(in, tag) : dictionaries.dot(in);

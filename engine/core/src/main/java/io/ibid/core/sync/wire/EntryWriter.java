@@ -1,7 +1,5 @@
 package io.ibid.core.sync.wire;
 
-import io.ibid.core.value.FlatMap;
-import org.jspecify.annotations.Nullable;
 import io.ibid.core.crdt.Actor;
 import io.ibid.core.crdt.Cell;
 import io.ibid.core.crdt.Delta;
@@ -14,7 +12,9 @@ import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.PlainFields;
 import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.Cbor;
+import io.ibid.core.value.FlatMap;
 import io.ibid.core.value.Path;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes one document's delta for the stream of a lane. Vectors carry only what has changed since the document was

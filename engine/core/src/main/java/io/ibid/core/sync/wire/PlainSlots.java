@@ -127,7 +127,9 @@ final class PlainSlots {
         if (hasShape && exists.size() == 1 && !rest.complete() && rest.epochs().isEmpty()) {
             return registers(rest.vv(), exists.dot(0), isOneEvent, input, startDocument(entryBytes));
         }
-        return PlainDocument.Cells.isWithinBounds(rest.vv(), entryBytes) ? cells(rest, input, startDocument(3 * entryBytes)) : null;
+        return PlainDocument.Cells.isWithinBounds(rest.vv(), entryBytes)
+                ? cells(rest, input, startDocument(3 * entryBytes))
+                : null;
     }
 
     /** Returns the document's position. A full buffer is left to its documents, since growing would copy them. */

@@ -175,7 +175,8 @@ final class PlainEntryTest {
                 PlainFields plain = PlainFields.of(record, flattener);
                 assertThat(plain == null).isEqualTo(record.isTombstone());
                 assertThat(PlainFields.isWantedWhole(base)).isTrue();
-                assertThat(PlainFields.isWantedWhole(new Known.ByVector(record.vv()))).isFalse();
+                assertThat(PlainFields.isWantedWhole(new Known.ByVector(record.vv())))
+                        .isFalse();
                 if (plain == null) {
                     fromRecords.append(key, delta);
                 } else {
@@ -305,7 +306,8 @@ final class PlainEntryTest {
         Document document = aged(10, 8);
         ByteReader staged = new ByteReader(DeltaCodec.encode(document.extract(Known.NOTHING)));
         assertThat(plainOf(document)).isInstanceOf(PlainDocument.Cells.class);
-        Tuning tight = Tuning.production().with(StoreThreshold.DOCUMENT_DOTS, document.arrivals().size() - 1);
+        Tuning tight = Tuning.production()
+                .with(StoreThreshold.DOCUMENT_DOTS, document.arrivals().size() - 1);
         try (Tuning.Scope scope = tight.install()) {
             assertThat(plainOf(document)).isNull();
             assertThat(PlainDocument.Cells.of(staged)).isNull();
@@ -371,9 +373,11 @@ final class PlainEntryTest {
         for (int i = 1; i < delta.slots().size(); i++) {
             Path path = delta.slots().key(i).path();
             paths.addAll(List.of(path, path.child("len"), Path.of(path.key(0))));
-            if (delta.slots().key(i).type() == FieldType.ATTACHMENT && delta.slots().slot(i).isLive()) {
+            if (delta.slots().key(i).type() == FieldType.ATTACHMENT
+                    && delta.slots().slot(i).isLive()) {
                 assertThat(actual.mayHaveTokens()).isTrue();
-                assertThat(typed.get(delta.slots().key(i))).isEqualTo(delta.slots().slot(i));
+                assertThat(typed.get(delta.slots().key(i)))
+                        .isEqualTo(delta.slots().slot(i));
             }
         }
         assertThat(paths.stream().map(row::field).toList())
