@@ -43,12 +43,6 @@ final class Catalogue {
                     "UNSET promotion WHERE number % 4 > 0",
                     "SET note = 'ask first' WHERE number % 7 = 0"),
             List.of("SET shelf.aisle = 9 WHERE number % 3 = 0", "SET photo = :photo WHERE number % 10 = 0"));
-    private static final String PRODUCT = """
-            {"_id": "%016x%08x", "number": %d, "name": "product %x", "barcode": "400%010d", "category": "category %d",
-             "shop": "north", "unit": "piece", "active": true, "created": %d, "weight": %d, "promotion": "spring",
-             "tags": ["fresh", "tag %d"], "stock": %d, "sold": 0, "price": {"net": %d, "gross": %d, "tax": 0.19},
-             "supplier": {"name": "supplier %d", "code": "S-%d"}, "shelf": {"aisle": %d, "level": %d}}
-            """;
 
     private Catalogue() {}
 
@@ -77,7 +71,13 @@ final class Catalogue {
         int net = random.nextInt(5_000);
         return Json.parse(String.format(
                 Locale.ROOT,
-                PRODUCT,
+                """
+                {"_id": "%016x%08x", "number": %d, "name": "product %x", "barcode": "400%010d", "shop": "north",
+                 "category": "category %d", "unit": "piece", "active": true, "created": %d, "weight": %d,
+                 "promotion": "spring", "tags": ["fresh", "tag %d"], "stock": %d, "sold": 0,
+                 "price": {"net": %d, "gross": %d, "tax": 0.19},
+                 "supplier": {"name": "supplier %d", "code": "S-%d"}, "shelf": {"aisle": %d, "level": %d}}
+                """,
                 random.nextLong(),
                 random.nextInt(),
                 number,

@@ -21,10 +21,7 @@ final class Extraction {
     private Extraction(Document document, Known known) {
         this.document = document;
         this.known = known;
-        this.complete = !switch (known) {
-            case Known.ByVector(VersionVector vector) -> document.reap.isAtMost(vector);
-            case Known.ByCommit(long commit) -> document.reapCommit <= commit;
-        };
+        this.complete = !known.includes(document.reap, document.reapCommit);
         this.floor = new long[document.vv.size()];
     }
 

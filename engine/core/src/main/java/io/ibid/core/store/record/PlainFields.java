@@ -13,7 +13,7 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A stored document as it is sent to a peer that has nothing of it, read straight from its record. The leaves of its
+ * A stored document as it is sent to a peer that needs all of it, read straight from its record. The leaves of its
  * value stay bytes, and only the record's exceptions become cells. The receiver's counterpart is {@link PlainDocument}.
  * The arrays must not be changed.
  *
@@ -24,10 +24,11 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("ArrayRecordComponent")
 public record PlainFields(FlatMap leaves, @Nullable Dot[] dots, Delta rest, int[] places) {
 
-    /** Whether a receiver with this base has nothing of the document. */
-    public static boolean isWantedWhole(Known base) {
+    /** Whether a receiver with this base gets the same delta as one that has nothing, as for a new document. */
+    public static boolean isWantedWhole(Record record, Known base) {
         return (base instanceof Known.ByCommit byCommit && byCommit.commit() == 0)
-                || (base instanceof Known.ByVector byVector && byVector.vector().isEmpty());
+                || (base instanceof Known.ByVector byVector && byVector.vector().isEmpty())
+                || record.guarded(() -> record.tail().isWantedWhole(base));
     }
 
     /** Returns null for a tombstone and for a very wide document; then a delta must be extracted. */

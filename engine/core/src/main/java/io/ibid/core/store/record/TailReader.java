@@ -9,6 +9,7 @@ import io.ibid.core.crdt.Document;
 import io.ibid.core.crdt.Dot;
 import io.ibid.core.crdt.DotCodec;
 import io.ibid.core.crdt.Hint;
+import io.ibid.core.crdt.Known;
 import io.ibid.core.crdt.Slot;
 import io.ibid.core.crdt.SlotKey;
 import io.ibid.core.crdt.Slots;
@@ -118,6 +119,21 @@ final class TailReader {
         leaves(slots, value, Path.ROOT, false);
         exceptions(slots, dots);
         return slots;
+    }
+
+    /** Reads on, and returns whether the base lacks a purged removal or, if there is none, the events of all cells. */
+    boolean isWantedWhole(Known base) {
+        removals(DotCodec.within(vv));
+        if (!reap.isEmpty()) {
+            return !base.includes(reap, reapCommit);
+        }
+        events();
+        for (int i = 0; i < eventDots.length; i++) {
+            if (base.includes(VersionVector.of(eventDots[i].actor(), eventDots[i].hlc()), eventCommits[i])) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private void removals(DotCodec dots) {

@@ -258,7 +258,7 @@ final class SendStream {
 
     private boolean write(Record record, Known base, boolean isDigest, byte[] signature) {
         DocumentKey key = record.key();
-        PlainFields plain = isDigest || !PlainFields.isWantedWhole(base) || buffer.mayBeStaged(key, record.vv())
+        PlainFields plain = isDigest || !PlainFields.isWantedWhole(record, base) || buffer.mayBeStaged(key, record.vv())
                 ? null
                 : context.host().recentChanges().plainFields(record);
         if (plain != null && EntryBounds.surelyFits(plain, record.sizeBytes())) {

@@ -174,9 +174,6 @@ final class PlainEntryTest {
                 Delta delta = record.document().extract(base);
                 PlainFields plain = PlainFields.of(record, flattener);
                 assertThat(plain == null).isEqualTo(record.isTombstone());
-                assertThat(PlainFields.isWantedWhole(base)).isTrue();
-                assertThat(PlainFields.isWantedWhole(new Known.ByVector(record.vv())))
-                        .isFalse();
                 if (plain == null) {
                     fromRecords.append(key, delta);
                 } else {
@@ -188,6 +185,28 @@ final class PlainEntryTest {
                 assertThat(reader.feed(new ByteReader(bytes))).isEqualTo(List.of(new Message.Entry(key, delta)));
             }
         }
+    }
+
+    @Test
+    void a_document_is_wanted_whole_only_if_its_delta_is_that_for_an_empty_peer() {
+        int whole = 0;
+        int partial = 0;
+        for (int seed = 0; seed < ROUNDS; seed++) {
+            RandomReplicas replicas = new RandomReplicas(seed, 2);
+            replicas.steps(4 + seed % 12);
+            Document document = replicas.documents().getFirst();
+            Record record = Record.of(KEY, document);
+            Known other = new Known.ByVector(replicas.documents().getLast().vv());
+            for (Known base : List.of(other, new Known.ByCommit(1), new Known.ByCommit(3))) {
+                boolean isWhole = document.extract(base).equals(document.extract(Known.NOTHING));
+                boolean isWanted = PlainFields.isWantedWhole(record, base);
+                assertThat(isWhole || !isWanted).as("seed %d, %s", seed, base).isTrue();
+                whole += isWanted ? 1 : 0;
+                partial += isWhole ? 0 : 1;
+            }
+        }
+        assertThat(whole).isGreaterThan(ROUNDS / 2);
+        assertThat(partial).isGreaterThan(ROUNDS / 2);
     }
 
     @Test
