@@ -18,6 +18,13 @@ import org.jspecify.annotations.Nullable;
 final class Agreement {
     private static final long POLL_MS = 100;
 
+    /**
+     * The hash of each member's documents.
+     *
+     * @param afterMs the time until the conflicting documents agreed, which the hashes have then confirmed
+     */
+    record Reached(Map<String, String> hashes, long afterMs) {}
+
     private final List<Member> members;
     private final List<Conflict> conflicts;
 
@@ -27,22 +34,23 @@ final class Agreement {
     }
 
     /**
-     * Waits until all members agree, and returns the hash of each. After the limit it fails, and names the difference.
+     * Waits until all members agree. After the limit it fails, and names the difference.
      */
-    static Map<String, String> await(Network network, List<Conflict> conflicts, long limitMs) {
+    static Reached await(Network network, List<Conflict> conflicts, long limitMs) {
         Agreement agreement = new Agreement(network.members(), conflicts);
         long startedNs = System.nanoTime();
         while (true) {
             network.requireAlive();
             String difference = agreement.difference();
+            long elapsedMs = (System.nanoTime() - startedNs) / 1_000_000;
             if (difference == null) {
                 Map<String, String> hashes = agreement.hashes();
                 if (new TreeSet<>(hashes.values()).size() == 1) {
-                    return hashes;
+                    return new Reached(hashes, elapsedMs);
                 }
                 difference = "the hashes of all documents are " + hashes;
             }
-            if ((System.nanoTime() - startedNs) / 1_000_000 > limitMs) {
+            if (elapsedMs > limitMs) {
                 throw CommandFailure.failure(
                         "after " + Count.duration(limitMs) + " the peers still differ: " + difference);
             }

@@ -9,8 +9,8 @@ import io.ibid.transfer.message.CommandFailure;
 import io.ibid.transfer.message.Count;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The steps of the demo. A step fails with a message if its result is not the expected one. */
@@ -69,22 +69,12 @@ public final class Demo {
         out.println("Importing " + Count.of(documents.size(), "document")
                 + " (browser compatibility data of MDN, CC0) at ben, who reaches the others only through anna:");
         out.flush();
-        long startedNs = System.nanoTime();
-        Thread importer = Thread.ofPlatform().start(() -> {
-            for (int at = 0; at < documents.size(); at += BATCH) {
-                List<Value> batch = documents.subList(at, Math.min(documents.size(), at + BATCH));
-                ben.execute(
-                        "INSERT INTO features DOCUMENTS (:documents)",
-                        Value.Struct.builder()
-                                .put("documents", new Value.Array(batch))
-                                .build());
-            }
-        });
-        Map<String, Long> doneMs = new Spreading(network, out, documents.size()).await(STILL_MS);
-        join(importer);
-        long seconds = Math.max(1, (System.nanoTime() - startedNs) / 1_000_000);
-        long slowestMs =
-                doneMs.values().stream().mapToLong(Long::longValue).max().orElse(seconds);
+        long slowestMs;
+        try (Spreading spreading = new Spreading(network, out, documents.size())) {
+            Thread importer = Thread.ofPlatform().start(() -> insert(ben, documents));
+            slowestMs = Collections.max(spreading.await(STILL_MS).values());
+            join(importer);
+        }
         long bytes = network.cables().stream().mapToLong(Cable::bytes).sum();
         out.println("  " + Count.number(Count.rate(documents.size(), slowestMs))
                 + " documents/s from the import to the last member, "
@@ -92,6 +82,17 @@ public final class Demo {
                 + Count.bytes(bytes / network.cables().size() / documents.size()) + " a document and link)");
         out.println();
         out.flush();
+    }
+
+    private static void insert(Member member, List<Value> documents) {
+        for (int at = 0; at < documents.size(); at += BATCH) {
+            List<Value> batch = documents.subList(at, Math.min(documents.size(), at + BATCH));
+            member.execute(
+                    "INSERT INTO features DOCUMENTS (:documents)",
+                    Value.Struct.builder()
+                            .put("documents", new Value.Array(batch))
+                            .build());
+        }
     }
 
     private void measure() {
@@ -116,9 +117,7 @@ public final class Demo {
         out.println();
         out.println("Links are back. Waiting for all peers to converge …");
         out.flush();
-        long startedNs = System.nanoTime();
-        Map<String, String> hashes = Agreement.await(network, conflicts, AGREEMENT_MS);
-        long agreedMs = (System.nanoTime() - startedNs) / 1_000_000;
+        Agreement.Reached reached = Agreement.await(network, conflicts, AGREEMENT_MS);
         out.println("The merged results:");
         Table outcomes = new Table(List.of("conflict", "outcome", "rule"));
         for (Conflict conflict : conflicts) {
@@ -137,10 +136,10 @@ public final class Demo {
             agreement.add(List.of(
                     Value.of(member.name()),
                     Value.of(member.count()),
-                    Value.of(hashes.getOrDefault(member.name(), ""))));
+                    Value.of(reached.hashes().getOrDefault(member.name(), ""))));
         }
         agreement.print(out, Console.columns());
-        out.println("All agree, " + Count.duration(agreedMs) + " after the links came back.");
+        out.println("All agree, " + Count.duration(reached.afterMs()) + " after the links came back.");
         out.flush();
     }
 

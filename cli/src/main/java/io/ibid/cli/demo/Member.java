@@ -12,8 +12,11 @@ import org.jspecify.annotations.Nullable;
 
 /** The server or a peer of the demo, driven over HTTP. Thread-safe. */
 final class Member implements AutoCloseable {
+    static final String COUNT = "SELECT COUNT(*) AS n FROM " + Documents.COLLECTION;
+
     private final String name;
     private final Endpoint endpoint;
+    private final ApiClient api;
     private final HttpStatementClient client;
     private final Value peerKey;
 
@@ -21,7 +24,7 @@ final class Member implements AutoCloseable {
     Member(String name, Endpoint endpoint, String apiKey) {
         this.name = name;
         this.endpoint = endpoint;
-        ApiClient api = new ApiClient(endpoint.url(), null, apiKey);
+        this.api = new ApiClient(endpoint.url(), null, apiKey);
         this.client = new HttpStatementClient(api);
         try {
             this.peerKey = api.call("GET", "whoami", null).get("peerKey");
@@ -68,8 +71,12 @@ final class Member implements AutoCloseable {
         }
     }
 
+    ObservedNumber observe(String query) {
+        return ObservedNumber.start(name, api, query);
+    }
+
     long count() {
-        Value.Struct row = row("SELECT COUNT(*) AS n FROM " + Documents.COLLECTION, Value.Struct.EMPTY);
+        Value.Struct row = row(COUNT, Value.Struct.EMPTY);
         return row != null && row.get("n") instanceof Value.Int n ? n.value() : 0;
     }
 

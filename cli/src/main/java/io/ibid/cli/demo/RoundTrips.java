@@ -5,8 +5,8 @@ import io.ibid.transfer.message.CommandFailure;
 import java.util.Arrays;
 
 /**
- * Measures how long an edit takes from one end of the network to the other, by polling the far end over HTTP until it
- * shows the edit.
+ * Measures how long an edit takes from one end of the network to the other: from before the HTTP request with the
+ * UPDATE until a live query at the far end has delivered the edit.
  */
 final class RoundTrips {
     private static final String ID = "css.properties.width";
@@ -26,21 +26,23 @@ final class RoundTrips {
     static RoundTrips measure(Member from, Member to, int editsMax) {
         long[] ns = new long[editsMax];
         int edits = 0;
-        long enoughNs = System.nanoTime() + ENOUGH_MS * 1_000_000;
-        for (int i = 0; i < editsMax && System.nanoTime() - enoughNs < 0; i++) {
-            Value.Struct arguments = Value.Struct.builder()
-                    .put("id", Value.of(ID))
-                    .put("edit", Value.of((long) i))
-                    .build();
-            long startedNs = System.nanoTime();
-            from.execute("UPDATE features SET edit = :edit WHERE _id = :id", arguments);
-            while (to.row("SELECT _id FROM features WHERE _id = :id AND edit = :edit", arguments) == null) {
-                if (System.nanoTime() - startedNs > LIMIT_MS * 1_000_000) {
+        try (ObservedNumber shown = to.observe("SELECT edit AS n FROM features WHERE _id = '" + ID + "'")) {
+            long enoughNs = System.nanoTime() + ENOUGH_MS * 1_000_000;
+            do {
+                long edit = edits + 1L;
+                Value.Struct arguments = Value.Struct.builder()
+                        .put("id", Value.of(ID))
+                        .put("edit", Value.of(edit))
+                        .build();
+                long startedNs = System.nanoTime();
+                from.execute("UPDATE features SET edit = :edit WHERE _id = :id", arguments);
+                ObservedNumber.Sample sample = shown.await(edit, LIMIT_MS);
+                if (sample.value() != edit) {
                     throw CommandFailure.failure("an edit of " + from.name() + " did not reach " + to.name()
                             + " within " + LIMIT_MS / 1000 + " s");
                 }
-            }
-            ns[edits++] = System.nanoTime() - startedNs;
+                ns[edits++] = sample.arrivedNs() - startedNs;
+            } while (edits < editsMax && System.nanoTime() - enoughNs < 0);
         }
         long[] taken = Arrays.copyOf(ns, edits);
         Arrays.sort(taken);

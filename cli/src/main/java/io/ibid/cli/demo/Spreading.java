@@ -10,14 +10,15 @@ import java.util.Map;
 import java.util.Objects;
 
 /** Shows how documents reach all members: one progress bar for each, redrawn in place on a terminal. */
-final class Spreading {
+final class Spreading implements AutoCloseable {
     private static final int BAR_WIDTH = 28;
-    private static final long POLL_MS = 50;
+    private static final long REDRAW_MS = 100;
 
     private final Network network;
     private final PrintWriter out;
     private final long goal;
-    private final long startedNs = System.nanoTime();
+    private final long startedNs;
+    private final Map<String, ObservedNumber> observers = new LinkedHashMap<>();
     private final Map<String, Long> counts = new LinkedHashMap<>();
     private final Map<String, Long> completeMs = new LinkedHashMap<>();
     /** Whether the bars are redrawn in place. */
@@ -30,6 +31,8 @@ final class Spreading {
         this.network = network;
         this.out = out;
         this.goal = goal;
+        network.members().forEach(member -> observers.put(member.name(), member.observe(Member.COUNT)));
+        this.startedNs = System.nanoTime();
     }
 
     /**
@@ -44,19 +47,9 @@ final class Spreading {
                 throw CommandFailure.failure("sync stalled: no peer received a document for " + Count.duration(stillMs)
                         + ", and some have fewer than " + Count.number(goal) + ": " + counts);
             }
-            network.requireAlive();
             pause();
-            for (Member member : network.members()) {
-                if (!completeMs.containsKey(member.name())) {
-                    long count = member.count();
-                    if (!Objects.equals(counts.put(member.name(), count), count)) {
-                        lastNewsMs = elapsedMs();
-                    }
-                    if (count >= goal) {
-                        completeMs.put(member.name(), elapsedMs());
-                    }
-                }
-            }
+            network.requireAlive();
+            observers.forEach((member, observer) -> update(member, observer.latest()));
             if (redraws) {
                 draw();
             }
@@ -65,6 +58,20 @@ final class Spreading {
             draw();
         }
         return completeMs;
+    }
+
+    private void update(String member, ObservedNumber.Sample count) {
+        if (!Objects.equals(counts.put(member, count.value()), count.value())) {
+            lastNewsMs = elapsedMs();
+        }
+        if (count.value() >= goal) {
+            completeMs.putIfAbsent(member, (count.arrivedNs() - startedNs) / 1_000_000);
+        }
+    }
+
+    @Override
+    public void close() {
+        observers.values().forEach(ObservedNumber::close);
     }
 
     private void draw() {
@@ -94,7 +101,7 @@ final class Spreading {
 
     private static void pause() {
         try {
-            Thread.sleep(POLL_MS);
+            Thread.sleep(REDRAW_MS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw CommandFailure.failure("interrupted");
