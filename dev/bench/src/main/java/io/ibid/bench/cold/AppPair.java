@@ -16,9 +16,13 @@ final class AppPair implements AutoCloseable {
 
     /** @param loaded the sender's database; the receiver's is made beside it, with the same store */
     AppPair(LoadedFolder loaded, List<String> receiverOptions) throws IOException {
+        this(loaded, List.of(), receiverOptions);
+    }
+
+    AppPair(LoadedFolder loaded, List<String> senderOptions, List<String> receiverOptions) throws IOException {
         receiverFolder =
                 Files.createTempDirectory(loaded.path().toAbsolutePath().getParent(), "receiver");
-        sender = loaded.open();
+        sender = new AppProcess(loaded.path(), loaded.store(), senderOptions);
         receiver = new AppProcess(receiverFolder, loaded.store(), receiverOptions);
     }
 

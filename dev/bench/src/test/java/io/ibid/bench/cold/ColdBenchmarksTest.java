@@ -25,6 +25,7 @@ final class ColdBenchmarksTest {
                 .containsExactly(
                         "cold/open",
                         "cold/first-10k",
+                        "cold/cached-10k",
                         "cold/first-100k",
                         "cold/small-heap",
                         "cold/update",
