@@ -1,5 +1,5 @@
 #!/bin/sh
-# Writes a cache of Ibid's classes into this folder, with which bin/ibid starts faster. Run it again after an update of Java or Ibid.
+# Writes a cache of Ibid's classes, with which bin/ibid starts faster. Run it again after an update of Java or Ibid.
 set -u
 
 root=$(CDPATH='' cd -P -- "$(dirname -- "$0")/.." && pwd) || exit 1
@@ -7,7 +7,6 @@ root=$(CDPATH='' cd -P -- "$(dirname -- "$0")/.." && pwd) || exit 1
 . "$root/libexec/java.sh"
 
 find_java java || fail "Ibid needs Java 21 or newer, and found none in JAVA_HOME, PATH or the usual places; install it, or set JAVA_HOME" 2
-[ -w "$root/libexec" ] || fail "cannot write to $root/libexec"
 use_utf8_locale
 write_class_cache "$root/libexec" "$root/lib" "$root/lib/*" || fail "the Java in $java_home could not write a class cache; Ibid runs without one"
 echo "$class_cache"

@@ -69,58 +69,51 @@ find_example() {
   return 1
 }
 
-# Sets class_cache to the file in the folder $1 that this Java starts from: its ahead-of-time cache, or before Java 25 a class data
-# sharing archive. Java 25.0.3 and older would run the cached classes of a jar that has changed since (JDK-8377932). So the name has a
-# checksum of the names and sizes of the jars in the folder $2, and of Java's release.
+# Sets class_cache to the file that this Java starts from: its ahead-of-time cache, or before Java 25 a class data sharing archive.
+# Java 25.0.3 and older would run the cached classes of a jar that has changed since (JDK-8377932). So the name has a checksum of the
+# names and sizes of the jars in the folder $2, and of Java's release. The file lies in the folder $1, unless that is read-only and lacks it.
 name_class_cache() {
-  class_cache=$({ cat "$java_home/release" && cd "$2" && wc -c ./*.jar | LC_ALL=C sort; } 2>/dev/null | cksum)
-  class_cache=$1/classes-${class_cache%%[!0-9]*}-$java_major
-  if [ "$java_major" -ge 25 ]; then class_cache=$class_cache.aot; else class_cache=$class_cache.jsa; fi
+  cache_name=$({ cat "$java_home/release" && cd "$2" && wc -c ./*.jar | LC_ALL=C sort; } 2>/dev/null | cksum)
+  cache_name=classes-${cache_name%%[!0-9]*}-$java_major
+  if [ "$java_major" -ge 25 ]; then cache_name=$cache_name.aot; else cache_name=$cache_name.jsa; fi
+  class_cache=$1/$cache_name
+  if [ -s "$class_cache" ] || [ -w "$1" ]; then return 0; fi
+  # A cache holds code, so it must not come from another user's home.
+  # shellcheck disable=SC3067 # dash, BusyBox and the BSD shells have -O
+  if [ -O "${XDG_CACHE_HOME:-}" ]; then
+    class_cache=$XDG_CACHE_HOME/ibid/$cache_name
+  elif [ -O "${HOME:-}/Library/Caches" ]; then
+    class_cache=$HOME/Library/Caches/ibid/$cache_name
+  elif [ -O "${HOME:-}" ]; then
+    class_cache=$HOME/.cache/ibid/$cache_name
+  fi
 }
 
-# Sets class_cache_option to the JVM option for the cache in the folder $1 of the jars in $2, or to nothing if there is no cache to use.
-# Pass -XX:+VerifySharedSpaces with it, or a damaged cache crashes the JVM.
+# Names the cache in the folder $1 of the jars in $2, and sets class_cache_option to its JVM option, or to nothing if there is no cache to use.
+# Pass -XX:+VerifySharedSpaces with it, or a damaged cache crashes the JVM. Pass class_cache as ibid.classCache, for ClassCacheRenewal.
 choose_class_cache() {
-  name_class_cache "$1" "$2"
-  class_cache_option=
-  [ -f "$class_cache" ] || return 0
-  for cached_jar in "$2"/*.jar; do
-    # shellcheck disable=SC3013 # dash, BusyBox and the BSD shells have -nt
-    if [ "$cached_jar" -nt "$class_cache" ]; then return 0; fi
-  done
+  class_cache='' class_cache_option=''
   # With these options the JVM would refuse to start, or would drop the JDK's own archive together with the cache.
   case "${IBID_JAVA_OPTIONS:-} ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-}" in
     *-Xshare* | *Shared* | *ArchiveClasses* | *AOT* | *agent* | *--* | *ZGC* | *Compressed* | *Compact*) return 0 ;;
   esac
+  name_class_cache "$1" "$2"
+  [ -s "$class_cache" ] && [ -r "$class_cache" ] || return 0
+  for cached_jar in "$2"/*.jar; do
+    # shellcheck disable=SC3013 # dash, BusyBox and the BSD shells have -nt
+    if [ "$cached_jar" -nt "$class_cache" ]; then return 0; fi
+  done
+  # shellcheck disable=SC2034 # the launchers read it
   case $class_cache in
     *.aot) class_cache_option=-XX:AOTCache=$class_cache ;;
     *) class_cache_option=-XX:SharedArchiveFile=$class_cache ;;
   esac
 }
 
-# Writes the cache for the class path $3 with the jars in $2 into the folder $1, from a run of the shell on a scratch database.
-# Returns 1 if Java cannot.
+# Writes the cache in the folder $1 of the jars in $2, for the class path $3. Fails with a warning if Java cannot.
 write_class_cache() {
   name_class_cache "$1" "$2"
-  rm -f "$1"/classes-*-"${class_cache##*-}"
   choose_java_options shell </dev/null >/dev/null 2>&1
-  training=$1/training-$$
-  mkdir "$training" || return 1
-  # Machine code stays out of the cache, because it may not run on another processor.
-  case $class_cache in
-    *.aot) set -- "$3" -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching -XX:AOTCacheOutput=classes ;;
-    *) set -- "$3" -XX:ArchiveClassesAtExit=classes ;;
-  esac
-  (
-    cd "$training" || exit 1
-    training_class_path=$1
-    shift
-    # shellcheck disable=SC2086 # several words
-    printf '%s\n' "INSERT INTO cars DOCUMENTS ({'_id': 'a', 'year': 2020});" "UPDATE cars SET year = 2021 WHERE _id = 'a';" \
-      "SELECT * FROM cars WHERE year > 2000 ORDER BY year LIMIT 5;" "SELECT COUNT(*) FROM system:collections;" |
-      "$java_home/bin/java" $java_options "$@" -cp "$training_class_path" io.ibid.cli.Main shell --data data
-  ) >/dev/null 2>&1 && mv -f "$training/classes" "$class_cache" 2>/dev/null
-  training_code=$?
-  rm -rf "$training"
-  [ "$training_code" -eq 0 ]
+  # shellcheck disable=SC2086 # several words
+  "$java_home/bin/java" $java_options -cp "$3" io.ibid.cli.ClassCacheWriter "$class_cache" </dev/null >/dev/null
 }

@@ -120,6 +120,7 @@ public final class Main implements Runnable {
     /** Runs one command and ends the process with its exit code. */
     public static void main(String... arguments) {
         ForwardProxy.allowConfiguredPassword();
+        ClassCacheRenewal.schedule();
         int code = run(Console.stdout(), Console.stderr(), WindowsArguments.orElse(arguments));
         System.exit(code);
     }

@@ -20,7 +20,8 @@ public class ChildProgram implements AutoCloseable {
     /** A program that hangs is killed, which fails its benchmark. */
     private static final long RESPONSE_MINUTES = 10;
 
-    private static final long EXIT_SECONDS = 60;
+    /** A JVM may write its class cache in this time. */
+    private static final long EXIT_SECONDS = 300;
 
     private final String name;
     private final Process process;

@@ -392,19 +392,38 @@ class LauncherTest {
             change.call();
 
             assertThat(run(environment, root.resolve("bin/ibid")).out())
-                    .contains("io.ibid.cli.Main")
+                    .contains(
+                            "io.ibid.cli.Main",
+                            "-Dibid.classCache=" + root.toRealPath().resolve("libexec/classes-"))
                     .doesNotContain("AOTCache");
         }
-        assertThat(root.resolve("libexec").toFile().list())
-                .filteredOn(name -> name.endsWith(".aot"))
-                .hasSize(1);
     }
 
-    /** A JDK whose java prints its arguments, and writes an empty class cache on request. */
+    /** A missing folder stands for a read-only one, to which root could still write. */
+    @Test
+    void the_class_cache_of_a_read_only_installation_lies_in_the_users_cache() throws Exception {
+        Path script = folder.resolve("name");
+        writeScript(script, """
+            . "$1" && find_java java && name_class_cache missing missing && echo "$class_cache"
+            """);
+        String functions = launcher()
+                .resolveSibling("dev/distribution/src/archive/libexec/java.sh")
+                .toString();
+        Map<String, String> environment =
+                new HashMap<>(Map.of("JAVA_HOME", fakeJdk(25).toString(), "XDG_CACHE_HOME", ""));
+        assertThat(run(environment, script, functions).out()).startsWith("missing/classes-");
+        environment.put("HOME", folder.toString());
+        assertThat(run(environment, script, functions).out()).startsWith(folder + "/.cache/ibid/classes-");
+        environment.put("XDG_CACHE_HOME", folder.toString());
+        assertThat(run(environment, script, functions).out()).startsWith(folder + "/ibid/classes-");
+    }
+
+    /** A JDK whose java prints its arguments, and writes a class cache on request. */
     private Path fakeCachingJdk(int version) throws IOException {
         Path jdk = fakeJdk(version);
         writeScript(jdk.resolve("bin/java"), """
-            case "$*" in *AOTCacheOutput=classes* | *ArchiveClassesAtExit=classes*) touch classes ;; esac
+            for cache; do :; done
+            case "$*" in *ClassCacheWriter*) echo classes >"$cache" ;; esac
             echo "$*"
             """);
         return jdk;
