@@ -8,6 +8,7 @@
  *   listen PORT    serves the orders
  *   connect PORT   subscribes to them
  *   await COUNT    polls until that many orders are there, and answers with their number
+ *   write COUNT    inserts notes until that many orders are there, and answers with the longest time of an insert
  *   observe        from now on, also prints the time at which an observer sees each update
  *   update ID      changes one field, and answers with the time just before that
  * Times are microseconds of the monotonic clock, which all processes share.
@@ -87,6 +88,18 @@ static long long await_count(long long wanted) {
     return counted;
 }
 
+static long long longest_write_until(long long wanted) {
+    long long longest = 0;
+    do {
+        long long started = now_micros();
+        call("store.execute", "{\"query\":\"INSERT INTO notes DOCUMENTS ({'text': 'local'})\"}");
+        long long took = now_micros() - started;
+        longest = took > longest ? took : longest;
+        usleep(POLL_MICROS);
+    } while (count() < wanted);
+    return longest;
+}
+
 static void on_message(void *context, uint64_t id, int32_t status, uint8_t *data, size_t length) {
     (void)context;
     (void)length;
@@ -118,6 +131,8 @@ static void run(const char *command, const char *argument) {
         call("sync.start", "{}");
     } else if (strcmp(command, "await") == 0) {
         result = await_count(atoll(argument));
+    } else if (strcmp(command, "write") == 0) {
+        result = longest_write_until(atoll(argument));
     } else if (strcmp(command, "observe") == 0) {
         watch(OBSERVER, "store.observe",
               "{\"query\":\"SELECT _id, counter FROM orders WHERE counter > 0 ORDER BY counter DESC LIMIT 1\"}");

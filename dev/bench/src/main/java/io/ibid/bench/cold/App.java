@@ -74,6 +74,7 @@ final class App {
             case "subscribe" -> subscribe();
             case "connect" -> connect(argument);
             case "await" -> awaitCount(Long.parseLong(argument));
+            case "write" -> longestWriteMicrosUntil(Long.parseLong(argument));
             case "observe" -> observe();
             case "update" -> update(argument);
             case "discover" -> discover();
@@ -149,6 +150,18 @@ final class App {
             Thread.sleep(POLL_MS);
         }
         return count();
+    }
+
+    /** Inserts notes until so many orders are there. */
+    private long longestWriteMicrosUntil(long documents) throws InterruptedException {
+        long longestNs = 0;
+        do {
+            long startedNs = System.nanoTime();
+            ditto.store.execute("INSERT INTO notes DOCUMENTS ({'text': 'local'})");
+            longestNs = Math.max(longestNs, System.nanoTime() - startedNs);
+            Thread.sleep(POLL_MS);
+        } while (count() < documents);
+        return longestNs / 1_000;
     }
 
     /** From now on, prints the time at which the observer sees each {@link #update} of the remote peer. */

@@ -51,6 +51,16 @@ final class AppPair implements AutoCloseable {
         return cost;
     }
 
+    /** Runs the first sync, and returns the longest time of a durable insert at the receiver meanwhile. */
+    double longestWriteMsDuringFirstSync(int documents) throws IOException {
+        int port = ChildProgram.freePort();
+        sender.call("listen", port);
+        receiver.call("subscribe");
+        receiver.call("write", 0); // the first write of a process loads classes
+        receiver.call("connect", port);
+        return receiver.call("write", documents) / 1e3;
+    }
+
     AppProcess sender() {
         return sender;
     }

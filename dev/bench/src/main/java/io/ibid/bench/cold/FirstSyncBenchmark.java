@@ -12,7 +12,7 @@ import java.util.List;
 /**
  * The first sync between two fresh processes, until the documents are durable and visible at the receiver. Further
  * lines have the receiver's peak resident memory and, from the first round, the bytes that it writes. They are NaN
- * where the system is not Linux.
+ * where the system is not Linux. One further sync measures the longest time of a local write.
  */
 record FirstSyncBenchmark(String name, int documents, double memoryGoalMib, List<String> receiverOptions)
         implements Benchmark {
@@ -21,6 +21,7 @@ record FirstSyncBenchmark(String name, int documents, double memoryGoalMib, List
 
     private static final double SMALL_HEAP_GOAL_MIB = 150e6 / (1 << 20);
     private static final double WRITTEN_GOAL = 3;
+    private static final double WRITE_GOAL_MS = 50;
 
     static FirstSyncBenchmark withDefaultHeap(String name, int documents) {
         return new FirstSyncBenchmark(name, documents, DEFAULT_HEAP_GOAL_MIB, List.of());
@@ -60,6 +61,17 @@ record FirstSyncBenchmark(String name, int documents, double memoryGoalMib, List
         lines.addAll(cpuMs.lines(null));
         lines.addAll(written.bounded(WRITTEN_GOAL));
         lines.addAll(residentMib.bounded(memoryGoalMib));
+        lines.addAll(longestWriteMs(senders).bounded(WRITE_GOAL_MS));
         return lines;
+    }
+
+    private Samples longestWriteMs(List<LoadedFolder> senders) throws IOException {
+        Samples writeMs = new Samples(name + "-write-wait", "ms");
+        for (LoadedFolder sender : senders) {
+            try (AppPair pair = new AppPair(sender, receiverOptions)) {
+                writeMs.add(sender.store(), pair.longestWriteMsDuringFirstSync(documents));
+            }
+        }
+        return writeMs;
     }
 }

@@ -84,6 +84,15 @@ final class App implements AutoCloseable {
         return sync;
     }
 
+    /** Returns the longest time of a durable local insert during a first sync. Only Ibid's program has the command. */
+    double longestWriteMsDuringSyncFrom(App sender, int documents) throws IOException {
+        int port = ChildProgram.freePort();
+        sender.call("listen", port);
+        call("write", 0); // the first write of a process creates the journal
+        call("connect", port);
+        return call("write", documents) / 1e3;
+    }
+
     private double cpuMs() {
         return program.processorTime().toNanos() / 1e6;
     }

@@ -10,7 +10,8 @@ import java.util.List;
 
 /**
  * The first sync between two fresh processes, with the receiver's memory. For Ibid also the longest pause of the
- * receiver's collector, and the start of another process on the receiver's database.
+ * receiver's collector, the start of another process on the receiver's database, and, in a sync of its own, the longest
+ * time of a local write.
  *
  * @param size the suffix of the rows' names
  * @param goal for the ratio of the time to RxDB's
@@ -19,6 +20,7 @@ record FirstSyncBenchmark(Programs programs, String size, int documents, int rou
         implements NativeBenchmark {
     private static final double RESIDENT_GOAL_MB = 80;
     private static final double PAUSE_GOAL_MS = 20;
+    private static final double WRITE_GOAL_MS = 50;
     private static final double FIRST_ROW_GOAL_MS = 30;
 
     @Override
@@ -39,6 +41,7 @@ record FirstSyncBenchmark(Programs programs, String size, int documents, int rou
         Comparison residentMb = new Comparison(row("memory"), "MB");
         Comparison peakMb = new Comparison(row("peak"), "MB");
         List<Double> pauseMs = new ArrayList<>();
+        List<Double> writeMs = new ArrayList<>();
         List<Double> firstRowMs = new ArrayList<>();
         for (int round = 0; round < Math.min(roundsMax, settings.rounds()); round++) {
             for (Product product : Product.values()) {
@@ -59,6 +62,7 @@ record FirstSyncBenchmark(Programs programs, String size, int documents, int rou
                 }
                 Folders.delete(received);
             }
+            writeMs.add(longestWriteMs(apps, loaded));
         }
         List<Measurement> lines = new ArrayList<>(wallMs.lines(goal));
         lines.addAll(cpuMs.lines(null));
@@ -66,6 +70,17 @@ record FirstSyncBenchmark(Programs programs, String size, int documents, int rou
         lines.addAll(peakMb.lines(null));
         lines.add(NativeBenchmarks.alone(row("pause"), pauseMs, "ms", PAUSE_GOAL_MS));
         lines.add(NativeBenchmarks.alone(row("start"), firstRowMs, "ms", FIRST_ROW_GOAL_MS));
+        lines.add(NativeBenchmarks.alone(row("write-wait"), writeMs, "ms", WRITE_GOAL_MS));
         return lines;
+    }
+
+    private double longestWriteMs(Apps apps, Path loaded) throws IOException, InterruptedException {
+        Path received = apps.newDatabase();
+        try (App sender = apps.startSender(Product.IBID, loaded, documents);
+                App receiver = apps.start(Product.IBID, received)) {
+            return receiver.longestWriteMsDuringSyncFrom(sender, documents);
+        } finally {
+            Folders.delete(received);
+        }
     }
 }

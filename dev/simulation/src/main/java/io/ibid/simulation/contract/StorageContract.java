@@ -75,6 +75,8 @@ public final class StorageContract {
                 new Check("a batch of 50 MB is applied whole", StorageContract::takesLargeBatches),
                 new Check("a bulk write is one batch behind the earlier ones", StorageContract::commitsBulkWrite),
                 new Check("a bulk write without a commit leaves nothing", StorageContract::discardsBulkWrite),
+                new Check(
+                        "a bulk write takes effect after the writes beside it", StorageContract::interleavesBulkWrites),
                 new Check("everything is there after closing and opening", StorageContract::survivesReopening),
                 new Check(
                         "the weight of a range tells much from little, in memory and in files",
@@ -340,6 +342,33 @@ public final class StorageContract {
         }
         try (Storage storage = subject.open()) {
             expectEntries(after, storage);
+        }
+    }
+
+    private static void interleavesBulkWrites(Subject subject) {
+        try (Storage storage = subject.open();
+                BulkWrite bulk = storage.startBulkWrite(Long.MAX_VALUE)) {
+            if (bulk == null) {
+                return;
+            }
+            BulkWrite outlasting = Objects.requireNonNull(storage.startBulkWrite(Long.MAX_VALUE));
+            for (int i = 0; i < 4; i++) {
+                outlasting.add(puts("x".repeat(200_000), "z" + i)); // streams into a file that stays open
+            }
+            bulk.add(puts("first", "a", "b", "c"));
+            bulk.flush();
+            putAll(storage, "a", "d");
+            try (BulkWrite other = Objects.requireNonNull(storage.startBulkWrite(Long.MAX_VALUE))) {
+                other.add(puts("other", "b", "e"));
+                other.commit();
+            }
+            expectEntries(List.of("a=a", "b=other", "d=d", "e=other"), storage);
+            bulk.add(puts("last", "c"));
+            bulk.commit();
+            storage.sync();
+        }
+        try (Storage storage = subject.open()) {
+            expectEntries(List.of("a=first", "b=first", "c=last", "d=d", "e=other"), storage);
         }
     }
 

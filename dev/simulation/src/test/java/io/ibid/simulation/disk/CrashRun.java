@@ -74,6 +74,7 @@ final class CrashRun {
     int run(ThresholdCoverage coverage) {
         Tuning tuning = Tuning.tiny(seed)
                 .with(DiskThreshold.MERGE_STEP_BYTES, 256 << random.nextInt(6))
+                .with(DiskThreshold.BULK_SORT_BYTES, 1 << 10)
                 .with(DiskThreshold.RECLAIM_MIN_BYTES, 4 << 10)
                 .recordingTo(coverage);
         try (Tuning.Scope scope = tuning.install()) {
@@ -187,6 +188,9 @@ final class CrashRun {
                 Batch batch = workload.batch(next);
                 bulk.add(batch);
                 next.write(batch);
+                if (left % 3 != 0) {
+                    bulk.flush();
+                }
             }
             if (random.nextInt(5) > 0) {
                 allowed.add(next);

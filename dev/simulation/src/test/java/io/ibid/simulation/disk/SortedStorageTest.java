@@ -148,6 +148,7 @@ class SortedStorageTest {
         try (BulkWrite bulk = Objects.requireNonNull(storage.startBulkWrite(Long.MAX_VALUE))) {
             for (int i = 0; i < ENTRIES; i += 10) {
                 bulk.add(puts(i, i + 10));
+                bulk.flush();
             }
             bulk.commit();
         }

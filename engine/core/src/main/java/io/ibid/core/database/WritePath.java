@@ -313,7 +313,7 @@ public final class WritePath implements Writer {
             }
             readOnly.enter(e);
             if (store.hasUnfinishedWrite() && change.makesCommit()) {
-                lastCommit = store.head().commitId() + 1;
+                lastCommit = change.commitAfter(store.head().commitId());
             }
             boolean mayBeFinished = ReadOnlyMode.mayRecoverFrom(e) || e instanceof DamagedFileException;
             return store.hasUnfinishedWrite() && mayBeFinished ? unconfirmed(e) : failed(e);

@@ -302,6 +302,11 @@ public final class SalvagingStorage implements Storage {
         }
 
         @Override
+        public void flush() {
+            bulk.flush();
+        }
+
+        @Override
         public void commit() {
             bulk.commit();
             areNamesStale.set(true);

@@ -59,11 +59,16 @@ public final class Batch {
     }
 
     public void add(Operation operation) {
-        switch (operation) {
-            case Put put -> put(put.key(), put.value());
-            case Remove remove -> remove(remove.key());
-            case RemoveOnce remove -> removeOnce(remove.key());
-        }
+        operations.add(operation);
+        bytes += operation.key().length + (operation instanceof Put put ? put.value().length : 0);
+    }
+
+    /** Moves the operations into a new batch. */
+    public Batch detach() {
+        Batch detached = new Batch();
+        detached.bytes = bytes;
+        detached.operations = take();
+        return detached;
     }
 
     /** Returns the operations, and empties the batch. */

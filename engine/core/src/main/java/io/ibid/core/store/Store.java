@@ -176,19 +176,20 @@ public final class Store implements AutoCloseable {
     }
 
     /**
-     * Applies a change and writes its batch. The result is not yet durable, and only the head sees it.
+     * Applies a change and writes its batch. The result is not yet durable, and only the head sees it. Even an
+     * empty change stores the names that its decision has added to the dictionaries.
      *
      * @return the commit, which the caller publishes once it is durable and then closes; null if the change makes no
      *     commit
      * @throws IbidException {@code store/backend} when the storage failed
      */
     public @Nullable Commit write(Change change) {
-        if (change instanceof Change.Beside beside && beside.isEmpty()) {
+        if (change instanceof Change.Beside beside && beside.isEmpty() && !names.hasUnwritten()) {
             releaseWrite();
             return null;
         }
         Image before = head.newest().image();
-        long commitId = before.head().commit() + (change.makesCommit() ? 1 : 0);
+        long commitId = change.commitAfter(before.head().commit());
         ChangeWrite output = new ChangeWrite(storage, commitId, batchMemory, () -> areWritesCancelled);
         Applied applied = apply(change, before, commitId, output);
         if (!output.hasParts()) {

@@ -38,6 +38,9 @@ public enum DiskThreshold implements Threshold {
     /** A smaller change is never a bulk write, unless it exceeds the memory of a batch. */
     BULK_WRITE_BYTES(Range.tunable(256 << 10, 4 << 10, 32 << 10)),
 
+    /** A bulk write sorts its unordered keys into a file once they take this much memory, and later at larger sizes. */
+    BULK_SORT_BYTES(Range.tunable(4 << 20, 4 << 10, 32 << 10)),
+
     /** With this many unmerged files, merges are no longer deferred. */
     DEFERRED_MERGE_FILES(Range.tunable(64, 2, 8)),
 

@@ -69,7 +69,7 @@ public enum StoreThreshold implements Threshold {
      * requires it.
      */
     WHOLE_COMMIT_BYTES(Range.tunable(256 << 20, 1_000, 20_000)),
-    /** The size of one part of a large commit. */
+    /** The size of one part of a large commit, and of one batch of a unit that streams into a bulk write. */
     COMMIT_PART_BYTES(Range.tunable(1 << 20, 100, 2_000)),
     /** The size of each further batch of such a commit. */
     PART_BATCH_BYTES(Range.tunable(32 << 20, 500, 8_000)),

@@ -248,6 +248,16 @@ public enum SyncThreshold implements Threshold {
     STAGING_SAVE_MS(Range.tunable(2_000, 100, 1_000)),
     /** The staged bytes beyond which one save leaves the rest to the next. */
     STAGING_SAVE_BYTES(Range.tunable(4 << 20, 100, 2_000)),
+    /** The staged bytes beyond which a save releases the write lock before it continues. */
+    STAGING_SAVE_STEP_BYTES(Range.tunable(256 << 10, 1, 200)),
+    /** From this staged size on, a device builds the tables of a backfill before their commit. */
+    PREBUILD_BYTES(Range.tunable(256 << 10, 1, 300)),
+    /** The size of the entries at which one step of that build releases the write lock. */
+    PREBUILD_STEP_BYTES(Range.tunable(512 << 10, 1, 2_000)),
+    /** The time after which such a step releases the write lock. */
+    PREBUILD_STEP_MS(Range.tunable(10, 0, 1)),
+    /** The commit numbers that the first build of a backfill leaves to other writes. */
+    PREBUILD_SPARE_COMMITS(Range.tunable(4_096, 0, 40)),
     /** How long an interrupted transfer stays staged for the next session. */
     INTERRUPTED_BACKFILL_MS(Range.tunable(24 * 3_600_000L, 100, 3_000)),
     /** The staged size up to which the batches of a progressive initial sync grow. */

@@ -31,14 +31,24 @@ public final class SeenKeys<K> {
             grow();
         }
         int hash = hashOf.applyAsInt(key);
-        int at = place(hash);
-        while (table[at] != FREE && !((int) table[at] == hash && key.equals(keyAt.apply(position(at))))) {
-            at = place(at + 1);
-        }
+        int at = slotOf(key, hash);
         int before = position(at);
         size += before < 0 ? 1 : 0;
         table[at] = (position + 1L) << Integer.SIZE | Integer.toUnsignedLong(hash);
         return before;
+    }
+
+    /** Returns the key's last position, or a negative number if it has none. */
+    public int find(K key) {
+        return position(slotOf(key, hashOf.applyAsInt(key)));
+    }
+
+    private int slotOf(K key, int hash) {
+        int at = place(hash);
+        while (table[at] != FREE && !((int) table[at] == hash && key.equals(keyAt.apply(position(at))))) {
+            at = place(at + 1);
+        }
+        return at;
     }
 
     private int position(int at) {

@@ -55,10 +55,10 @@ class CommitChainTest {
     }
 
     @Test
-    void commit_numbers_may_have_gaps() {
+    void skipped_commit_numbers_get_the_link_of_the_next_commit() {
         byte[] link = new byte[CommitChain.LINK_BYTES];
         try (var storage = new io.ibid.core.storage.MemoryStorage()) {
-            long[] commits = {1, 2, 5, 1023, 1024, 1030, 2047, 2049};
+            long[] commits = {1, 2, 5, 1023, 1024, 1030, 2047, 2049, 6144, 9000};
             int[] tails = new int[commits.length];
             long previous = 0;
             for (int i = 0; i < commits.length; i++) {
@@ -74,11 +74,11 @@ class CommitChainTest {
             }
             try (var snapshot = storage.snapshot()) {
                 for (int i = 0; i < commits.length; i++) {
-                    assertThat(CommitChain.tail(snapshot, commits[i])).hasValue(tails[i]);
+                    for (long number = i == 0 ? 1 : commits[i - 1] + 1; number <= commits[i]; number++) {
+                        assertThat(CommitChain.tail(snapshot, number)).hasValue(tails[i]);
+                    }
                 }
-                for (long gap : new long[] {3, 4, 1022, 1025, 2048}) {
-                    assertThat(CommitChain.tail(snapshot, gap)).isEmpty();
-                }
+                assertThat(CommitChain.tail(snapshot, previous + 1)).isEmpty();
             }
         }
     }

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 class ReaperTest {
     private static final long HOUR_MS = 3_600_000;
     private static final long TTL_MS = 168 * HOUR_MS;
-    private static final Reaper.Guard ALL = (collection, commit) -> true;
+    static final Reaper.Guard ALL = (collection, commit) -> true;
 
     private static Reaper.Rule rule(int batch) {
         return new Reaper.Rule(TTL_MS, batch, 65_536);

@@ -51,6 +51,7 @@ public final class RocksStorage implements Storage {
     }
 
     private final Path directory;
+    private final Set<RocksBulkWrite> bulkWrites = ConcurrentHashMap.newKeySet();
     private final DiskFolder folder;
     private final PinnedDirectory pinned;
     private final Lifetime lifetime;
@@ -250,7 +251,12 @@ public final class RocksStorage implements Storage {
         boolean pays = lifetime == Lifetime.DURABLE
                 && DiskThreshold.BULK_WRITE_BYTES.isReachedBy(bytes)
                 && (bytes >= settings.memtableBytes || merges.isDeferred() || bytes >= sizeBytes());
-        return pays ? new RocksBulkWrite(this, directory, settings.options) : null;
+        if (!pays) {
+            return null;
+        }
+        RocksBulkWrite bulk = new RocksBulkWrite(this, directory, settings.options);
+        bulkWrites.add(bulk);
+        return bulk;
     }
 
     void ingest(List<String> files, long bytes) {
@@ -463,6 +469,7 @@ public final class RocksStorage implements Storage {
             throw new IllegalStateException(
                     "the store " + directory + " cannot close: " + snapshots.size() + " of its snapshots are open");
         }
+        bulkWrites.forEach(RocksBulkWrite::close);
         boolean isDisplaced = haltIfDisplaced();
         // Closing RocksDB would write a manifest into the directory that has taken the name, so it is left open until
         // the process ends.
@@ -511,6 +518,10 @@ public final class RocksStorage implements Storage {
         while (!snapshots.isEmpty()) { // one that its holder is closing leaves a moment later
             snapshots.forEach(RocksSnapshot::close);
         }
+    }
+
+    void closed(RocksBulkWrite bulk) {
+        bulkWrites.remove(bulk);
     }
 
     void closed(RocksSnapshot snapshot) {

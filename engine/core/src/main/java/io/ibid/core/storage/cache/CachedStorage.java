@@ -75,6 +75,11 @@ public final class CachedStorage implements Storage {
         }
 
         @Override
+        public void flush() {
+            bulk.flush();
+        }
+
+        @Override
         public void commit() {
             Pages after = cache.beginBulkWrite();
             bulk.commit();

@@ -1,6 +1,7 @@
 package io.ibid.core.storage.sorted;
 
 import io.ibid.core.storage.SortedArrays;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +41,27 @@ final class Run {
         }
         bytes = sum;
         largestTableBytes = tables.stream().mapToLong(Table::bytes).reduce(0, Math::max);
+    }
+
+    /** Arranges tables in few runs, in which each lies above the older ones that it overlaps. Both are oldest first. */
+    static List<Run> stack(List<Table> tables) {
+        List<List<Table>> runs = new ArrayList<>();
+        for (Table table : tables) {
+            int level = runs.size();
+            while (level > 0 && runs.get(level - 1).stream().allMatch(older -> areDisjoint(older, table))) {
+                level--;
+            }
+            if (level == runs.size()) {
+                runs.add(new ArrayList<>());
+            }
+            runs.get(level).add(table);
+        }
+        runs.forEach(run -> run.sort((a, b) -> Arrays.compareUnsigned(a.firstKey, b.firstKey)));
+        return runs.stream().map(Run::new).toList();
+    }
+
+    private static boolean areDisjoint(Table a, Table b) {
+        return Arrays.compareUnsigned(a.lastKey, b.firstKey) < 0 || Arrays.compareUnsigned(b.lastKey, a.firstKey) < 0;
     }
 
     Descriptor descriptor() {

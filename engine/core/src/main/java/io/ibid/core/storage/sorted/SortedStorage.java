@@ -15,6 +15,8 @@ import io.ibid.core.threshold.DiskThreshold;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +43,7 @@ public final class SortedStorage implements Storage {
     private final Flusher flusher;
     private final Merges merges;
     private final Maintenance maintenance;
+    private final Queue<SortedBulkWrite> bulkWrites = new ConcurrentLinkedQueue<>();
 
     /** Guards the log and the active memtable. */
     private final Object writer = new Object();
@@ -263,10 +266,41 @@ public final class SortedStorage implements Storage {
     public @Nullable BulkWrite startBulkWrite(long bytes) {
         boolean pays = DiskThreshold.BULK_WRITE_BYTES.isReachedBy(bytes)
                 && (bytes >= options.memtableLimit() || merges.isDeferred() || bytes >= sizeBytes());
-        return pays ? new SortedBulkWrite(this, tables, catalog, maintenance) : null;
+        if (!pays) {
+            return null;
+        }
+        SortedBulkWrite bulk = new SortedBulkWrite(this, tables, catalog, maintenance, options);
+        bulkWrites.add(bulk);
+        return bulk;
     }
 
-    /** Runs a part of a bulk write, once all earlier writes are in older tables. */
+    void onClosed(SortedBulkWrite bulk) {
+        bulkWrites.remove(bulk);
+    }
+
+    /** Runs a part of a bulk write that only creates tables, while other writes continue. */
+    void writeTables(Work work) {
+        change(() -> {
+            requireNoDamage();
+            work.run();
+        });
+    }
+
+    /** Flushes a memtable that exceeds this size, while other writes continue. */
+    void flushMemtable(long bytesMax) {
+        writeTables(() -> {
+            merges.catchUp();
+            flusher.flush();
+            synchronized (writer) {
+                if (head.view().active().weight() > bytesMax) {
+                    freeze();
+                }
+            }
+            flusher.flush();
+        });
+    }
+
+    /** Runs the commit of a bulk write, once all earlier writes are in older tables. */
     void bypassMemtable(Work work) {
         synchronized (writer) {
             long sequence = head.view().sequence();
@@ -468,6 +502,9 @@ public final class SortedStorage implements Storage {
     public void close() {
         if (!head.close()) {
             return;
+        }
+        for (SortedBulkWrite bulk = bulkWrites.poll(); bulk != null; bulk = bulkWrites.poll()) {
+            bulk.close();
         }
         maintenance.stop();
         try {

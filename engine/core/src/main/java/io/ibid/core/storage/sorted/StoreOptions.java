@@ -1,6 +1,7 @@
 package io.ibid.core.storage.sorted;
 
 import io.ibid.core.memory.MemoryAccount;
+import io.ibid.core.storage.BulkSorter;
 import io.ibid.core.storage.Memtable;
 import io.ibid.core.storage.file.StoreCipher;
 import io.ibid.core.threshold.DiskThreshold;
@@ -26,6 +27,11 @@ public record StoreOptions(
     long memtableLimit() {
         long affordable = Math.max(MEMTABLE_BYTES_MIN, memory.allowanceBytes() / 4);
         return DiskThreshold.MEMTABLE_BYTES.cap(Math.min(memtableBytes, affordable));
+    }
+
+    /** Returns the most memory in which a bulk write sorts. */
+    long sortBufferLimit() {
+        return Math.min(BulkSorter.BUFFER_BYTES_MAX, Math.max(MEMTABLE_BYTES_MIN, memory.allowanceBytes() / 4));
     }
 
     /** Whether one memtable takes more than two may ever take. */

@@ -63,7 +63,9 @@ import org.slf4j.Logger;
 public final class Apply {
     private static final Logger log = Logs.of(Apply.class);
 
-    private final ChangeWrite output;
+    /** Null while tables are prebuilt, whose owner empties the batch. */
+    private final @Nullable ChangeWrite output;
+
     private final Image base;
     private final long commit;
     private final Change change;
@@ -86,7 +88,7 @@ public final class Apply {
     /** Whether a unit has touched more documents than {@link #touched} may hold. */
     private boolean hasDroppedTouches;
 
-    private Apply(Image base, long commit, Change change, Author author, int opening, ChangeWrite output) {
+    private Apply(Image base, long commit, Change change, Author author, int opening, @Nullable ChangeWrite output) {
         this.output = output;
         this.base = base;
         this.commit = commit;
@@ -113,13 +115,34 @@ public final class Apply {
      */
     public static Applied apply(
             Image base, long commit, Change change, Author author, int opening, ChangeWrite output) {
-        return new Apply(base, commit, change, author, opening, output).run();
+        return new Apply(base, commit, change, author, opening, output).run(output);
     }
 
-    private Applied run() {
+    /** Returns an instance that only {@linkplain #addNew adds new documents}, for {@link PrebuiltTables}. */
+    static Apply forNewDocuments(Image empty, long commit, Change.Unit change, Author author) {
+        return new Apply(empty, commit, change, author, 0, null);
+    }
+
+    /** Adds the entries of a document that is absent to {@link #batch()}. */
+    void addNew(IncomingUnit.Staged staged, int sender) {
+        receive(staged, true, sender);
+    }
+
+    Batch batch() {
+        return batch;
+    }
+
+    TableWriter tables() {
+        return tables;
+    }
+
+    private Applied run(ChangeWrite output) {
         switch (change) {
             case Change.Local local -> local.documents().forEach(this::document);
             case Change.Unit unit -> {
+                if (unit.makesCommit()) {
+                    output.begin(unit.unit());
+                }
                 unit(unit);
                 touched.sort(Comparator.comparing(Touch::key)); // as the index has them
             }
@@ -178,6 +201,9 @@ public final class Apply {
 
     /** Passes the batch to the output if it has grown too large. Called between documents. */
     private void flushIfFull() {
+        if (output == null) {
+            return;
+        }
         output.flushIfFull(batch);
         if (output.hasOverflowed()) {
             touched.clear();
@@ -342,6 +368,13 @@ public final class Apply {
     private void unit(Change.Unit unit) {
         int sender = base.names().stores.number(unit.unit().sender());
         boolean sameState = unit.version() == base.version();
+        PrebuiltTables prebuilt = unit.unit().prebuilt();
+        if (prebuilt != null) {
+            prebuilt.join(base, tables, undo -> {
+                batch.add(undo);
+                flushIfFull();
+            });
+        }
         try (IncomingUnit.Deltas deltas = unit.unit().open()) {
             int position = 0;
             for (IncomingUnit.Staged staged = deltas.next(); staged != null; staged = deltas.next(), position++) {
@@ -350,14 +383,7 @@ public final class Apply {
                         addRepair(staged.key());
                     }
                 } else if (!unit.repeated().contains(position)) {
-                    boolean absent = sameState && unit.absent().get(position);
-                    PlainDocument plain = staged.plain();
-                    if (absent && plain != null && !hasPast(staged.key())) {
-                        insert(staged.key(), plain, sender, signedVersion(staged, plain.vv()));
-                    } else {
-                        Held held = absent ? absent(staged.key()) : load(staged.key());
-                        write(staged.key(), merge(held, staged, sender));
-                    }
+                    receive(staged, sameState && unit.absent().get(position), sender);
                 }
             }
             for (int[] chain : unit.repeated().chains()) {
@@ -384,6 +410,17 @@ public final class Apply {
                     "store {} sent {} stale copies of documents whose tombstones were purged; the deletions stand and are sent to it (stale_peer_policy)",
                     unit.unit().sender(),
                     staleCopies);
+        }
+    }
+
+    /** Applies the only delta of a document. */
+    private void receive(IncomingUnit.Staged staged, boolean absent, int sender) {
+        PlainDocument plain = staged.plain();
+        if (absent && plain != null && !hasPast(staged.key())) {
+            insert(staged.key(), plain, sender, signedVersion(staged, plain.vv()));
+        } else {
+            Held held = absent ? absent(staged.key()) : load(staged.key());
+            write(staged.key(), merge(held, staged, sender));
         }
     }
 

@@ -39,11 +39,17 @@ public sealed interface Change extends Proposal {
     /** Returns the effects on this node alone, which do not enter a server's replicated log. */
     NodeEffects node();
 
+    /** Returns the newest commit after applying the change, given the one before. */
+    default long commitAfter(long previous) {
+        PrebuiltTables prebuilt = this instanceof Unit unit ? unit.unit().prebuilt() : null;
+        return prebuilt != null ? prebuilt.commit() : previous + (makesCommit() ? 1 : 0);
+    }
+
     /** Whether applying it makes a commit. */
     default boolean makesCommit() {
         return switch (this) {
             case Local local -> true;
-            case Unit unit -> !unit.accepted().isEmpty();
+            case Unit unit -> !unit.accepted().isEmpty() || unit.unit().prebuilt() != null;
             case Beside beside -> false;
             case LocalEntries entries -> false;
             case Reap reap -> false;

@@ -7,6 +7,7 @@ import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.BulkWrite;
 import io.ibid.core.storage.Storage;
 import io.ibid.core.store.record.Keys;
+import io.ibid.core.threshold.DiskThreshold;
 import io.ibid.core.threshold.StoreThreshold;
 import java.util.BitSet;
 import java.util.function.BooleanSupplier;
@@ -38,6 +39,9 @@ public final class ChangeWrite implements AutoCloseable {
     private boolean hasOverflowed;
     private boolean mayBeCommitted;
 
+    /** Whether the batches are small, because the change was known to be a bulk write from its start. */
+    private boolean isStreaming;
+
     /**
      * @param commit the commit that the change makes
      * @param memory bounds each batch
@@ -50,6 +54,18 @@ public final class ChangeWrite implements AutoCloseable {
         this.parts = new Parts(storage, commit, memory);
     }
 
+    /** Continues the bulk write of a unit's prebuilt tables, or begins one for a large unit. Precedes the first batch. */
+    void begin(IncomingUnit unit) {
+        PrebuiltTables prebuilt = unit.prebuilt();
+        if (prebuilt != null) {
+            bulk = prebuilt.bulk();
+        } else if (DiskThreshold.BULK_SORT_BYTES.isReachedBy(unit.stagedBytes())) {
+            bulk = storage.startBulkWrite(unit.stagedBytes());
+        }
+        isStreaming = bulk != null;
+        hasOverflowed = isStreaming;
+    }
+
     /** Whether the change has exceeded the memory of one batch. */
     boolean hasOverflowed() {
         return hasOverflowed;
@@ -58,8 +74,7 @@ public final class ChangeWrite implements AutoCloseable {
     /** Moves the operations of a full batch to the disk, where no reader sees them yet. */
     void flushIfFull(Batch batch) {
         checkNotCancelled();
-        StoreThreshold threshold = hasOverflowed ? StoreThreshold.PART_BATCH_BYTES : StoreThreshold.WHOLE_COMMIT_BYTES;
-        if (!threshold.isExceededBy(batch.weight()) && memory.holds(batch.weight())) {
+        if (!batchLimit().isExceededBy(batch.weight()) && memory.holds(batch.weight())) {
             return;
         }
         if (!hasOverflowed) {
@@ -71,6 +86,13 @@ public final class ChangeWrite implements AutoCloseable {
         } else {
             bulk.add(splitOffParts(batch, bulk));
         }
+    }
+
+    private StoreThreshold batchLimit() {
+        if (isStreaming) {
+            return StoreThreshold.COMMIT_PART_BYTES;
+        }
+        return hasOverflowed ? StoreThreshold.PART_BATCH_BYTES : StoreThreshold.WHOLE_COMMIT_BYTES;
     }
 
     /** Writes the last batch, and with it the commit point. Has no effect if it throws. */

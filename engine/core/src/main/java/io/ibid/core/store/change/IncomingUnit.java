@@ -32,6 +32,11 @@ public interface IncomingUnit {
         return 0;
     }
 
+    /** Returns the tables that hold further documents of the unit, which {@link #open} omits; null for none. */
+    default @Nullable PrebuiltTables prebuilt() {
+        return null;
+    }
+
     /** Returns the rules by which this store accepts documents from the sender. */
     default Reception reception() {
         return Reception.ALL;

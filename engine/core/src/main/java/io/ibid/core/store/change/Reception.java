@@ -117,6 +117,11 @@ public interface Reception {
         return false;
     }
 
+    /** Whether these rules accept each new document of the collection that earlier ones did, and store it alike. */
+    default boolean upholds(Reception earlier, String collection) {
+        return equals(earlier);
+    }
+
     /** The documents whose late edits a store settles. */
     enum Settlement {
         NONE,

@@ -307,6 +307,18 @@ final class TableWriter {
         }
     }
 
+    /** Counts the documents that {@code added} has written as part of this change, except those of {@code withdrawn}. */
+    void include(TableWriter added, TableWriter withdrawn) {
+        collections.addAll(added.collections);
+        newReferences.addAll(added.newReferences);
+        added.countChanges.forEach((collection, more) -> {
+            long[] fewer = withdrawn.countChanges.getOrDefault(collection, new long[2]);
+            long[] changes = countChanges.computeIfAbsent(collection, any -> new long[2]);
+            changes[0] += more[0] - fewer[0];
+            changes[1] += more[1] - fewer[1];
+        });
+    }
+
     /** Writes the values that are known only after the last document. */
     void finish() {
         countChanges.forEach((collection, changes) -> {

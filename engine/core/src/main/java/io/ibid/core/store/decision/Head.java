@@ -53,6 +53,7 @@ public final class Head {
     private long authorEpoch = -1;
     private final OpeningId opening;
     private boolean recordsEvictedVersions;
+    private long purges;
 
     /**
      * @param lease the stored time up to which the clock may advance without writing a new lease
@@ -82,6 +83,10 @@ public final class Head {
     /** Moves to the state after a change. The caller closes the previous state. */
     public void moveTo(Published next, Change change) {
         newest = next;
+        if (change instanceof Change.Reap reap
+                && !(reap.tombstones().isEmpty() && reap.evictions().isEmpty())) {
+            purges++;
+        }
         if (change.node().lease() != 0) {
             lease = change.node().lease();
         }
@@ -308,6 +313,11 @@ public final class Head {
     /** Called when a decided change was not written. When the change comes again, it must not count as a causal gap. */
     public void onWriteRejected() {
         latest.clear();
+    }
+
+    /** Returns how many changes since the opening have purged entries of the change index. */
+    long purges() {
+        return purges;
     }
 
     LatestChanges latest() {

@@ -84,7 +84,8 @@ final class UnitDecision {
             }
         }
         refusals.add(Refusals.Reason.SUBSCRIPTION, unwanted.cardinality());
-        if (accepted.isEmpty() && behind.isEmpty()) {
+        boolean makesCommit = !accepted.isEmpty() || unit.prebuilt() != null;
+        if (!makesCommit && behind.isEmpty()) {
             return Change.NOTHING;
         }
         long hlc = head.tick();
@@ -97,7 +98,7 @@ final class UnitDecision {
                 absent,
                 image.version(),
                 late,
-                accepted.isEmpty() ? List.of() : unit.sidePuts(),
+                makesCommit ? unit.sidePuts() : List.of(),
                 head.effects(image.identity().epoch()));
         head.latest().add(news); // last, since a unit whose decision fails comes again
         return change;
@@ -108,11 +109,28 @@ final class UnitDecision {
         return new Need.Document(key, signed.needsWhole(staged, head.record(key)) ? VersionVector.EMPTY : head.vv(key));
     }
 
-    /** Decides the first delta of each document, and links the later ones to it. */
-    private void decideDeltas(IncomingUnit.Deltas deltas) {
-        SeenKeys<DocumentKey> seen = new SeenKeys<>(
+    static SeenKeys<DocumentKey> seenKeys(IncomingUnit.Deltas deltas) {
+        return new SeenKeys<>(
                 earlier -> deltas.again(earlier).key(),
                 key -> SeenKeys.hash(key.collection().hashCode(), key.id()));
+    }
+
+    /** Whether a device would accept this only delta of an absent document, and not count it as late. Records nothing. */
+    boolean acceptsAsNew(IncomingUnit.Staged staged) {
+        DocumentKey key = staged.key();
+        VersionVector vv = staged.vv();
+        return staged.isWhole()
+                && !vv.isEmpty()
+                && head.isAcceptable(vv)
+                && (unit.reception().admits(key) || signed.admits(staged))
+                && isWanted(staged)
+                && fitsAbsent(staged)
+                && !isLate(key, VersionVector.EMPTY, vv);
+    }
+
+    /** Decides the first delta of each document, and links the later ones to it. */
+    private void decideDeltas(IncomingUnit.Deltas deltas) {
+        SeenKeys<DocumentKey> seen = seenKeys(deltas);
         int position = 0;
         for (IncomingUnit.Staged staged = deltas.next(); staged != null; staged = deltas.next(), position++) {
             if (refuses(staged)) {
@@ -266,9 +284,13 @@ final class UnitDecision {
     /** Tracks the new events, and counts the document as late if they should have arrived earlier. */
     private void follow(DocumentKey key, VersionVector before, VersionVector after) {
         news.add(after, believedUpTo);
-        if (unit.reception().isSettled(key.collection()) && head.latest().isLate(before, after) && !wasEvicted(key)) {
+        if (isLate(key, before, after)) {
             late++;
         }
+    }
+
+    private boolean isLate(DocumentKey key, VersionVector before, VersionVector after) {
+        return unit.reception().isSettled(key.collection()) && head.latest().isLate(before, after) && !wasEvicted(key);
     }
 
     private boolean wasEvicted(DocumentKey key) {

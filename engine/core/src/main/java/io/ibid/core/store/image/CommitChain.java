@@ -47,20 +47,23 @@ public final class CommitChain {
     }
 
     /**
-     * Adds the link of a commit, and folds the previous block if the commit begins a new one.
+     * Adds the link of a commit, and folds the earlier blocks if the commit lies in a new one. Numbers that the commit
+     * skips get its link too, so that a token which names one of them proves another history.
      *
      * @param snapshot the state before the commit
      * @param previous the commit before, 0 for none
      */
     public static void append(
             Batch batch, Snapshot snapshot, long previous, byte[] previousLink, long commit, byte[] link) {
-        if (previous > 0 && previous / BLOCK < commit / BLOCK) {
-            fold(batch, snapshot, previous / BLOCK, previousLink);
+        for (long block = previous / BLOCK; block < commit / BLOCK; block++) {
+            fold(batch, snapshot, block, previous, previous + 1 == (block + 1) * BLOCK ? previousLink : link);
         }
-        batch.put(Keys.chainEntry(commit), Arrays.copyOf(link, TAIL_BYTES));
+        for (long number = Math.max(previous + 1, commit / BLOCK * BLOCK); number <= commit; number++) {
+            batch.put(Keys.chainEntry(number), Arrays.copyOf(link, TAIL_BYTES));
+        }
     }
 
-    private static void fold(Batch batch, Snapshot snapshot, long block, byte[] lastLink) {
+    private static void fold(Batch batch, Snapshot snapshot, long block, long previous, byte[] lastLink) {
         byte[] bitmap = new byte[BITMAP_BYTES];
         ByteWriter tails = new ByteWriter(BLOCK * TAIL_BYTES);
         long first = block * BLOCK;
@@ -71,6 +74,10 @@ public final class CommitChain {
                 tails.bytes(cursor.value());
                 batch.removeOnce(cursor.key());
             }
+        }
+        for (int skipped = (int) Math.max(0, previous + 1 - first); skipped < BLOCK; skipped++) {
+            bitmap[skipped / 8] |= (byte) (1 << skipped % 8);
+            tails.bytes(lastLink, 0, TAIL_BYTES);
         }
         byte[] folded = new ByteWriter(LINK_BYTES + BITMAP_BYTES + tails.size())
                 .bytes(lastLink)

@@ -163,6 +163,11 @@ public final class ReferenceTrust {
         }
     }
 
+    /** Whether rows of an earlier reference exist, on which the effect of {@link #write} depends. */
+    public static boolean hasPast(Image base, AttachmentId id, DocumentKey document) {
+        return isUnconfirmed(base, id, document) || isUndelivered(base, id, document);
+    }
+
     /** An undelivered token outlives the eviction of its document, and so does its state. */
     private static boolean isUndelivered(Image base, AttachmentId id, DocumentKey document) {
         return new UndeliveredBlobTable(base).get(id, document) != null;

@@ -16,6 +16,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -256,6 +257,17 @@ public final class RetainedDocuments {
             }
         }
         return entries;
+    }
+
+    /** Visits the documents whose copies were retained after this commit. */
+    public void forEachAfter(long commit, Consumer<DocumentKey> visitor) {
+        byte[] prefix = RetainedKeys.prefix(RetainedKeys.ORDER);
+        byte[] from = new ByteWriter().bytes(prefix).fixed64(commit + 1).toByteArray();
+        try (Cursor cursor = image.snapshot().scan(from, Keys.after(prefix), false)) {
+            while (cursor.next()) {
+                visitor.accept(entry(cursor.key()).key());
+            }
+        }
     }
 
     /** Returns the entry that a key of the order of evictions stands for. */

@@ -155,6 +155,10 @@ public final class Dictionary<T> {
         }
     }
 
+    boolean hasUnwritten() {
+        return written < size;
+    }
+
     /** Visits the entries that are not stored yet. Requires the write lock. */
     void forEachUnwritten(ObjIntConsumer<T> action) {
         for (int number = written + 1; number <= size; number++) {

@@ -81,6 +81,11 @@ public final class Names {
         }
     }
 
+    /** Whether some entries are not stored yet. */
+    public boolean hasUnwritten() {
+        return collections.hasUnwritten() || actors.hasUnwritten() || stores.hasUnwritten();
+    }
+
     /** Writes the entries that are not stored yet. */
     public void appendUnwritten(Batch batch) {
         collections.forEachUnwritten((name, number) ->

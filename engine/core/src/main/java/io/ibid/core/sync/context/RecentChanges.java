@@ -35,8 +35,8 @@ public final class RecentChanges {
     /** Adds a published commit. */
     public void add(Commit commit) {
         converted.clear();
-        if (commit.id() != upTo + 1) {
-            restartAfter(commit.id() - 1);
+        if (commit.before().commitId() != upTo) {
+            restartAfter(commit.before().commitId());
             history.restartAfter(upTo);
         }
         history.add(commit);

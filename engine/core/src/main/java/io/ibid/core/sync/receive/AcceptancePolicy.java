@@ -1,5 +1,6 @@
 package io.ibid.core.sync.receive;
 
+import io.ibid.core.auth.Login;
 import io.ibid.core.crdt.Actor;
 import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.VersionVector;
@@ -33,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class AcceptancePolicy implements Reception {
     private final Access access;
+    private final Login loginAtStart;
     private final RemotePeer remote;
     private final VersionVerifier verifier;
     private final boolean resurrects;
@@ -52,6 +54,7 @@ final class AcceptancePolicy implements Reception {
         SyncHost host = context.host();
         SortedSet<QueryKey> complete = context.registry().causallyCompleteQueries();
         access = host.access();
+        loginAtStart = access.login();
         remote = context.remote();
         verifier = host.verifier();
         skippedVersions = context.progress().skippedVersions();
@@ -145,6 +148,19 @@ final class AcceptancePolicy implements Reception {
         List<SubscriptionQuery> subscribed = queries.getOrDefault(collection, List.of());
         boolean wantsAll = subscribed.stream().anyMatch(SubscriptionQuery::isUnfiltered);
         return wantsAll ? Interest.ALL : subscribed.isEmpty() ? Interest.NONE : Interest.SOME;
+    }
+
+    @Override
+    public boolean upholds(Reception earlier, String collection) {
+        return earlier instanceof AcceptancePolicy before
+                && before.loginAtStart.equals(access.login())
+                && (interest(collection) == Interest.ALL || keysOf(collection).containsAll(before.keysOf(collection)));
+    }
+
+    private Set<QueryKey> keysOf(String collection) {
+        Set<QueryKey> keys = new TreeSet<>();
+        queries.getOrDefault(collection, List.of()).forEach(query -> keys.add(QueryKey.of(query)));
+        return keys;
     }
 
     @Override

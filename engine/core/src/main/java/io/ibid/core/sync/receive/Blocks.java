@@ -108,6 +108,11 @@ final class Blocks {
         }
     }
 
+    /** Returns whether the blocks have more than one owner. */
+    boolean isShared() {
+        return owners > 1;
+    }
+
     void retain() {
         if (owners == 0) {
             throw new AssertionError("the staged blocks " + id + " are shared after they were freed");

@@ -36,6 +36,7 @@ final class ProgressiveApplier {
     private final UnitWriter writer;
     private final UnitApplier unit;
     private final HeldResponder held;
+    private final Prebuilder prebuilder;
 
     /** The staged size of the batches that this session has submitted. */
     private long submittedBytes;
@@ -47,7 +48,8 @@ final class ProgressiveApplier {
             TokenTracker tokens,
             UnitWriter writer,
             UnitApplier unit,
-            HeldResponder held) {
+            HeldResponder held,
+            Prebuilder prebuilder) {
         this.context = context;
         this.lanes = lanes;
         this.queries = queries;
@@ -55,6 +57,7 @@ final class ProgressiveApplier {
         this.writer = writer;
         this.unit = unit;
         this.held = held;
+        this.prebuilder = prebuilder;
     }
 
     /** Returns whether the lane that this message opens may be progressive at all. */
@@ -78,9 +81,12 @@ final class ProgressiveApplier {
                     // The token can record only one progressive backfill.
                     && queries.keysOf(lane.queries()).containsAll(tokens.partialQueries())
                     && (weakensNoCompleteQuery() || Ablation.PROGMULTI.isOn())) {
-                List<Segment> batch = lane.staging().takeReadUpTo(liveLaneCommit());
-                if (!batch.isEmpty()) {
-                    commit(lane, batch);
+                List<Segment> read = lane.staging().readUpTo(liveLaneCommit());
+                if (!read.isEmpty()) {
+                    int ready = prebuilder.prepareBatch(read);
+                    if (ready > 0) {
+                        commit(lane, lane.staging().takeFirst(ready));
+                    }
                     return;
                 }
             }
@@ -123,10 +129,11 @@ final class ProgressiveApplier {
         SortedSet<QueryKey> keys = queries.keysOf(lane.queries());
         context.registry().progressiveSync().start(context.sender(), keys);
         ResumeToken token = tokens.withPartial(lane.progressAfter(batch.getLast(), keys));
-        StagedUnit staged = writer.prepare(batch, List.of(), 0, token);
+        StagedUnit staged = writer.prepare(batch, List.of(), 0, token, prebuilder.takeBatch());
         submittedBytes += staged.stagedBytes();
         context.registry().batchStarted(context.sender());
-        writer.submit(staged, head -> head.unit(staged, staged.refusals()), decided -> {
+        writer.submit(staged, staged::decideBatch, decided -> {
+            prebuilder.onDecided();
             boolean isApplied = UnitWriter.isApplied(decided);
             context.registry()
                     .batchEnded(

@@ -162,6 +162,10 @@ final class ReceiveLanes {
         return live;
     }
 
+    boolean hasBackfillInUnit() {
+        return !unitBackfills.isEmpty();
+    }
+
     boolean isUnitFlushed() {
         return Segment.areFlushed(unit);
     }

@@ -93,6 +93,7 @@ public final class Receiver {
     private final ReusableSegments reusable;
     private final StagingSaver saver;
     private final UnitWriter writer;
+    private final Prebuilder prebuilder;
     private final UnitApplier unit;
     private final ProgressiveApplier progressive;
     private final FlowControl flowControl;
@@ -129,10 +130,11 @@ public final class Receiver {
         offers = new CheckpointOffers(host.config(), context.remote(), queries);
         reusable = new ReusableSegments(context);
         writer = new UnitWriter(context, evictions, setAside, new EvictedCopyFilter(context, evictions, tokens));
-        unit = new UnitApplier(context, lanes, queries, evictions, tokens, writer);
+        prebuilder = new Prebuilder(context, lanes, this::applyStaged);
+        unit = new UnitApplier(context, lanes, queries, evictions, tokens, writer, prebuilder);
         saver = new StagingSaver(context, unit, this::shareStaged);
         held = new HeldResponder(context, lanes, queries, reusable, key);
-        progressive = new ProgressiveApplier(context, lanes, queries, tokens, writer, unit, held);
+        progressive = new ProgressiveApplier(context, lanes, queries, tokens, writer, unit, held, prebuilder);
         flowControl = new FlowControl(context, lanes, unit, reusable);
         precedence = new BackfillPrecedence(context, queries, lanes::backfillQueries);
         scheduler = new BackfillScheduler(context, queries, tokens, lanes);
@@ -400,6 +402,7 @@ public final class Receiver {
         if (chunk.lane() != ReceiveLanes.LIVE) {
             reconciliation.onBackfillProgress();
             scheduler.onProgress(lane);
+            prebuilder.onBackfillChunk(chunk.length());
         }
         progressive.applyNextBatch();
         saver.onStaged();
@@ -514,6 +517,7 @@ public final class Receiver {
             revisions.forEach(context.session()::send);
             reconciliation.dropCancelled();
             lanes.abandonUnwanted();
+            prebuilder.follow();
             context.refreshStatus();
         }
     }
@@ -549,9 +553,14 @@ public final class Receiver {
      */
     private void onFlushed() {
         flowControl.grantCredit();
+        applyStaged();
+        held.scanIfReady();
+    }
+
+    private void applyStaged() {
         unit.commitIfReady();
         progressive.applyNextBatch();
-        held.scanIfReady();
+        prebuilder.follow();
     }
 
     private void onScratchFailure(Throwable failure) {
@@ -658,6 +667,7 @@ public final class Receiver {
         }
         phase = phase.transitionTo(new Phase.Closed(), this);
         flowControl.close();
+        prebuilder.close();
         InterruptedTransfer transfer = interrupt();
         reusable.discard();
         saver.close(transfer.reusable());

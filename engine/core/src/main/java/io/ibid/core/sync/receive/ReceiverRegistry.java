@@ -48,6 +48,8 @@ public final class ReceiverRegistry {
 
     private InitialSync initialSync = new InitialSync(InitialSync.Mode.AUTO, Long.MAX_VALUE);
 
+    private boolean hasInterruptedBuild;
+
     public ReceiverRegistry(
             Env env, SyncConfig config, Writer writer, TokenCache tokens, ProgressiveSync progressiveSync) {
         this.tokens = tokens;
@@ -280,5 +282,20 @@ public final class ReceiverRegistry {
 
     LazyPush.Group lazyPushGroup() {
         return lazyPushGroup;
+    }
+
+    /** Called when a session has ended while a commit waited for its {@link TableBuild}. */
+    void noteInterruptedBuild() {
+        hasInterruptedBuild = true;
+    }
+
+    /**
+     * Returns true once after {@link #noteInterruptedBuild}. The next commit then waits for no build, because a commit
+     * outlasts its session, and all sessions may be shorter than a build.
+     */
+    boolean takeInterruptedBuild() {
+        boolean had = hasInterruptedBuild;
+        hasInterruptedBuild = false;
+        return had;
     }
 }

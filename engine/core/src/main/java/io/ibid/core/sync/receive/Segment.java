@@ -61,7 +61,11 @@ final class Segment {
 
     /** Returns whether all segments are sealed, and their writes to the scratch storage have finished. */
     static boolean areFlushed(List<Segment> segments) {
-        return segments.stream().allMatch(segment -> segment.seal != null && segment.seal.isFlushed.getAsBoolean());
+        return segments.stream().allMatch(Segment::isFlushed);
+    }
+
+    boolean isFlushed() {
+        return seal != null && seal.isFlushed.getAsBoolean();
     }
 
     long bytes() {

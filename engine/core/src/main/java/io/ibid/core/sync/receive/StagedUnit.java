@@ -6,6 +6,7 @@ import io.ibid.core.store.change.Proposal;
 import io.ibid.core.store.change.Reception;
 import io.ibid.core.store.change.Refusals;
 import io.ibid.core.store.decision.Head;
+import io.ibid.core.store.decision.UnitPrebuild;
 import io.ibid.core.store.image.EvictedVersion;
 import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.record.DocumentKey;
@@ -18,7 +19,6 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +34,7 @@ final class StagedUnit implements IncomingUnit {
     private final EvictedCopyFilter.Pass copies;
     private final ResumeToken token;
     private final long report;
+    private final @Nullable UnitPrebuild prebuild;
 
     private final Refusals refusals = new Refusals();
     private final List<Message.NeededDocument> staleAtSender = new ArrayList<>();
@@ -43,6 +44,7 @@ final class StagedUnit implements IncomingUnit {
     /**
      * @param unconfirmedEvictions evicted documents of which the sender did not know yet at its CUT
      * @param report the number of the REFUSED message, should the decision refuse something
+     * @param prebuild has read exactly these segments; null for none
      */
     StagedUnit(
             RemotePeer remote,
@@ -51,7 +53,9 @@ final class StagedUnit implements IncomingUnit {
             Set<DocumentKey> unconfirmedEvictions,
             EvictedCopyFilter.Pass copies,
             ResumeToken token,
-            long report) {
+            long report,
+            @Nullable UnitPrebuild prebuild) {
+        this.prebuild = prebuild;
         this.remote = remote;
         this.reception = reception;
         this.segments = List.copyOf(segments);
@@ -104,20 +108,26 @@ final class StagedUnit implements IncomingUnit {
 
     @Override
     public Deltas open() {
-        return new Scan();
+        return new UnitScan(segments, copies::appliesTo);
     }
 
     /** Decides on a whole unit, under the write lock. */
     Proposal decide(Head head) {
-        Proposal proposal = head.unit(this, refusals);
+        Proposal proposal = decideBatch(head);
         if (proposal instanceof Change.Unit change) {
             causalGaps = change.late();
-            acceptedChanges = change.accepted().cardinality();
+            acceptedChanges = change.accepted().cardinality()
+                    + (prebuild != null && change.unit().prebuilt() != null ? prebuild.documents() : 0);
             if (!change.makesCommit()) {
                 collectStale(change.behind());
             }
         }
         return proposal;
+    }
+
+    /** Decides on a batch of a progressive backfill, under the write lock. */
+    Proposal decideBatch(Head head) {
+        return prebuild == null ? head.unit(this, refusals) : prebuild.decide(head, this, refusals);
     }
 
     private void collectStale(BitSet positions) {
@@ -157,64 +167,5 @@ final class StagedUnit implements IncomingUnit {
 
     long report() {
         return report;
-    }
-
-    /** Consecutive deltas of one segment, whose indexes there are their positions in the unit plus {@code shift}. */
-    private record Stretch(Segment.Scan segment, int shift) {}
-
-    private final class Scan implements Deltas {
-        /** By the position at which each stretch starts. */
-        private final TreeMap<Integer, Stretch> stretches = new TreeMap<>();
-
-        private final List<Segment.Scan> opened = new ArrayList<>();
-        private @Nullable Stretch last;
-        /** The one segment that keeps a block in memory for {@link #again}. */
-        private Segment.@Nullable Scan reread;
-
-        private int segmentIndex;
-        private int position;
-        private boolean isSegmentFiltered;
-
-        @Override
-        public @Nullable Staged next() {
-            for (; segmentIndex < segments.size(); segmentIndex++) {
-                if (segmentIndex == opened.size()) {
-                    opened.add(segments.get(segmentIndex).scan());
-                    isSegmentFiltered = copies.appliesTo(segments.get(segmentIndex));
-                }
-                Segment.Scan segment = opened.get(segmentIndex);
-                Staged staged = segment.next();
-                if (staged != null) {
-                    int shift = segment.lastIndex() - position;
-                    if (last == null || !last.segment.equals(segment) || last.shift != shift) {
-                        last = new Stretch(segment, shift);
-                        stretches.put(position, last);
-                    }
-                    position++;
-                    return staged;
-                }
-            }
-            return null;
-        }
-
-        @Override
-        public boolean mayBeCopy() {
-            return isSegmentFiltered;
-        }
-
-        @Override
-        public Staged again(int earlier) {
-            Stretch stretch = stretches.floorEntry(earlier).getValue();
-            if (reread != null && reread != stretch.segment) {
-                reread.releaseEarlier();
-            }
-            reread = stretch.segment;
-            return stretch.segment.get(earlier + stretch.shift);
-        }
-
-        @Override
-        public void close() {
-            opened.clear();
-        }
     }
 }

@@ -56,7 +56,7 @@ final class Staging {
     /**
      * Notes the sender's commit at which the following entries were read.
      *
-     * @param splitsByCommit whether another commit starts another segment, which {@link #takeReadUpTo} needs
+     * @param splitsByCommit whether another commit starts another segment, which {@link #readUpTo} needs
      */
     void setReadAt(long commit, boolean splitsByCommit) {
         if (splitsByCommit && commit != readAt) {
@@ -171,17 +171,22 @@ final class Staging {
         return taken;
     }
 
-    /**
-     * Removes and returns the first segments that were read at this commit or before; none while one of them is not
-     * flushed.
-     */
-    List<Segment> takeReadUpTo(long commit) {
-        List<Segment> taken =
+    /** Returns the first segments, as far as they are sealed and flushed. */
+    List<Segment> flushed() {
+        return sealed.stream().takeWhile(Segment::isFlushed).toList();
+    }
+
+    /** Returns the first segments that were read at this commit or before; none while one of them is not flushed. */
+    List<Segment> readUpTo(long commit) {
+        List<Segment> read =
                 seal().stream().takeWhile(segment -> segment.readAt() <= commit).toList();
-        if (!Segment.areFlushed(taken)) {
-            return List.of();
-        }
-        sealed.subList(0, taken.size()).clear();
+        return Segment.areFlushed(read) ? read : List.of();
+    }
+
+    /** Removes and returns the first sealed segments. */
+    List<Segment> takeFirst(int count) {
+        List<Segment> taken = List.copyOf(sealed.subList(0, count));
+        sealed.subList(0, count).clear();
         taken.forEach(segment -> sealedBytes -= segment.bytes());
         if (sealedBytes < 0 || (sealed.isEmpty() && sealedBytes != 0)) {
             throw new AssertionError(sealed.size() + " staged segments are counted as " + sealedBytes + " bytes");

@@ -8,6 +8,7 @@ import io.ibid.core.store.Decided;
 import io.ibid.core.store.image.SavedSegment;
 import io.ibid.core.store.image.SidePut;
 import io.ibid.core.threshold.SyncThreshold;
+import io.ibid.core.threshold.Threshold;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -103,7 +104,7 @@ final class StagingSaver {
     private void save(List<Segment> segments) {
         List<Segment> superseded = partialEntries;
         partialEntries = sharePartialEntries(segments);
-        Runnable write = () -> write(pickUnsaved(segments), () -> {
+        Runnable write = () -> write(pickUnsaved(segments, SyncThreshold.STAGING_SAVE_BYTES), () -> {
             segments.forEach(Segment::discard);
             superseded.forEach(Segment::discard);
         });
@@ -114,13 +115,11 @@ final class StagingSaver {
         }
     }
 
-    private static List<Segment> pickUnsaved(List<Segment> segments) {
+    private static List<Segment> pickUnsaved(List<Segment> segments, Threshold limit) {
         List<Segment> picked = new ArrayList<>();
         long bytes = 0;
         for (Segment segment : segments) {
-            if (!segment.blocks().isSaved()
-                    && Segment.areFlushed(List.of(segment))
-                    && !SyncThreshold.STAGING_SAVE_BYTES.isExceededBy(bytes)) {
+            if (!segment.blocks().isSaved() && Segment.areFlushed(List.of(segment)) && !limit.isExceededBy(bytes)) {
                 picked.add(segment);
                 bytes += segment.bytes();
             }
@@ -128,7 +127,14 @@ final class StagingSaver {
         return picked;
     }
 
-    private void write(List<Segment> segments, Runnable done) {
+    /**
+     * Saves the segments in steps, between which local writes run. After the end of the session one write takes all,
+     * because the database may be closing.
+     */
+    private void write(List<Segment> picked, Runnable done) {
+        List<Segment> segments = pickUnsaved(
+                picked,
+                context.session().isEnded() ? SyncThreshold.STAGING_SAVE_BYTES : SyncThreshold.STAGING_SAVE_STEP_BYTES);
         if (segments.isEmpty()) {
             done.run();
             return;
@@ -146,8 +152,15 @@ final class StagingSaver {
                                 log.debug(
                                         "Saving staged changes failed, so a restart would receive them again: {}",
                                         cause.getMessage());
+                                done.run();
+                            } else {
+                                write(
+                                        picked.stream()
+                                                .filter(segment ->
+                                                        segment.blocks().isShared())
+                                                .toList(),
+                                        done);
                             }
-                            done.run();
                         });
     }
 

@@ -37,8 +37,8 @@ final class UnitApplier {
     private enum Phase implements CheckedPhase<Phase> {
 
         /**
-         * A CUT has closed the unit. It waits for its writes to the scratch storage, and for a progressive batch in
-         * flight.
+         * A CUT has closed the unit. It waits for its writes to the scratch storage, for a progressive batch in
+         * flight, and for the {@link Prebuilder}.
          */
         SEALED,
         /** The writer has the unit. */
@@ -108,6 +108,7 @@ final class UnitApplier {
     private final EvictionReporter evictions;
     private final TokenTracker tokens;
     private final UnitWriter writer;
+    private final Prebuilder prebuilder;
     private final LazyPush lazyPush;
 
     /** Null while every CUT is answered. */
@@ -122,7 +123,8 @@ final class UnitApplier {
             LocalSubscriptions queries,
             EvictionReporter evictions,
             TokenTracker tokens,
-            UnitWriter writer) {
+            UnitWriter writer,
+            Prebuilder prebuilder) {
         this.context = context;
         this.needBytes = context.config().listBytesMax();
         this.lanes = lanes;
@@ -130,6 +132,7 @@ final class UnitApplier {
         this.evictions = evictions;
         this.tokens = tokens;
         this.writer = writer;
+        this.prebuilder = prebuilder;
         this.lazyPush = new LazyPush(context, this::commitIfReady);
     }
 
@@ -142,7 +145,7 @@ final class UnitApplier {
     }
 
     boolean isCommitting() {
-        return closed != null && closed.phase == Phase.COMMITTING;
+        return closed != null && (closed.phase == Phase.COMMITTING || prebuilder.isBuildingUnit());
     }
 
     boolean hasPendingCut() {
@@ -179,14 +182,24 @@ final class UnitApplier {
                 onApplied,
                 onAcknowledged);
         lanes.closeUnit(cut, tokens.tags());
+        prebuilder.onCut();
         commitIfReady();
     }
 
     /** Commits the unit if a CUT has closed it and it waits for nothing. */
     void commitIfReady() {
-        if (closed != null && mayCommit(closed) && !lazyPush.isWaiting() && lanes.isUnitFlushed()) {
+        if (closed != null
+                && mayCommit(closed)
+                && !lazyPush.isWaiting()
+                && lanes.isUnitFlushed()
+                && hasTables(closed)) {
             commit(closed);
         }
+    }
+
+    /** Builds the tables of a large backfill. A unit that the writer has returned goes without, since it may again. */
+    private boolean hasTables(ClosedUnit unit) {
+        return unit.phase != Phase.SEALED || unit.failures > 0 || prebuilder.prepareUnit();
     }
 
     /** Called when changes of some remote peer were committed. They may be the versions that the unit waits for. */
@@ -220,7 +233,8 @@ final class UnitApplier {
             return;
         }
         unit.transitionTo(Phase.COMMITTING);
-        StagedUnit staged = writer.prepare(segments, lanes.liveSegmentsOfUnit(), cut.forgetSeen(), token);
+        StagedUnit staged =
+                writer.prepare(segments, lanes.liveSegmentsOfUnit(), cut.forgetSeen(), token, prebuilder.takeUnit());
         Decision decision = head -> {
             if (!tokens.isValidFor(head)) {
                 return Change.NOTHING;
@@ -229,6 +243,7 @@ final class UnitApplier {
             return mustSaveToken && outcome.equals(Change.NOTHING) ? head.beside(staged.sidePuts()) : outcome;
         };
         writer.submit(staged, decision, decided -> {
+            prebuilder.onDecided();
             unit.transitionTo(phaseAfter(decided));
             if (context.session().isEnded()) {
                 lanes.discardUnit();

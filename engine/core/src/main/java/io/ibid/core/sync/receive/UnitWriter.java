@@ -3,10 +3,12 @@ package io.ibid.core.sync.receive;
 import io.ibid.core.store.Commit;
 import io.ibid.core.store.Decided;
 import io.ibid.core.store.decision.Decision;
+import io.ibid.core.store.decision.UnitPrebuild;
 import io.ibid.core.sync.progress.ResumeToken;
 import io.ibid.core.sync.subscription.Subscriptions;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Submits the staged changes of one session to the writer, one unit or progressive batch at a time, and counts the
@@ -42,7 +44,12 @@ final class UnitWriter {
      * @param forgetSeen the last FORGET that the sender had read
      * @param token stored in the same commit
      */
-    StagedUnit prepare(List<Segment> segments, List<Segment> liveSegments, long forgetSeen, ResumeToken token) {
+    StagedUnit prepare(
+            List<Segment> segments,
+            List<Segment> liveSegments,
+            long forgetSeen,
+            ResumeToken token,
+            @Nullable UnitPrebuild prebuild) {
         if (!Segment.areFlushed(segments)) {
             throw new AssertionError("the writer would read changes that are not staged yet: " + context.session());
         }
@@ -53,7 +60,8 @@ final class UnitWriter {
                 evictions.unconfirmedAt(forgetSeen),
                 copies.newPass(liveSegments),
                 token,
-                setAside.nextReport());
+                setAside.nextReport(),
+                prebuild);
     }
 
     /** Calls {@code done} once the outcome is durable and published, even if the session has ended by then. */

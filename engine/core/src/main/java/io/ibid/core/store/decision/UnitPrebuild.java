@@ -1,0 +1,329 @@
+package io.ibid.core.store.decision;
+
+import io.ibid.core.crdt.VersionVector;
+import io.ibid.core.env.Clock;
+import io.ibid.core.storage.Batch;
+import io.ibid.core.storage.BulkWrite;
+import io.ibid.core.storage.Cursor;
+import io.ibid.core.store.change.Change;
+import io.ibid.core.store.change.IncomingUnit;
+import io.ibid.core.store.change.PrebuiltTables;
+import io.ibid.core.store.change.Proposal;
+import io.ibid.core.store.change.Reception;
+import io.ibid.core.store.change.Refusals;
+import io.ibid.core.store.image.ChangeEntry;
+import io.ibid.core.store.image.ChangeScan;
+import io.ibid.core.store.image.Image;
+import io.ibid.core.store.image.PurgeRecords;
+import io.ibid.core.store.image.RetainedDocuments;
+import io.ibid.core.store.image.SidePut;
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.Keys;
+import io.ibid.core.store.record.StoreId;
+import io.ibid.core.threshold.SyncThreshold;
+import io.ibid.core.value.SeenKeys;
+import java.util.BitSet;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides the new documents of a device's unit in short steps, while the rest of the unit may still arrive, and adds
+ * them to {@link PrebuiltTables}. Other writes run between the steps, and the documents that they change are withdrawn
+ * from the tables. The unit's commit then decides and applies only the <em>remainder</em>: the deltas that are not in
+ * the tables, or were withdrawn.
+ *
+ * <p>The tables become <em>stale</em> if anything else changes on which they depend, such as an index or the login.
+ * Nothing is lost then, because the unit is still staged. Guarded by the write lock.
+ */
+public final class UnitPrebuild {
+    /** Withdrawing more at once, as after another sender's backfill, would hold the lock longer than a step may. */
+    private static final int CHANGED_DOCUMENTS_MAX = 1_000;
+
+    private final StoreId sender;
+    private final IncomingUnit.Deltas deltas;
+    private final PrebuiltTables tables;
+    private final long startHlc;
+    private final int collectionsAtStart;
+
+    /** The position of the first delta of each document. */
+    private final SeenKeys<DocumentKey> seen;
+
+    /** The positions of the deltas that the commit must apply. */
+    private final BitSet remainder = new BitSet();
+
+    private final LatestChanges news = new LatestChanges();
+
+    /** The number of deltas that the steps have read. */
+    private int size;
+
+    /** The version with the greatest time in the tables. */
+    private VersionVector newest = VersionVector.EMPTY;
+
+    // The state up to which the tables were validated.
+    private Reception reception;
+    private long validatedCommit;
+    private long validatedPurges;
+
+    private boolean isStale;
+
+    /**
+     * The result of one step.
+     *
+     * @param entries must be added to the bulk write, after those of the earlier steps
+     * @param isCaughtUp whether the step has read all deltas that have arrived
+     */
+    public record Step(Batch entries, boolean isCaughtUp) {}
+
+    /**
+     * @param deltas a scan that yields more deltas after its end, once they have arrived
+     * @param commitsAhead how far the unit's commit number lies ahead of the head; at least 1
+     */
+    public UnitPrebuild(
+            Head head,
+            StoreId sender,
+            Reception reception,
+            IncomingUnit.Deltas deltas,
+            BulkWrite bulk,
+            long commitsAhead) {
+        this.sender = sender;
+        this.reception = reception;
+        this.deltas = deltas;
+        seen = UnitDecision.seenKeys(deltas);
+        startHlc = head.tick();
+        collectionsAtStart = head.image().collections();
+        validatedCommit = head.commitId();
+        validatedPurges = head.purges();
+        tables = new PrebuiltTables(
+                bulk,
+                head.image(),
+                validatedCommit + commitsAhead,
+                startHlc,
+                head.author(head.image().identity().epoch()),
+                new Arriving(sender, reception, deltas),
+                deltas::again);
+    }
+
+    /**
+     * Reads further deltas. The caller must then write a change, even an empty one, which stores the new names. If
+     * either fails, the tables must be discarded.
+     *
+     * @return null if the tables are stale
+     */
+    public @Nullable Step step(Head head, Reception current, Clock clock) {
+        if (!validate(head, current)) {
+            return null;
+        }
+        Image image = head.image();
+        UnitDecision decision = new UnitDecision(head, new Arriving(sender, current, deltas), new Refusals());
+        Traces traces = new Traces(image);
+        long startMs = clock.monotonicMs();
+        VersionVector observed = VersionVector.EMPTY;
+        IncomingUnit.Staged staged;
+        while ((staged = deltas.next()) != null) {
+            int position = size++;
+            int earlier = seen.put(staged.key(), position);
+            if (earlier >= 0) {
+                seen.put(staged.key(), earlier);
+                withdraw(earlier);
+                remainder.set(position);
+            } else if (traces.exist(staged.key()) || isRecentTombstone(staged) || !decision.acceptsAsNew(staged)) {
+                remainder.set(position);
+            } else if (!tables.add(staged, image)) {
+                withdraw(position);
+            } else if (!staged.vv().equals(observed)) {
+                observed = staged.vv();
+                observe(head, observed);
+            }
+            if (SyncThreshold.PREBUILD_STEP_BYTES.isReachedBy(tables.pendingBytes())
+                    || SyncThreshold.PREBUILD_STEP_MS.isReachedBy(clock.monotonicMs() - startMs)) {
+                break;
+            }
+        }
+        return tables.fit(image) ? new Step(tables.take(), staged == null) : null;
+    }
+
+    /** The lifetime of such a tombstone would count from the first step, and so from before its deletion. */
+    private boolean isRecentTombstone(IncomingUnit.Staged staged) {
+        return staged.plain() == null
+                && Long.compareUnsigned(staged.vv().maxHlc(), startHlc) > 0
+                && staged.delta().isTombstone();
+    }
+
+    private void observe(Head head, VersionVector vv) {
+        head.observe(vv);
+        news.add(vv, head.believedUpTo());
+        if (Long.compareUnsigned(vv.maxHlc(), newest.maxHlc()) > 0) {
+            newest = vv;
+        }
+    }
+
+    private void withdraw(int position) {
+        if (!remainder.get(position)) {
+            remainder.set(position);
+            tables.withdraw(position);
+        }
+    }
+
+    /** Withdraws the documents that other writes have changed, and returns whether the tables are still valid. */
+    private boolean validate(Head head, Reception current) {
+        Image image = head.image();
+        boolean hasCommits = head.commitId() != validatedCommit;
+        isStale |= !tables.fit(image)
+                || !head.isAcceptable(newest)
+                || (hasCommits && head.purges() != validatedPurges) // the change index may lack some of these commits
+                || !tables.collections().stream().allMatch(collection -> current.upholds(reception, collection));
+        if (hasCommits && !isStale) {
+            int changed = 0;
+            try (ChangeScan changes = image.changes(tables.collections(), validatedCommit, null)) {
+                for (ChangeEntry change = changes.next(); change != null && !isStale; change = changes.next()) {
+                    changed += onChanged(change.key(), image) ? 1 : 0;
+                    isStale |= changed > CHANGED_DOCUMENTS_MAX;
+                }
+            }
+            new RetainedDocuments(image).forEachAfter(validatedCommit, key -> onChanged(key, image));
+        }
+        reception = current;
+        validatedCommit = head.commitId();
+        validatedPurges = head.purges();
+        return !isStale;
+    }
+
+    /** Returns whether the unit has the document. */
+    private boolean onChanged(DocumentKey key, Image image) {
+        int position = seen.find(key);
+        if (position >= 0) {
+            withdraw(position);
+            isStale |= tables.isWithdrawn(position) && !tables.canUndo(position, image);
+        }
+        return position >= 0;
+    }
+
+    /** Returns the number of documents that are in the tables and not withdrawn. */
+    public int documents() {
+        return size - remainder.cardinality();
+    }
+
+    /**
+     * Decides the unit, as {@link Head#unit(IncomingUnit, Refusals)} does. The steps must have read all its deltas, and
+     * their entries must be in the bulk write. The change uses the tables unless they are stale or save no work.
+     */
+    public Proposal decide(Head head, IncomingUnit unit, Refusals refusals) {
+        if (!validate(head, unit.reception()) || documents() <= tables.withdrawnCount()) {
+            return head.unit(unit, refusals);
+        }
+        head.observe(newest);
+        Proposal proposal = head.unit(new Remainder(unit), refusals);
+        if (proposal instanceof Change.Unit) {
+            head.latest().add(news);
+        }
+        return proposal;
+    }
+
+    /** Finds what one state of the store has of a document: a record, an eviction, a copy or a purge record. */
+    private final class Traces {
+        private final Image image;
+        private final RetainedDocuments retained;
+        private final PurgeRecords purged;
+        private final BitSet sought = new BitSet();
+        private final BitSet withRecords = new BitSet();
+
+        Traces(Image image) {
+            this.image = image;
+            retained = new RetainedDocuments(image);
+            purged = new PurgeRecords(image);
+        }
+
+        boolean exist(DocumentKey key) {
+            int collection = image.collection(key.collection());
+            return collection != 0
+                    && ((mayHaveRecords(collection) && image.record(collection, key) != null)
+                            || image.eviction(collection, key.id()) != null
+                            || !retained.copies(key).isEmpty()
+                            || purged.contains(collection, key.id()));
+        }
+
+        /** One seek spares the lookup of each document. In an older collection it might pass many removed keys. */
+        private boolean mayHaveRecords(int collection) {
+            if (collection <= collectionsAtStart) {
+                return true;
+            }
+            if (!sought.get(collection)) {
+                sought.set(collection);
+                byte[] prefix = Keys.documents(collection);
+                try (Cursor records = image.snapshot().scan(prefix, Keys.after(prefix), false)) {
+                    withRecords.set(collection, records.next());
+                }
+            }
+            return withRecords.get(collection);
+        }
+    }
+
+    /** The unit before its CUT. */
+    private record Arriving(StoreId sender, Reception reception, Deltas open) implements IncomingUnit {
+        @Override
+        public List<SidePut> sidePuts() {
+            return List.of();
+        }
+    }
+
+    /** The unit without the deltas that stay in the tables. */
+    private final class Remainder implements IncomingUnit {
+        private final IncomingUnit whole;
+        private final int[] positions = remainder.stream().toArray();
+
+        Remainder(IncomingUnit whole) {
+            this.whole = whole;
+        }
+
+        @Override
+        public PrebuiltTables prebuilt() {
+            return tables;
+        }
+
+        @Override
+        public StoreId sender() {
+            return sender;
+        }
+
+        /** Estimates the size by the average delta. */
+        @Override
+        public long stagedBytes() {
+            return whole.stagedBytes() / size * positions.length;
+        }
+
+        @Override
+        public Reception reception() {
+            return whole.reception();
+        }
+
+        @Override
+        public boolean isEvictedUnseen(DocumentKey key) {
+            return whole.isEvictedUnseen(key);
+        }
+
+        @Override
+        public List<SidePut> sidePuts() {
+            return whole.sidePuts();
+        }
+
+        @Override
+        public Deltas open() {
+            return new Deltas() {
+                private int next;
+
+                @Override
+                public @Nullable Staged next() {
+                    return next < positions.length ? again(next++) : null;
+                }
+
+                @Override
+                public Staged again(int position) {
+                    return deltas.again(positions[position]);
+                }
+
+                @Override
+                public void close() {}
+            };
+        }
+    }
+}
