@@ -153,10 +153,14 @@ std::vector<Slice> split_rows(const Slice &rows) {
     return result;
 }
 
-void append_row(Bytes &rows, const Slice &row) {
+void append_length(Bytes &rows, std::uint32_t length) {
     for (std::size_t left = ROW_LENGTH_BYTES; left > 0; left--) {
-        rows.push_back(static_cast<std::uint8_t>(row.size >> (8 * (left - 1))));
+        rows.push_back(static_cast<std::uint8_t>(length >> (8 * (left - 1))));
     }
+}
+
+void append_row(Bytes &rows, const Slice &row) {
+    append_length(rows, static_cast<std::uint32_t>(row.size));
     rows.insert(rows.end(), row.data.get(), row.data.get() + row.size);
 }
 

@@ -40,6 +40,9 @@ void require_utf8_arguments(const Json &request);
 /// Splits the field `rows` of an answer, in which each row follows its length.
 std::vector<Slice> split_rows(const Slice &rows);
 
+/// Appends the length that precedes a row.
+void append_length(Bytes &rows, std::uint32_t length);
+
 /// Appends a row in the format that split_rows reads.
 void append_row(Bytes &rows, const Slice &row);
 

@@ -2,6 +2,7 @@
 
 #include "client.h"
 
+#include <algorithm>
 #include <stdexcept>
 
 namespace ditto {
@@ -20,6 +21,43 @@ Diff::IndexSet index_set(const detail::Json &positions) {
     }
     return result;
 }
+
+/// The number of old rows among which a differ seeks a row.
+constexpr std::ptrdiff_t LOOKAHEAD = 64;
+
+/// Two encoded lists. A negative length replaces each run of rows that an observer has kept in the same memory.
+class AbridgedLists {
+public:
+    void add_old(const detail::Slice &row) {
+        end_run();
+        detail::append_row(before_, row);
+    }
+
+    void add_new(const detail::Slice &row) {
+        end_run();
+        detail::append_row(after_, row);
+    }
+
+    void add_shared() { shared_++; }
+
+    detail::Json request() {
+        end_run();
+        return {{"before", detail::Json::binary(before_)}, {"after", detail::Json::binary(after_)}};
+    }
+
+private:
+    void end_run() {
+        if (shared_ > 0) {
+            detail::append_length(before_, static_cast<std::uint32_t>(-shared_));
+            detail::append_length(after_, static_cast<std::uint32_t>(-shared_));
+            shared_ = 0;
+        }
+    }
+
+    detail::Bytes before_;
+    detail::Bytes after_;
+    std::int32_t shared_ = 0;
+};
 
 } // namespace
 
@@ -97,12 +135,26 @@ std::unique_ptr<std::uint64_t> QueryResult::get_commit_id() const {
 std::uint64_t QueryResult::commitID() const { return commit_ ? commit_->load() : 0; }
 
 Diff Differ::diff(const std::vector<QueryResultItem> &items) {
-    detail::Bytes rows;
+    AbridgedLists lists;
+    auto old = last_items_.cbegin();
     for (const QueryResultItem &item : items) {
-        detail::append_row(rows, {item.cbor_, item.size_});
+        const auto end = old + std::min<std::ptrdiff_t>(LOOKAHEAD, last_items_.cend() - old);
+        const auto same =
+            std::find_if(old, end, [&item](const QueryResultItem &other) { return other.cbor_ == item.cbor_; });
+        if (same == end) {
+            lists.add_new({item.cbor_, item.size_});
+            continue;
+        }
+        for (; old != same; ++old) {
+            lists.add_old({old->cbor_, old->size_});
+        }
+        lists.add_shared();
+        ++old;
     }
-    const detail::Json reply = detail::Client::process().call(
-        "results.diff", {{"before", detail::Json::binary(last_rows_)}, {"after", detail::Json::binary(rows)}});
+    for (; old != last_items_.cend(); ++old) {
+        lists.add_old({old->cbor_, old->size_});
+    }
+    const detail::Json reply = detail::Client::process().call("results.diff", lists.request());
     Diff result;
     result.insertions = index_set(reply.at("insertions"));
     result.deletions = index_set(reply.at("deletions"));
@@ -110,7 +162,7 @@ Diff Differ::diff(const std::vector<QueryResultItem> &items) {
     for (const detail::Json &move : reply.at("moves")) {
         result.moves.push_back({move.at(0).get<std::size_t>(), move.at(1).get<std::size_t>()});
     }
-    last_rows_ = std::move(rows);
+    last_items_ = items;
     return result;
 }
 

@@ -71,6 +71,7 @@ private:
             pool.emplace_back(detail::share(detail::Bytes(row.data.get(), row.data.get() + row.size)).data, row.size);
         }
         rows_.clear();
+        rows_.reserve(pool.size());
         const detail::Json &runs = patch.at("runs");
         for (std::size_t run = 0; run < runs.size(); run += 2) {
             const auto start = runs.at(run).get<std::size_t>();

@@ -155,6 +155,11 @@ TEST_CASE("a differ reports the changes between results") {
     REQUIRE(diff.moves.size() == 1);
     CHECK(diff.moves[0].from == 1);
     CHECK(diff.moves[0].to == 2);
+
+    const auto items = cars();
+    differ.diff(items);
+    CHECK(differ.diff({items[0], items[2]}).deletions == Diff::IndexSet{1});
+    CHECK(differ.diff(items).insertions == Diff::IndexSet{1});
 }
 
 TEST_CASE("an attachment of more than one part is read whole, by a fetch that nobody keeps") {

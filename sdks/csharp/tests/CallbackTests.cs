@@ -100,6 +100,19 @@ internal sealed class CallbackTests : Fixture
         Check((await diffs.Next()).All(diff => diff is { Updates: [2], Moves: [(0, 2)], Deletions: [] }));
     }
 
+    public async Task A_large_result_shares_its_unchanged_items_but_not_its_list()
+    {
+        await Store.ExecuteAsync("INSERT INTO cars DOCUMENTS " + string.Join(", ", Enumerable.Range(0, 1001).Select(n => $"({{'_id': {n}, 'n': {n}}})")));
+        var results = new Inbox<DittoQueryResult>();
+        Store.RegisterObserver("SELECT * FROM cars ORDER BY n", results.Add);
+        var first = (await results.Next()).Items;
+        var unchanged = first[1];
+        first.Clear();
+        await Store.ExecuteAsync("UPDATE cars SET n = 2000 WHERE _id = 0");
+        var second = (await results.Next()).Items;
+        Check(second.Count == 1001 && second[0] == unchanged && second[1000].Value["n"] is 2000L);
+    }
+
     public async Task A_fetch_ends_with_one_last_event()
     {
         var events = new Inbox<DittoAttachmentFetchEvent>();

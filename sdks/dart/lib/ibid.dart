@@ -5,7 +5,7 @@
 library;
 
 import 'dart:async';
-import 'dart:collection' show MapView;
+import 'dart:collection' show ListBase, MapView;
 import 'dart:convert';
 import 'dart:io' show Platform;
 import 'dart:isolate';

@@ -166,6 +166,13 @@ final Tests storeTests = {
       ],
     );
     expect(second.moves.contains((from: 0, to: 2)), true);
+
+    final items = (await store.execute('SELECT * FROM cars ORDER BY n')).items;
+    differ.diff(items);
+    final removed = items.removeAt(1);
+    expect(differ.diff(items).deletions, [1]);
+    expect(differ.diff(items..insert(1, removed)).insertions, [1]);
+    expect(identical(items.first, items.first), true);
   },
   'a transaction returns its value and its commit, and a write that it does not await follows it': () async {
     final ditto = await open();

@@ -3,6 +3,7 @@ package ditto
 import (
 	"encoding/binary"
 	"iter"
+	"slices"
 	"sync"
 )
 
@@ -28,7 +29,7 @@ type DiffMove struct {
 // A Differ compares each list of items with the one before. Its zero value begins with an empty list.
 type Differ struct {
 	mu   sync.Mutex
-	last []byte
+	last [][]byte
 }
 
 // NewDiffer returns a differ that begins with an empty list.
@@ -38,18 +39,54 @@ func NewDiffer() *Differ {
 
 // Diff compares items, such as those of [QueryResult.Items], with the items of its last call.
 func (d *Differ) Diff(items iter.Seq2[int, *QueryResultItem]) (*Diff, error) {
-	rows := []byte{}
+	var rows [][]byte
 	for _, item := range items {
-		rows = append(binary.BigEndian.AppendUint32(rows, uint32(len(item.row))), item.row...)
+		rows = append(rows, item.row)
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if d.last == nil {
-		d.last = []byte{} // nil would be encoded as null
-	}
-	diff, err := callProcess[*Diff]("results.diff", fields{"before": d.last, "after": rows})
+	diff, err := callProcess[*Diff]("results.diff", abridge(d.last, rows))
 	if err == nil {
 		d.last = rows
 	}
 	return diff, err
+}
+
+// lookahead is the number of old rows among which a row is sought.
+const lookahead = 64
+
+// abridge encodes two lists. A negative length replaces each run of rows that an observer has kept in the same memory.
+func abridge(old, rows [][]byte) fields {
+	before, after := []byte{}, []byte{} // nil would be encoded as null
+	shared := 0
+	endRun := func() {
+		if shared > 0 {
+			before = binary.BigEndian.AppendUint32(before, uint32(-shared))
+			after = binary.BigEndian.AppendUint32(after, uint32(-shared))
+			shared = 0
+		}
+	}
+	for _, row := range rows {
+		skipped := slices.IndexFunc(old[:min(len(old), lookahead)], func(other []byte) bool {
+			return len(row) > 0 && &other[0] == &row[0]
+		})
+		if skipped != 0 {
+			endRun()
+		}
+		if skipped < 0 {
+			after = appendRows(after, row)
+		} else {
+			before, old = appendRows(before, old[:skipped]...), old[skipped+1:]
+			shared++
+		}
+	}
+	endRun()
+	return fields{"before": appendRows(before, old...), "after": after}
+}
+
+func appendRows(data []byte, rows ...[]byte) []byte {
+	for _, row := range rows {
+		data = append(binary.BigEndian.AppendUint32(data, uint32(len(row))), row...)
+	}
+	return data
 }

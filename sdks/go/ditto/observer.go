@@ -160,13 +160,15 @@ type patch struct {
 }
 
 // apply returns the next rows. The runs are pairs of a start and a length in the last rows followed by the new ones.
-func (p patch) apply(last [][]byte) (next [][]byte) {
-	pool := slices.Clip(last[:p.Base])
-	for _, row := range splitRows(p.Rows) {
-		pool = append(pool, bytes.Clone(row)) // a row that stays must not keep its whole patch in memory
-	}
+func (p patch) apply(last [][]byte) [][]byte {
+	added := splitRows(p.Rows)
+	next := make([][]byte, 0, p.Base+len(added))
 	for run := range slices.Chunk(p.Runs, 2) {
-		next = append(next, pool[run[0]:run[0]+run[1]]...)
+		start, end := run[0], run[0]+run[1]
+		next = append(next, last[min(start, p.Base):min(end, p.Base)]...)
+		for _, row := range added[max(start-p.Base, 0):max(end-p.Base, 0)] {
+			next = append(next, bytes.Clone(row)) // a row that stays must not keep its whole patch in memory
+		}
 	}
 	return next
 }

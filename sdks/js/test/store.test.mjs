@@ -184,6 +184,22 @@ test('observers and differs follow random changes', async () => {
   assert.deepEqual(store.observers, []);
 });
 
+test('a differ finds a move among the items that two lists share', async () => {
+  const docs = Array.from({ length: 200 }, (_, _id) => ({ _id }));
+  await store.execute('INSERT INTO shared DOCUMENTS (:docs)', { docs });
+  const { items } = await store.execute('SELECT * FROM shared ORDER BY _id');
+  for (const [from, to] of [
+    [3, 190],
+    [190, 3],
+    [20, 10],
+  ]) {
+    const differ = new Differ();
+    differ.diff(items);
+    const diff = differ.diff(items.toSpliced(from, 1).toSpliced(to, 0, items[from]));
+    assert.deepEqual({ ...diff }, { insertions: [], deletions: [], updates: [], moves: [{ from, to }] });
+  }
+});
+
 test('signalNext skips to the newest result, which edits of the last one do not reach', async () => {
   insert('slow', { _id: 1 });
   const calls = [];

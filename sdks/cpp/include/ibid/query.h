@@ -139,7 +139,7 @@ public:
     Diff diff(const std::vector<QueryResultItem> &items);
 
 private:
-    std::vector<std::uint8_t> last_rows_;
+    std::vector<QueryResultItem> last_items_;
 };
 
 } // namespace ditto

@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Buffers.Binary;
 
 namespace IbidSDK.Store;
@@ -21,23 +22,77 @@ public sealed record DittoDiff(List<int> Insertions, List<int> Deletions, List<i
 /// <summary>Compares each list of rows with the one before, by their ids.</summary>
 public sealed class DittoDiffer : IDisposable
 {
-    private byte[] before = [];
+    /// <summary>The number of old rows among which a row is sought.</summary>
+    private const int Lookahead = 64;
+
+    private DittoQueryResultItem[] last = [];
 
     /// <summary>Returns the changes since the last call. The first call reports all rows as insertions.</summary>
     public DittoDiff Diff(IEnumerable<DittoQueryResultItem> items)
     {
-        using var rows = new MemoryStream();
-        Span<byte> length = stackalloc byte[4];
-        foreach (var item in items)
+        DittoQueryResultItem[] next = [.. items];
+        ReadOnlySpan<DittoQueryResultItem> old = Interlocked.Exchange(ref last, next);
+        ArrayBufferWriter<byte> before = new(), after = new();
+        int shared = 0;
+        foreach (var item in next)
         {
-            BinaryPrimitives.WriteInt32BigEndian(length, item.Cbor.Length);
-            rows.Write(length);
-            rows.Write(item.Cbor.Span);
+            int skipped = Find(old, item);
+            if (skipped != 0)
+            {
+                EndRun();
+            }
+            if (skipped < 0)
+            {
+                WriteRows(after, [item]);
+                continue;
+            }
+            WriteRows(before, old[..skipped]);
+            old = old[(skipped + 1)..];
+            shared++;
         }
-        byte[] after = rows.ToArray();
-        return DittoDiff.Of(Client.Process.Call("results.diff", ("before", Interlocked.Exchange(ref before, after)), ("after", after)));
+        EndRun();
+        WriteRows(before, old);
+        return DittoDiff.Of(Client.Process.Call("results.diff", ("before", before.WrittenMemory), ("after", after.WrittenMemory)));
+
+        // A negative length replaces each run of rows that an observer has kept in the same memory.
+        void EndRun()
+        {
+            if (shared > 0)
+            {
+                WriteLength(before, -shared);
+                WriteLength(after, -shared);
+                shared = 0;
+            }
+        }
     }
 
     /// <summary>Drops the last list.</summary>
-    public void Dispose() => before = [];
+    public void Dispose() => last = [];
+
+    private static int Find(ReadOnlySpan<DittoQueryResultItem> old, DittoQueryResultItem item)
+    {
+        for (int i = 0; i < Math.Min(old.Length, Lookahead); i++)
+        {
+            if (old[i] == item || old[i].Cbor.Equals(item.Cbor))
+            {
+                return i;
+            }
+        }
+        return -1;
+    }
+
+    private static void WriteRows(ArrayBufferWriter<byte> rows, ReadOnlySpan<DittoQueryResultItem> items)
+    {
+        foreach (var item in items)
+        {
+            WriteLength(rows, item.Cbor.Length);
+            rows.Write(item.Cbor.Span);
+        }
+    }
+
+    private static void WriteLength(ArrayBufferWriter<byte> rows, int length)
+    {
+        BinaryPrimitives.WriteInt32BigEndian(rows.GetSpan(sizeof(int)), length);
+        rows.Advance(sizeof(int));
+    }
 }

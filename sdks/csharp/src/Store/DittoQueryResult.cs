@@ -9,24 +9,22 @@ public sealed class DittoQueryResult : IDisposable
     private readonly ulong? commit;
     private readonly DittoTransaction? transaction;
 
-    internal DittoQueryResult(IEnumerable<ReadOnlyMemory<byte>> rows)
+    internal DittoQueryResult(List<DittoQueryResultItem> items) => Items = items;
+
+    internal DittoQueryResult(object? reply, DittoTransaction? transaction = null)
     {
-        foreach (var row in rows)
+        Items = [];
+        foreach (var row in reply.GetRows())
         {
             Items.Add(new(row));
         }
-    }
-
-    internal DittoQueryResult(object? reply, DittoTransaction? transaction = null)
-        : this(reply.GetRows())
-    {
         ids = reply.Get<byte[]?>("ids");
         commit = (ulong?)reply.Get<long?>("commit");
         this.transaction = transaction;
     }
 
-    /// <summary>The rows.</summary>
-    public List<DittoQueryResultItem> Items { get; } = [];
+    /// <summary>The rows. An observer's results of more than 1,000 rows share their unchanged items, so do not modify their values.</summary>
+    public List<DittoQueryResultItem> Items { get; }
 
     /// <summary>The ids of the documents that the statement has written.</summary>
     public List<DittoDocumentId> MutatedDocumentIds =>

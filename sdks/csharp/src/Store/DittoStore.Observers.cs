@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
 
 namespace IbidSDK.Store;
 
@@ -103,7 +104,10 @@ public sealed partial class DittoStore
     /// <summary>The last result of an observer, from which the next patch takes the rows that have not changed.</summary>
     private sealed class ObservedRows
     {
-        private List<ReadOnlyMemory<byte>> rows = [];
+        /// <summary>Larger results share their unchanged items, so that a change does not wrap and decode them all again.</summary>
+        private const int MaxCopiedItems = 1000;
+
+        private readonly List<DittoQueryResultItem> items = [];
 
         public DittoQueryResult Apply(object? patch)
         {
@@ -111,10 +115,17 @@ public sealed partial class DittoStore
             {
                 throw Errors.Of(error);
             }
+            CollectionsMarshal.SetCount(items, (int)patch.Get<long>("base"));
             // Each new row is copied, since a slice would keep its whole patch in memory.
-            List<ReadOnlyMemory<byte>> pool = [.. rows.Take((int)patch.Get<long>("base")), .. patch.GetRows().Select(row => row.ToArray())];
-            rows = [.. patch.GetList("runs", DittoDiff.PositionOf).Chunk(2).SelectMany(run => pool.GetRange(run[0], run[1]))];
-            return new DittoQueryResult(rows);
+            items.AddRange(patch.GetRows().Select(row => new DittoQueryResultItem(row.ToArray())));
+            var next = new List<DittoQueryResultItem>(items.Count);
+            foreach (int[] run in patch.GetList("runs", DittoDiff.PositionOf).Chunk(2))
+            {
+                next.AddRange(CollectionsMarshal.AsSpan(items).Slice(run[0], run[1]));
+            }
+            items.Clear();
+            items.AddRange(next);
+            return new DittoQueryResult(next.Count > MaxCopiedItems ? next : next.ConvertAll(item => new DittoQueryResultItem(item.Cbor)));
         }
     }
 }

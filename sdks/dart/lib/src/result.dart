@@ -14,14 +14,41 @@ List<Uint8List> _splitRows(Object? field) {
   return rows;
 }
 
-Uint8List _joinRows(Iterable<Uint8List> rows) {
-  final joined = BytesBuilder(copy: false);
-  for (final row in rows) {
-    joined
-      ..add((ByteData(_rowLengthBytes)..setUint32(0, row.length)).buffer.asUint8List())
-      ..add(row);
+extension on BytesBuilder {
+  void addLength(int length) => add((ByteData(_rowLengthBytes)..setInt32(0, length)).buffer.asUint8List());
+
+  void addRow(Uint8List row) {
+    addLength(row.length);
+    add(row);
   }
-  return joined.takeBytes();
+}
+
+/// A modifiable list that creates each item when it is first read.
+final class _LazyItems extends ListBase<QueryResultItem> {
+  _LazyItems(List<Uint8List> rows) : _slots = List<Object>.of(rows);
+
+  /// An item, or the CBOR of a row that has none yet.
+  final List<Object> _slots;
+
+  List<Uint8List> get rows => [for (final slot in _slots) slot is QueryResultItem ? slot._cbor : slot as Uint8List];
+
+  @override
+  int get length => _slots.length;
+
+  @override
+  set length(int length) => _slots.length = length;
+
+  @override
+  QueryResultItem operator [](int index) {
+    final slot = _slots[index];
+    return slot is QueryResultItem ? slot : _slots[index] = QueryResultItem._(slot as Uint8List);
+  }
+
+  @override
+  void operator []=(int index, QueryResultItem item) => _slots[index] = item;
+
+  @override
+  void add(QueryResultItem element) => _slots.add(element);
 }
 
 /// The id of a commit. The results of one transaction share it, and learn it when the transaction ends.
@@ -47,7 +74,7 @@ final class QueryResult {
   final _Commit _commit;
 
   /// The rows, each of which is decoded when it is first used.
-  late final List<QueryResultItem> items = [for (final row in _rows) QueryResultItem._(row)];
+  late final List<QueryResultItem> items = _LazyItems(_rows);
 
   /// The commit of a mutation, for [Sync.whenSynced]. It is null for a read, and until a transaction has committed.
   int? get commitID => _commit.id;
@@ -74,14 +101,58 @@ final class QueryResultItem {
 
 /// Compares each result with the one before, by the `_id` of the rows.
 final class Differ {
-  Uint8List _before = Uint8List(0);
+  /// The number of old rows among which a row is sought.
+  static const _lookahead = 64;
+
+  List<Uint8List> _last = const [];
 
   /// Returns the changes since the last call. In the first call every row is an insertion.
   Diff diff(Iterable<QueryResultItem> items) {
-    final after = _joinRows(items.map((item) => item._cbor));
-    final diff = Diff._(Queue.process.call('results.diff', {'before': _before, 'after': after})! as Fields);
-    _before = after;
+    final rows = items is _LazyItems ? items.rows : [for (final item in items) item._cbor];
+    final diff = Diff._(Queue.process.call('results.diff', _abridge(rows))! as Fields);
+    _last = rows;
     return diff;
+  }
+
+  /// Encodes both lists. A negative length replaces each run of rows that an observer has kept in the same memory.
+  Fields _abridge(List<Uint8List> rows) {
+    final (before, after) = (BytesBuilder(copy: false), BytesBuilder(copy: false));
+    var (next, shared) = (0, 0);
+    void endRun() {
+      if (shared > 0) {
+        before.addLength(-shared);
+        after.addLength(-shared);
+        shared = 0;
+      }
+    }
+
+    for (final row in rows) {
+      final same = _find(row, next);
+      if (same != next) {
+        endRun();
+      }
+      if (same == null) {
+        after.addRow(row);
+        continue;
+      }
+      while (next < same) {
+        before.addRow(_last[next++]);
+      }
+      next++;
+      shared++;
+    }
+    endRun();
+    _last.skip(next).forEach(before.addRow);
+    return {'before': before.takeBytes(), 'after': after.takeBytes()};
+  }
+
+  int? _find(Uint8List row, int from) {
+    for (var i = from; i < min(from + _lookahead, _last.length); i++) {
+      if (identical(_last[i], row)) {
+        return i;
+      }
+    }
+    return null;
   }
 }
 

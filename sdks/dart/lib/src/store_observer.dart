@@ -106,9 +106,18 @@ final class StoreObserver extends StateObserver<QueryResult> {
 
   /// Each new row is copied, so that a row which stays does not hold the memory of its whole patch.
   void _apply(Fields patch) {
-    final pool = [..._rows.take(patch['base'] as int), ..._splitRows(patch['rows']).map(Uint8List.fromList)];
+    final base = patch['base'] as int;
+    final added = _splitRows(patch['rows']);
     final runs = (patch['runs'] as List<Object?>).cast<int>();
-    _rows = [for (var i = 0; i < runs.length; i += 2) ...pool.getRange(runs[i], runs[i] + runs[i + 1])];
+    final next = List.filled(base + added.length, Uint8List(0), growable: true);
+    var length = 0;
+    for (var i = 0; i < runs.length; i += 2) {
+      final end = runs[i] + runs[i + 1];
+      for (var source = runs[i]; source < end; source++) {
+        next[length++] = source < base ? _rows[source] : Uint8List.fromList(added[source - base]);
+      }
+    }
+    _rows = next..length = length;
   }
 
   @override

@@ -24,11 +24,12 @@ export class Differ {
     check(areItems, 'The argument of diff', items, 'the items of a result, not their values');
     const old = this.#previous;
     this.#previous = [...items];
-    const { start, end } = equalEnds(old, items);
-    const unmatched = positionsByIdentity(old, start, old.length - end);
+    const runs = sharedRuns(old, items);
+    const unshared = runs.reduce((count, run) => count - run.length, items.length);
+    const unmatched = positionsByIdentity(old, runs);
     const diff = new Diff();
     const kept: Diff['moves'] = [];
-    for (let to = start; to < items.length - end; to++) {
+    const match = (to: number) => {
       const from = unmatched.size === 0 ? undefined : unmatched.get(identityOf(items[to] as QueryResultItem))?.pop();
       if (from === undefined) {
         diff.insertions.push(to);
@@ -38,6 +39,17 @@ export class Differ {
           diff.updates.push(to);
         }
       }
+    };
+    let next = 0;
+    for (const run of runs) {
+      while (next < run.to) {
+        match(next++);
+      }
+      // A run that outnumbers all items outside the runs never moves, so that many of its items stand for it.
+      for (let i = 0; i < Math.min(run.length, unshared + 1); i++) {
+        kept.push({ from: run.from + i, to: run.to + i });
+      }
+      next += run.length;
     }
     const stays = longestIncreasing(kept.map(({ from }) => from));
     return Object.assign(diff, {
@@ -45,6 +57,39 @@ export class Differ {
       moves: kept.filter((_, index) => !stays[index]),
     });
   }
+}
+
+/** Consecutive items that both lists have, by their first position in the old list and in the new one. */
+interface SharedRun {
+  from: number;
+  to: number;
+  length: number;
+}
+
+/** The number of old items among which an item is sought. */
+const LOOKAHEAD = 64;
+
+/** Returns the equal start of both lists, the runs of the same objects after it, and their equal end. */
+function sharedRuns(old: readonly QueryResultItem[], items: readonly QueryResultItem[]): SharedRun[] {
+  const { start, end } = equalEnds(old, items);
+  let run = { from: 0, to: 0, length: start };
+  const runs = [run];
+  for (let to = start; to < items.length - end; to++) {
+    let from = run.from + run.length;
+    const limit = Math.min(from + LOOKAHEAD, old.length - end);
+    while (from < limit && old[from] !== items[to]) {
+      from++;
+    }
+    if (from === limit) {
+      continue;
+    }
+    if (from !== run.from + run.length || to !== run.to + run.length) {
+      run = { from, to, length: 0 };
+      runs.push(run);
+    }
+    run.length++;
+  }
+  return [...runs, { from: old.length - end, to: items.length - end, length: end }];
 }
 
 /** Returns how many items are equal at the start of both lists, and how many more at their ends. */
@@ -61,14 +106,18 @@ function equalEnds(old: readonly QueryResultItem[], items: readonly QueryResultI
   return { start, end };
 }
 
-/** The positions of each identity are descending. */
-function positionsByIdentity(items: readonly QueryResultItem[], from: number, to: number): Map<string, number[]> {
+/** Indexes the old items outside the runs. The positions of each identity are descending. */
+function positionsByIdentity(old: readonly QueryResultItem[], runs: SharedRun[]): Map<string, number[]> {
   const positions = new Map<string, number[]>();
-  for (let position = to - 1; position >= from; position--) {
-    const identity = identityOf(items[position] as QueryResultItem);
-    const known = positions.get(identity) ?? [];
-    known.push(position);
-    positions.set(identity, known);
+  let position = old.length - 1;
+  for (const run of [...runs].reverse()) {
+    for (; position >= run.from + run.length; position--) {
+      const identity = identityOf(old[position] as QueryResultItem);
+      const known = positions.get(identity) ?? [];
+      known.push(position);
+      positions.set(identity, known);
+    }
+    position -= run.length;
   }
   return positions;
 }

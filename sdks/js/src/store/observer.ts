@@ -105,15 +105,20 @@ export class StoreObserver<T = Untyped, S extends DQLQueryArguments = DQLQueryAr
     if (patch.base !== 0 && patch.base !== this.#items.length) {
       throw new DittoError('internal', `A patch for ${patch.base} rows met a result of ${this.#items.length}`);
     }
-    const source = (patch.base === 0 ? [] : this.#items).concat(this.#reader.takeItems(patch));
-    this.#items = [];
-    for (let i = 0; i < patch.runs.length; i += 2) {
-      const start = patch.runs[i] as number;
-      const end = start + (patch.runs[i + 1] as number);
-      for (let position = start; position < end; position++) {
-        this.#items.push(source[position] as QueryResultItem<T>);
+    const { base, runs } = patch;
+    const last = this.#items;
+    const added = this.#reader.takeItems(patch);
+    const next = new Array<QueryResultItem<T>>(base + added.length);
+    let length = 0;
+    for (let i = 0; i < runs.length; i += 2) {
+      const start = runs[i] as number;
+      const end = start + (runs[i + 1] as number);
+      for (let source = start; source < end; source++) {
+        next[length++] = (source < base ? last[source] : added[source - base]) as QueryResultItem<T>;
       }
     }
+    next.length = length;
+    this.#items = next;
   }
 
   #deliver(): void {

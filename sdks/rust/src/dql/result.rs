@@ -33,13 +33,13 @@ pub(crate) type Commit = Arc<OnceLock<u64>>;
 /// The rows that a statement has selected, or the ids that it has written. It stays readable after the database closes.
 #[derive(Clone, Debug)]
 pub struct QueryResult {
-    rows: Arc<[Row]>,
+    rows: Arc<Vec<Row>>,
     ids: Vec<DocumentId>,
     commit: Option<Commit>,
 }
 
 impl QueryResult {
-    pub(crate) fn of_rows(rows: Arc<[Row]>) -> Self {
+    pub(crate) fn of_rows(rows: Arc<Vec<Row>>) -> Self {
         Self { rows, ids: Vec::new(), commit: None }
     }
 
@@ -108,7 +108,7 @@ impl IntoIterator for &QueryResult {
 /// Iterates over the rows of a [`QueryResult`].
 #[derive(Clone, Debug)]
 pub struct Items {
-    rows: Arc<[Row]>,
+    rows: Arc<Vec<Row>>,
     positions: Range<usize>,
 }
 

@@ -113,7 +113,7 @@ impl Signal {
 /// The last result of an observer, on which the next patch builds.
 struct LiveResult {
     text: String,
-    rows: Arc<[Row]>,
+    rows: Arc<Vec<Row>>,
 }
 
 impl LiveResult {
@@ -134,8 +134,16 @@ impl LiveResult {
             logger::error(format_args!("The observed query `{}` has failed: {error}", self.text));
             return Ok(None);
         }
-        let pool = [&self.rows[..patch.base], &split_rows(patch.rows)?].concat();
-        self.rows = patch.runs.chunks_exact(2).flat_map(|run| &pool[run[0]..][..run[1]]).cloned().collect();
+        // Unless the app still holds the last result, its rows move without a change of their reference counts.
+        let mut pool = Arc::unwrap_or_clone(std::mem::take(&mut self.rows));
+        pool.truncate(patch.base);
+        pool.extend(split_rows(patch.rows)?);
+        let mut pool: Vec<_> = pool.into_iter().map(Some).collect();
+        let mut rows = Vec::with_capacity(pool.len());
+        for run in patch.runs.chunks_exact(2) {
+            rows.extend(pool[run[0]..][..run[1]].iter_mut().filter_map(Option::take));
+        }
+        self.rows = Arc::new(rows);
         Ok(Some((QueryResult::of_rows(self.rows.clone()), patch.diff.unwrap_or_default())))
     }
 }

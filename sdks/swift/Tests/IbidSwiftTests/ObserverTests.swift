@@ -104,6 +104,7 @@ final class ObserverTests: DatabaseTestCase {
 
             try await store.execute(query: "DELETE FROM cars WHERE _id = 'bad'")
             try await until { await cars.error == nil }
+            expect(await cars.items, [Car(id: "a")])
         }
         try await until { store.observers.isEmpty }
 

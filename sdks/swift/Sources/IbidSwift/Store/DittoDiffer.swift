@@ -15,18 +15,30 @@ public final class DittoDiffer: Sendable {
         let moves: [[Int]]
     }
 
-    private let last = Locked(Data())
+    private let last = Locked<[DittoQueryResultItem]>([])
 
     public init() {}
 
     /// Returns the changes since the last call. At first, all items are insertions.
     public func diff(_ items: [DittoQueryResultItem]) -> DittoDiff {
-        let rows = DittoQueryResultItem.join(items)
-        let lists: Fields = ["before": last.replace(with: rows), "after": rows]
+        let old = last.replace(with: items)
+        let runs = SharedRun.all(from: old, to: items)
+        let lists: Fields = ["before": abridge(old, runs.map(\.old)), "after": abridge(items, runs.map(\.new))]
         let reply = logFailure(of: "A diff") { try Client.process.call("results.diff", lists).decode(Reply.self) }
         guard let reply else { return DittoDiff() }
         return DittoDiff(
             insertions: IndexSet(reply.insertions), deletions: IndexSet(reply.deletions),
             updates: IndexSet(reply.updates), moves: reply.moves.map { ($0[0], $0[1]) })
+    }
+
+    /// Encodes a list, with a negative length in place of each shared run.
+    private func abridge(_ items: [DittoQueryResultItem], _ shared: [Range<Int>]) -> Data {
+        var (rows, next) = (Data(), 0)
+        for run in shared {
+            rows.append(DittoQueryResultItem.join(items[next..<run.lowerBound]))
+            if !run.isEmpty { withUnsafeBytes(of: Int32(-run.count).bigEndian) { rows.append(contentsOf: $0) } }
+            next = run.upperBound
+        }
+        return rows
     }
 }

@@ -18,10 +18,11 @@ public final class DittoObservableQuery<Item: Decodable & Sendable> {
     /// Starts the query. An invalid one sets ``error``, so a view can create it without `try`.
     public init(_ store: DittoStore, query: String, arguments: [String: Any?]? = nil) {
         let decoding = DispatchQueue(label: "ibid.decoding")
+        let rows = Locked(DecodedRows())
         do {
             let started = try DittoStoreObserver(store, Query(query, arguments)) { [weak self] event, _ in
                 decoding.async { [weak self] in
-                    let update = Update(event)
+                    let update = rows.withLock { Update(event, rows: &$0) }
                     DispatchQueue.main.async { [weak self] in self?.show(update) }
                 }
             }
@@ -52,21 +53,41 @@ public final class DittoObservableQuery<Item: Decodable & Sendable> {
         var error: (any Error)?
         var signalNext: DittoSignalNext?
 
-        init(_ event: DittoStoreObserver.Event) {
+        init(_ event: DittoStoreObserver.Event, rows: inout DecodedRows) {
             switch event {
             case .failed(let failure), .ended(let failure):
                 error = failure
             case .result(let result, let signal):
-                var decoded: [Item] = []
-                for item in result.items {
+                error = rows.update(to: result.items)
+                (items, signalNext) = (rows.values, signal)
+            }
+        }
+    }
+
+    /// The rows of the last result that are an `Item`, so that only changed rows are decoded.
+    private struct DecodedRows: Sendable {
+        private var sources: [DittoQueryResultItem] = []
+        private(set) var values: [Item] = []
+
+        /// Returns the first error.
+        mutating func update(to rows: [DittoQueryResultItem]) -> (any Error)? {
+            let last = self
+            var (next, firstError): (Int, (any Error)?) = (0, nil)
+            (sources, values) = ([], [])
+            for run in SharedRun.all(from: last.sources, to: rows) {
+                for row in rows[next..<run.new.lowerBound] {
                     do {
-                        decoded.append(try item.decode())
+                        values.append(try row.decode())
+                        sources.append(row)
                     } catch {
-                        self.error = self.error ?? error
+                        firstError = firstError ?? error
                     }
                 }
-                (items, signalNext) = (decoded, signal)
+                sources += last.sources[run.old]
+                values += last.values[run.old]
+                next = run.new.upperBound
             }
+            return firstError
         }
     }
 }

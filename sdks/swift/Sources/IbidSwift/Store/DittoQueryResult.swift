@@ -92,7 +92,7 @@ public final class DittoQueryResultItem: @unchecked Sendable {
         }
     }
 
-    static func join(_ items: [DittoQueryResultItem]) -> Data {
+    static func join(_ items: ArraySlice<DittoQueryResultItem>) -> Data {
         items.reduce(into: Data()) { rows, item in
             withUnsafeBytes(of: UInt32(item.row.bytes.count).bigEndian) { rows.append(contentsOf: $0) }
             rows.append(contentsOf: item.row.bytes)

@@ -25,8 +25,15 @@ public final class DittoStoreObserver: Hashable, Sendable {
         let runs: [Int]?
 
         func apply(to last: [DittoQueryResultItem]) throws -> [DittoQueryResultItem] {
-            let (pool, runs) = (try last.prefix(base ?? 0) + DittoQueryResultItem.split(rows ?? Data()), runs ?? [])
-            return stride(from: 0, to: runs.count, by: 2).flatMap { pool.dropFirst(runs[$0]).prefix(runs[$0 + 1]) }
+            let (added, base, runs) = (try DittoQueryResultItem.split(rows ?? Data()), base ?? 0, runs ?? [])
+            var next: [DittoQueryResultItem] = []
+            next.reserveCapacity(base + added.count)
+            for run in stride(from: 0, to: runs.count, by: 2) {
+                let (start, end) = (runs[run], runs[run] + runs[run + 1])
+                next += last[min(start, base)..<min(end, base)]
+                next += added[max(start - base, 0)..<max(end - base, 0)]
+            }
+            return next
         }
     }
 

@@ -11,13 +11,15 @@ import kotlinx.coroutines.channels.Channel
 import kotlinx.coroutines.flow.Flow
 import kotlinx.coroutines.flow.emitAll
 import kotlinx.coroutines.flow.flow
+import kotlinx.coroutines.flow.map
 
 /**
  * The current rows of a SELECT, and then the newest rows after each commit that changes them. Each collector has its own observer, and a
  * slow collector skips results. The flow completes when the database is closed, and fails if the query cannot be observed.
+ * Results of more than 1,000 rows share the objects of their unchanged rows, so do not modify them.
  */
 inline fun <reified T : Any> Ditto.observe(query: String, arguments: Any? = null): Flow<List<T>> =
-    observe(query, arguments) { it.decode<T>() }
+    observeChanges<T>(query, arguments).map { it.items }
 
 /**
  * Like the other `observe`, but emits the value of [transform] for each result. The function runs on a thread of the
@@ -30,10 +32,8 @@ fun <R : Any> Ditto.observe(query: String, arguments: Any? = null, transform: (D
 data class Changes<T>(val items: List<T>, val diff: DittoDiff)
 
 /** Like [observe], with the difference. All rows of the first result are insertions. */
-@Suppress("DEPRECATION") // DittoDiffer is deprecated in favour of a listener, which a flow cannot use
 inline fun <reified T : Any> Ditto.observeChanges(query: String, arguments: Any? = null): Flow<Changes<T>> = flow {
-    val differ = io.ibid.DittoDiffer()
-    emitAll(observe(query, arguments) { Changes(it.decode<T>(), differ.diff(it.items)) })
+    emitAll(observe(query, arguments, DecodedRows(T::class.java)::update))
 }
 
 /** A publisher of the SDK, such as `presence.observe()`, as a flow. It requests the next value only when the collector is ready for it. */

@@ -123,6 +123,16 @@ class CoroutinesTest : OneDatabase() {
     }
 
     @Test
+    fun a_large_result_decodes_only_its_changed_rows() = suspending {
+        val query = "SELECT * FROM numbers WHERE n >= 0 ORDER BY n"
+        ditto.execute("INSERT INTO numbers DOCUMENTS (:all)", mapOf("all" to List(1100) { mapOf("_id" to it, "n" to 2 * it - 2) }))
+        val change = "UPDATE numbers SET n = CASE _id WHEN 0 THEN 41 WHEN 5 THEN -1 WHEN 7 THEN 901 ELSE 17 END WHERE _id IN (0, 5, 7, 9)"
+        val (first, second) = ditto.observe<Map<String, Any?>>(query).onEach { ditto.execute(change) }.take(2).toList()
+        assertThat(second).isNotEqualTo(first).isEqualTo(ditto.query<Map<String, Any?>>(query))
+        assertThat(second.last()).isSameAs(first.last())
+    }
+
+    @Test
     fun a_flow_completes_when_the_database_is_closed() = suspending {
         assertThat(ditto.presence.observe().asFlow().first().remotePeers).isEmpty()
         assertThat(ditto.observe(CARS) { it.items.size }.onEach { ditto.close() }.toList()).containsExactly(0)

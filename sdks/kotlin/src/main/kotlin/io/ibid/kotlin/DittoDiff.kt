@@ -11,7 +11,8 @@ data class DittoDiff(val insertions: Set<Int>, val deletions: Set<Int>, val upda
 class DittoDiffer {
     private val delegate = io.ibid.DittoDiffer()
 
-    fun diff(items: List<DittoQueryResultItem>): DittoDiff = with(delegate.diff(items.map { it.delegate })) {
-        DittoDiff(insertions, deletions, updates, moves.map { DittoDiff.Move(it.from, it.to) })
+    fun diff(items: List<DittoQueryResultItem>): DittoDiff {
+        val diff = delegate.diff(if (items is LazyItems) items.delegates else items.map { it.delegate })
+        return DittoDiff(diff.insertions, diff.deletions, diff.updates, diff.moves.map { DittoDiff.Move(it.from, it.to) })
     }
 }

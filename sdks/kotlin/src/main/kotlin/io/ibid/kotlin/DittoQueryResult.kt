@@ -9,7 +9,7 @@ import kotlinx.serialization.serializer
 
 /** The result of a statement. It holds only heap memory, so it needs no closing, and stays readable until the application closes it. */
 class DittoQueryResult internal constructor(private val delegate: io.ibid.DittoQueryResult) : DittoResource {
-    val items: List<DittoQueryResultItem> by lazy { delegate.items.map(::DittoQueryResultItem) }
+    val items: List<DittoQueryResultItem> by lazy { LazyItems(delegate.items) }
 
     /** The commit of a mutation, for [DittoSync.awaitSyncedToServer]. Null for a read, and in a transaction until it has committed. */
     val commitId: ULong? get() = delegate.getCommitId()?.toULong()
@@ -27,6 +27,19 @@ class DittoQueryResult internal constructor(private val delegate: io.ibid.DittoQ
 
     /** Closes the items too. Values that were read from them stay usable. */
     override fun close(): Unit = delegate.close()
+}
+
+/** Wraps each item when it is first read, so the rows that a screen does not show cost nothing. */
+internal class LazyItems(val delegates: List<io.ibid.DittoQueryResultItem>) :
+    AbstractList<DittoQueryResultItem>(),
+    RandomAccess {
+    private val wrapped = arrayOfNulls<DittoQueryResultItem>(delegates.size)
+
+    override val size: Int get() = wrapped.size
+
+    @Synchronized
+    override fun get(index: Int): DittoQueryResultItem =
+        wrapped[index] ?: DittoQueryResultItem(delegates[index]).also { wrapped[index] = it }
 }
 
 /** One row of a result. Reading a closed item throws [IllegalStateException]. */
