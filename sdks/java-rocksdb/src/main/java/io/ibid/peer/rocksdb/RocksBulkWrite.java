@@ -34,7 +34,7 @@ final class RocksBulkWrite implements BulkWrite {
     private static final String SUFFIX = ".tmp";
     private static final int BUFFERS_PER_HEAP = 16;
 
-    /** No name is used twice: on Windows, a deleted link to an ingested file stays pending and cannot be created again. */
+    /** No name is used twice: on Windows, a deleted link to an ingested file stays pending and blocks its name. */
     private static final AtomicLong LAST_FILE_NUMBER = new AtomicLong();
 
     private final RocksStorage storage;

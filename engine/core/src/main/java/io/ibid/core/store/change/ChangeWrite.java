@@ -54,7 +54,7 @@ public final class ChangeWrite implements AutoCloseable {
         this.parts = new Parts(storage, commit, memory);
     }
 
-    /** Continues the bulk write of a unit's prebuilt tables, or begins one for a large unit. Precedes the first batch. */
+    /** Continues the bulk write of prebuilt tables, or begins one for a large unit. Precedes the first batch. */
     void begin(IncomingUnit unit) {
         PrebuiltTables prebuilt = unit.prebuilt();
         if (prebuilt != null) {

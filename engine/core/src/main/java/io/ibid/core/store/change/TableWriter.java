@@ -307,7 +307,7 @@ final class TableWriter {
         }
     }
 
-    /** Counts the documents that {@code added} has written as part of this change, except those of {@code withdrawn}. */
+    /** Counts the documents of {@code added} as part of this change, except those of {@code withdrawn}. */
     void include(TableWriter added, TableWriter withdrawn) {
         collections.addAll(added.collections);
         newReferences.addAll(added.newReferences);

@@ -115,7 +115,7 @@ final class UnitDecision {
                 key -> SeenKeys.hash(key.collection().hashCode(), key.id()));
     }
 
-    /** Whether a device would accept this only delta of an absent document, and not count it as late. Records nothing. */
+    /** Whether a device would accept this only delta of an absent document, and not as late. Records nothing. */
     boolean acceptsAsNew(IncomingUnit.Staged staged) {
         DocumentKey key = staged.key();
         VersionVector vv = staged.vv();

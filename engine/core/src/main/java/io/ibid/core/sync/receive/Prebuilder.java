@@ -112,7 +112,7 @@ final class Prebuilder {
         return unit.build != null;
     }
 
-    /** As {@link #prepareUnit}, for a progressive batch. Returns how many of its first segments may be committed now. */
+    /** As {@link #prepareUnit}, for a progressive batch. Returns how many of its segments may be committed now. */
     int prepareBatch(List<Segment> segments) {
         return batch.finish(segments);
     }
