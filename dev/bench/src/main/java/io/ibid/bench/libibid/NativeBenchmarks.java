@@ -18,7 +18,7 @@ public final class NativeBenchmarks {
     public static List<Benchmark> all(int divisor) {
         Programs programs = new Programs();
         return List.of(
-                new FirstSyncBenchmark(programs, "10k", 10_000 / divisor, Integer.MAX_VALUE, 0.5),
+                new FirstSyncBenchmark(programs, "10k", 10_000 / divisor, Integer.MAX_VALUE, 0.4),
                 new FirstSyncBenchmark(programs, "100k", 100_000 / divisor, FEW_ROUNDS, 0.25),
                 new UpdateBenchmark(programs, 10_000 / divisor, 300 / divisor),
                 new ReadsBenchmark(programs, 10_000 / divisor),
