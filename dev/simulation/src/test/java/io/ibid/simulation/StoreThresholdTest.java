@@ -465,7 +465,7 @@ class StoreThresholdTest {
             lab.write(writer, t -> Lab.insert(t, "cars", "x", "n", 0));
             lab.run(1_000);
             lab.network.cut(writer.address(), reader.address());
-            for (int i = 1; i <= CommitChain.BLOCK + 20; i++) {
+            for (int i = 1; i <= 2 * CommitChain.BLOCK + 20; i++) {
                 int n = i;
                 lab.write(writer, t -> Lab.set(t, "cars", "x", "n", n));
             }
@@ -475,7 +475,7 @@ class StoreThresholdTest {
 
             lab.network.healAll();
             lab.run(120_000);
-            assertThat(Lab.field(reader, "cars", "x", "n")).isEqualTo(Integer.toString(CommitChain.BLOCK + 20));
+            assertThat(Lab.field(reader, "cars", "x", "n")).isEqualTo(Integer.toString(2 * CommitChain.BLOCK + 20));
         }
     }
 

@@ -200,6 +200,8 @@ class ReaperTest {
                 assertThat(published.chainTail(published.commitId() - CommitChain.BLOCK))
                         .isPresent();
             }
+            walk(store, new Reaper.Rule(TTL_MS, 100, 1), ALL, 0);
+            assertThat(store.check()).as("the newest folded block stays").isEmpty();
         }
     }
 

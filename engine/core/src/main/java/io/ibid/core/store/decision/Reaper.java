@@ -103,7 +103,8 @@ public final class Reaper {
         }
         reaped += tombstones.size();
         lastPurged = tombstones.stream().map(Change.Evict::key).toList();
-        long chainFrom = Math.max(0, head.commitId() - rule.chainCommitsKept);
+        // The newest folded block always stays, so that a check can tell a lost block from a dropped one.
+        long chainFrom = Math.max(0, head.commitId() - Math.max(CommitChain.BLOCK, rule.chainCommitsKept));
         boolean dropsChain = StoreThreshold.KEPT_CHAIN_COMMITS.observe(
                 CommitChain.first(image.snapshot(), head.commitId()) + CommitChain.BLOCK <= chainFrom);
         return tombstones.isEmpty() && evictions.isEmpty() && copies.isEmpty() && removals.isEmpty() && !dropsChain
