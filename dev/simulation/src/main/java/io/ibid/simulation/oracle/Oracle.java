@@ -566,6 +566,7 @@ public final class Oracle {
             loseUnlessKept(shown(peer), key, evictedWrites.everShown(peer, key), vv(state, key));
             if (shown(peer).gaps.isLost(key)) {
                 guarantees.rolledBack(peer, key);
+                passGapToProgressiveBackfills(peer, key);
             }
         }
         inheritGaps(shown(peer), everLost);
@@ -578,6 +579,15 @@ public final class Oracle {
                 guarantees.versionLost();
             }
         }
+    }
+
+    /** The rest of such a backfill may be empty, and then no commit passes the sender's gap on. */
+    private void passGapToProgressiveBackfills(int sender, DocumentKey key) {
+        shownByPeer.forEach((receiver, shown) -> {
+            if (guarantees.mayAwaitProgressively(sender, receiver, key)) {
+                inheritGaps(shown, List.of(key));
+            }
+        });
     }
 
     private List<Written> seeAll(int peer, Published state) {
