@@ -557,10 +557,13 @@ public final class Oracle {
      * again, and other peers may have events that it has lost.
      */
     public void restored(int peer, Published state) {
+        PeerView replaced = shown(peer);
         shownByPeer.remove(peer);
         shown(peer).beginNewHistory();
         evictedWrites.restored(peer);
         seeAll(peer, state);
+        // The backup may hold the eviction of a version that was never published.
+        replaced.evicted.forEach((key, had) -> loseUnlessKept(shown(peer), key, had, vv(state, key)));
         // Each version that the peer once had and now lacks counts as evicted.
         for (DocumentKey key : truth.keySet()) {
             loseUnlessKept(shown(peer), key, evictedWrites.everShown(peer, key), vv(state, key));
