@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +37,9 @@ final class Receiver {
     private String address = "";
     private String collection = "";
     private long syncsBefore;
+
+    /** The newest commit id is no count, because a backfill skips ids. */
+    private final AtomicLong commits = new AtomicLong();
 
     private Receiver(PrintStream out) {
         this.out = out;
@@ -103,6 +107,8 @@ final class Receiver {
         OpenDatabase opened = OpenDatabase.open(options);
         database = opened;
         syncsBefore = opened.syncs();
+        commits.set(0);
+        opened.loop().execute(() -> opened.engine().database().listen(commit -> commits.incrementAndGet()));
         address = sender;
         for (String statement : statements) {
             opened.execute(statement, Value.Struct.EMPTY, ExecuteOptions.FLEXIBLE)
@@ -138,7 +144,7 @@ final class Receiver {
             long took = System.nanoTime() - start;
             seen = commit;
             if (count() == documents) {
-                return "ok " + took + " " + commit + " " + (database().syncs() - syncsBefore);
+                return "ok " + took + " " + commits.get() + " " + (database().syncs() - syncsBefore);
             }
         }
         throw new IllegalStateException(count() + " documents of " + documents + " came within " + WAIT_NS + " ns");
