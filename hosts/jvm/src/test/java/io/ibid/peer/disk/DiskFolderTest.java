@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("slow")
-@DisabledOnOs(OS.WINDOWS)
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "Windows lets no test replace or delete an open file")
 class DiskFolderTest {
     private static final String TABLE = "1.table";
     private static final String JOURNAL = "journal-1.wal";
