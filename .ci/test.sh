@@ -218,7 +218,7 @@ run_part() {
 # --- Which sources are checked --------------------------------------------------------------------------------------
 
 # All sources of this commit have passed the formatter and Error Prone. Any later commit that has passed the suite may replace it.
-checked_commit=a294455bb7858c0082bd7c44f5895e58caee8c56
+checked_commit=4eec783083860c33e127d3304120b9528267c5d6
 
 # Prints the files that differ from the checked commit. Fails if the clone lacks that commit.
 changed_files() {
@@ -490,7 +490,8 @@ run_tests() {
   rm -rf "$work" "$root"/*/"$reports" "$root"/*/*/"$reports"
   mkdir "$work" && : >"$log" || fail "cannot write to $home"
   [ -z "$long" ] || prepare_tools
-  [ -n "$long" ] || [[ -n $quick && -z $path ]] || check_only_changed_sources
+  # Of the parts of --long, only the last one checks all sources.
+  [[ -n $long && ${part:-rest} = rest ]] || [[ -n $quick && -z $path ]] || check_only_changed_sources
   start_maven build 0 -T2 -DskipTests ${checks[@]+"${checks[@]}"} ${modules:+-pl "$modules" -am} verify
   [ -n "$part$path" ] || start_core_tests $!
   await_mavens core
