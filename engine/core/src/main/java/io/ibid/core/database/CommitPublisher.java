@@ -9,20 +9,22 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Makes each durable commit visible: first to readers, then to observers, then to listeners, and last to sync sessions.
+ * Makes each durable commit visible: first to readers, then to the sets of permissions, then to observers, then to listeners, and last to sync sessions.
  * Loop only.
  */
 sealed class CommitPublisher implements CommitPipeline.Publisher permits PrematurePublisher {
     private final Store store;
     private final ReadFailures readFailures;
+    private final Consumer<Commit> sets;
     private final Consumer<Commit> observers;
     private final List<Consumer<Commit>> listeners = new ArrayList<>();
     private final List<Runnable> stateListeners = new ArrayList<>();
     private final Consumer<Commit> sessions;
 
-    CommitPublisher(Store store, ReadFailures readFailures, Consumer<Commit> observers, Consumer<Commit> sessions) {
+    CommitPublisher(Store store, ReadFailures readFailures, Consumer<Commit> sets, Consumer<Commit> observers, Consumer<Commit> sessions) {
         this.store = store;
         this.readFailures = readFailures;
+this.sets = sets;
         this.observers = observers;
         this.sessions = sessions;
     }
@@ -39,6 +41,7 @@ sealed class CommitPublisher implements CommitPipeline.Publisher permits Prematu
     @Override
     public void publish(Commit commit) {
         store.publish(commit);
+notifyListener(sets, commit);
         try {
             readFailures.guard(observers, commit);
         } catch (OutOfMemoryError full) {

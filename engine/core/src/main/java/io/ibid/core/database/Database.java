@@ -1,5 +1,6 @@
 package io.ibid.core.database;
 
+import io.ibid.core.membership.SetWatcher;
 import io.ibid.core.attachment.Attachments;
 import io.ibid.core.auth.Login;
 import io.ibid.core.auth.Revocation;
@@ -50,6 +51,7 @@ public final class Database {
     private final Store store;
     private final StatementCache statements;
     private final LiveQueries liveQueries;
+    private final SetWatcher setWatcher;
     private final CommitPublisher publisher;
     private final WritePath writer;
     private final LocalState localState;
@@ -98,19 +100,21 @@ public final class Database {
                 () -> settings().reading(),
                 () -> parameters.current().get(Catalogue.LIVE_QUERY_SYSTEM_COLLECTION_REFRESH_INTERVAL),
                 memory.of(MemoryUse.OBSERVERS));
+this.setWatcher = new SetWatcher(env.timers(), env.offload(), store::published);
         this.readFailures = new ReadFailures(
                 env.timers(),
                 failure -> sync().onStoreFailure(failure),
                 () -> {
-                    sync().abortSessions();
+                    setWatcher.restart();
+sync().abortSessions();
                     chooser().restartAfterFullHeap();
                     liveQueries.restart();
                 },
                 () -> attachments().resumeWork());
         Consumer<Commit> sessions = commit -> sync().onCommit(commit);
         this.publisher = PrematurePublisher.isEnabled()
-                ? new PrematurePublisher(store, readFailures, liveQueries::onCommit, sessions)
-                : new CommitPublisher(store, readFailures, liveQueries::onCommit, sessions);
+                ? new PrematurePublisher(store, readFailures, setWatcher::onCommit, liveQueries::onCommit, sessions)
+                : new CommitPublisher(store, readFailures, setWatcher::onCommit, liveQueries::onCommit, sessions);
         this.writer = new WritePath(env, config, store, publisher, readFailures);
         this.localState = new LocalState(store::published, writer);
         this.losses = new Losses(store::published, writer);
@@ -120,7 +124,7 @@ public final class Database {
                 env,
                 publisher::snapshotForSessions,
                 writer,
-                () -> settings().options());
+setWatcher, () -> settings().options());
         this.requests = new Requests(
                 databaseId, env.clock(), env.randomness(), parameters, memory.of(MemoryUse.REQUEST_HISTORY));
         sync.systemCollections().forEach(store::register);
@@ -208,6 +212,7 @@ public final class Database {
 
     /** Called after a salvage, which has changed documents without a commit. */
     void onSalvaged() {
+setWatcher.restart();
         logins.reapply();
         sync.resumeAfterSalvage();
         liveQueries.readingChanged();
@@ -343,6 +348,11 @@ public final class Database {
         return liveQueries;
     }
 
+    /** Returns the watcher of the sets in permissions. Loop only. */
+    public SetWatcher setWatcher() {
+        return setWatcher;
+    }
+
     /** Returns the part that creates, builds and drops indexes. Loop only. */
     public Indexing indexing() {
         return indexing;
@@ -421,6 +431,7 @@ public final class Database {
     /** Called after the loop has ended. Writes that still wait for the write lock fail. */
     public void close() {
         writer.close();
+setWatcher.close();
         store.close();
     }
 }

@@ -54,6 +54,13 @@ final class ConditionFilter implements RowFilter {
         }
     }
 
+    /** Returns the value of the expression, which need not be a condition. Throws if it cannot be evaluated. */
+    Value evaluate(Row row) {
+        Scope scope = newScope();
+        scope.rows[0] = row;
+        return condition.evaluate(scope);
+    }
+
     private Scope newScope() {
         return new Scope(layout, parameters, new FilterLimits(), caches);
     }

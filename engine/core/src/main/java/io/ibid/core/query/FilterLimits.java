@@ -29,6 +29,10 @@ final class FilterLimits implements Limits {
         steps = 0;
     }
 
+    long steps() {
+return steps;
+}
+
     @Override
     public void check() {
         if (QueryThreshold.FILTER_STEPS.isExceededBy(++steps - extraSteps)) {

@@ -301,7 +301,8 @@ public final class Store implements AutoCloseable {
                 recent,
                 applied.indexes(),
                 applied.feeds());
-        head.moveTo(new Published(image, systemRows), change);
+        boolean hasPurged = change instanceof Change.Reap reap && !(reap.tombstones().isEmpty() && reap.evictions().isEmpty());
+head.moveTo(head.newest().next(image, hasPurged), change);
     }
 
     @RetriedOnFullHeap

@@ -1,5 +1,7 @@
 package io.ibid.core.sync;
 
+import io.ibid.core.membership.Membership;
+import io.ibid.core.membership.SetWatcher;
 import io.ibid.core.auth.Login;
 import io.ibid.core.auth.Revocation;
 import io.ibid.core.channel.SideChannel;
@@ -85,7 +87,7 @@ public final class SyncEngine {
             SyncConfig config,
             Env env,
             Supplier<Published> published,
-            Writer writer,
+            Writer writer, SetWatcher setWatcher,
             Supplier<StatementOptions> statements) {
         TokenCache tokens = new TokenCache();
         ProgressiveSync progressiveSync =
@@ -120,7 +122,7 @@ public final class SyncEngine {
                     new ShortlistQuota(),
                     this::onStatusChanged);
         }
-        this.sessions = new SessionRegistry(host, receivers);
+        this.sessions = new SessionRegistry(host, receivers, setWatcher);
         this.status = new SyncStatus(host, sessions, statements);
     }
 
@@ -256,6 +258,11 @@ public final class SyncEngine {
     /** Sets where new sessions look up whether the remote peer's grant is revoked. */
     public void setRevocations(Revocation.Lookup revocations) {
         sessions.setRevocations(revocations);
+    }
+
+    /** Sets where new sessions look up the sets of the remote peer's login. */
+    public void setMemberships(Membership.Lookup memberships) {
+        sessions.setMemberships(memberships);
     }
 
     /** Ends the sessions for whose login the lookup finds a revocation. */

@@ -88,6 +88,10 @@ public enum Ablation {
     NOWRITE,
     /** A device keeps documents that it may no longer have. */
     NOREVOKE,
+    /** A session sends frames before its sets have seen the newest commit. */
+    UNGATEDSEND,
+    /** A unit is decided without a check of its sender's sets under the write lock. */
+    UNGATEDWRITE,
     /** Repairs are sent regardless of the sync scope. */
     ECHOLEAK,
     /** The stored lease of the clock is ignored at start. */

@@ -335,7 +335,22 @@ public enum SyncThreshold implements Threshold {
      */
     DOCTOR_PATIENCE_MS(Range.limit(15_000)),
     /** Time after which {@code doctor} gives up on a peer that does not respond. */
-    DOCTOR_TIMEOUT_MS(Range.limit(45_000));
+    DOCTOR_TIMEOUT_MS(Range.limit(45_000)),
+
+    /** Sets in one login's permissions. */
+    PERMISSION_SETS(Range.limit(8)),
+    /** Values of one set. Further ones are dropped in the set's order. */
+    SET_VALUES(Range.limit(4_096)),
+    /** Size of a set's value in the JSON of the permissions. A larger value is skipped. */
+    SET_VALUE_BYTES(Range.limit(1_024)),
+    /** Nested objects and arrays in a set's value. A deeper value is skipped. */
+    SET_VALUE_LEVELS(Range.limit(8)),
+    /** Changed documents that are read to show that a login's sets are the same. After more, the sets are evaluated. */
+    SET_CHECKED_CHANGES(Range.tunable(256, 1, 4)),
+    /** Changed documents and tests of sets in one task of the loop. Later tasks examine the rest. */
+    SET_TURN_TESTS(Range.tunable(2_048, 1, 8)),
+    /** Logins whose sets the watcher evaluates at the same time. */
+    SET_CONCURRENT_EVALUATIONS(Range.tunable(2, 1, 1));
 
     @SuppressWarnings("ImmutableEnumChecker") // a record of three longs
     private final Range range;

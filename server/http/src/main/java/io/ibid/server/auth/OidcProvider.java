@@ -1,5 +1,6 @@
 package io.ibid.server.auth;
 
+import io.ibid.core.membership.PermissionsTemplate;
 import com.nimbusds.jose.jwk.JWK;
 import com.nimbusds.jose.jwk.JWKMatcher;
 import com.nimbusds.jwt.JWTClaimsSet;
@@ -66,7 +67,7 @@ public final class OidcProvider implements IdentityProvider {
         this.keys = new IssuerKeys(
                 "the issuer of provider \"" + name + "\"", options.issuer(), options.discoveryUrl(), timeout);
         try {
-            this.template = new PermissionsTemplate(options.permissions());
+            this.template = PermissionsTemplate.parse(options.permissions());
         } catch (IbidException e) {
             throw new IbidException(
                     ErrorCode.VALIDATION,
@@ -128,7 +129,7 @@ public final class OidcProvider implements IdentityProvider {
             Duration lifetime = options.lifetime();
             return new Identity(
                     userId(payload),
-                    template.permissionsFor(payload),
+                    template.withClaims(payload).withEmptySets(),
                     lifetime != null
                             ? lifetime
                             : Duration.between(now, claims.getExpirationTime().toInstant()),

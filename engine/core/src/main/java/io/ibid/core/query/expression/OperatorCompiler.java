@@ -11,7 +11,7 @@ import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Compiles operators: arithmetic, comparison, logic, membership, casts. */
+/** Compiles operators: arithmetic, comparison, logic, searched, casts. */
 public final class OperatorCompiler {
     private final Compiler compiler;
     private final CallCompiler calls;
@@ -101,7 +101,7 @@ public final class OperatorCompiler {
             }
         }
         if (constants.size() == elements.size()) {
-            Membership list = Membership.of(constants);
+            SearchedList list = SearchedList.of(constants);
             return scope -> list.contains(operand.evaluate(scope));
         }
         return scope -> {
@@ -124,7 +124,7 @@ public final class OperatorCompiler {
     Evaluator inArray(Expression.InArray in) {
         Evaluator operand = compiler.compile(in.operand());
         Evaluator array = compiler.compile(in.array());
-        int cache = Compiler.isRowIndependent(in.array()) ? compiler.newCache() : CachedMembership.NONE;
+        int cache = Compiler.isRowIndependent(in.array()) ? compiler.newCache() : CachedList.NONE;
         return scope -> {
             Value x = operand.evaluate(scope);
             Value list = array.evaluate(scope);
@@ -137,9 +137,9 @@ public final class OperatorCompiler {
             if (!(list instanceof Value.Array values)) {
                 return Value.MISSING;
             }
-            return cache == CachedMembership.NONE
-                    ? Membership.search(x, values.elements())
-                    : CachedMembership.of(scope, cache, values).contains(x);
+            return cache == CachedList.NONE
+                    ? SearchedList.search(x, values.elements())
+                    : CachedList.of(scope, cache, values).contains(x);
         };
     }
 
@@ -242,22 +242,22 @@ public final class OperatorCompiler {
     }
 
     /** The array of an IN that does not depend on the row, prepared for lookups. */
-    private record CachedMembership(Value.Array array, Membership membership) {
+    private record CachedList(Value.Array array, SearchedList searched) {
         /** The slot number for an array that differs from row to row, and so is not cached. */
         static final int NONE = -1;
 
         @SuppressWarnings("ReferenceEquality") // the very same array, not an equal one
-        static Membership of(Scope scope, int slot, Value.Array array) {
+        static SearchedList of(Scope scope, int slot, Value.Array array) {
             if (slot < scope.caches.length
-                    && scope.caches[slot] instanceof CachedMembership cached
+                    && scope.caches[slot] instanceof CachedList cached
                     && cached.array == array) {
-                return cached.membership;
+                return cached.searched;
             }
-            Membership membership = Membership.of(array.elements());
+            SearchedList searched = SearchedList.of(array.elements());
             if (slot < scope.caches.length) {
-                scope.caches[slot] = new CachedMembership(array, membership);
+                scope.caches[slot] = new CachedList(array, searched);
             }
-            return membership;
+            return searched;
         }
     }
 }

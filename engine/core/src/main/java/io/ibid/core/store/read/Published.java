@@ -51,9 +51,46 @@ public final class Published implements AutoCloseable {
     /** The holders whose reads must not fail. The first is the store, until it publishes a newer state. */
     private final AtomicInteger pins = new AtomicInteger(1);
 
+    /** Entries of this commit and of earlier ones may have been purged from the change index. */
+    private final Position purged;
+
+    /**
+     * Names a state without holding it. A restored or salvaged store reuses commit numbers, so only the positions of one
+     * opening can be compared.
+     */
+    public record Position(Object opening, long commit) {
+        public boolean isAfter(Position other) {
+            return opening.equals(other.opening) && commit > other.commit;
+        }
+    }
+
+    /** Creates the first state of an opening. */
     public Published(Image image, SystemRows systemRows) {
+        this(image, systemRows, new Position(new Object(), image.head().commit()));
+    }
+
+    private Published(Image image, SystemRows systemRows, Position purged) {
+        this.purged = purged;
         this.image = image;
         this.systemRows = systemRows;
+    }
+
+    /**
+     * Creates the state that follows this one.
+     *
+     * @param hasPurged whether the change has removed tombstones or evictions from the change index
+     */
+    public Published next(Image changed, boolean hasPurged) {
+        return new Published(changed, systemRows, hasPurged ? position() : purged);
+    }
+
+    public Position position() {
+        return new Position(purged.opening, commitId());
+    }
+
+    /** Returns whether {@link #changes} lists every document that differs from that earlier state. */
+    public boolean listsChangesAfter(Position earlier) {
+        return earlier.opening.equals(purged.opening) && purged.commit <= earlier.commit && earlier.commit <= commitId();
     }
 
     public Image image() {

@@ -1,5 +1,7 @@
 package io.ibid.core.sync.connection;
 
+import io.ibid.core.membership.Membership;
+import io.ibid.core.membership.SetWatcher;
 import io.ibid.core.auth.Revocation;
 import io.ibid.core.channel.SideChannel;
 import io.ibid.core.env.ConnectionFailure;
@@ -70,6 +72,7 @@ public final class SessionRegistry implements SessionHost, SyncStatus.Connection
 
     private final SyncHost host;
     private final ReceiverRegistry receivers;
+private final SetWatcher setWatcher;
     private final Admission admission;
     private final DiscoveredLinks discovered;
     private final DisconnectLog disconnectLog = new DisconnectLog();
@@ -92,14 +95,16 @@ public final class SessionRegistry implements SessionHost, SyncStatus.Connection
     private final SortedSet<Pause> pauses = new TreeSet<>();
 
     private Interceptor interceptor = Interceptor.NONE;
+private Membership.Lookup memberships = (device, grant, credential) -> null;
     private long retryIntervalMs;
     private boolean isRunning;
 
     private boolean isInBackground;
 
-    public SessionRegistry(SyncHost host, ReceiverRegistry receivers) {
+    public SessionRegistry(SyncHost host, ReceiverRegistry receivers, SetWatcher setWatcher) {
         this.host = host;
         this.receivers = receivers;
+this.setWatcher = setWatcher;
         this.discovered = new DiscoveredLinks(host, this);
         this.rejections = new RecentRejections(host.env().clock());
         this.admission =
@@ -144,6 +149,20 @@ public final class SessionRegistry implements SessionHost, SyncStatus.Connection
     public void setRevocations(Revocation.Lookup revocations) {
         admission.setRevocations(revocations);
     }
+
+public void setMemberships(Membership.Lookup memberships) {
+this.memberships = memberships;
+}
+
+@Override
+public Membership.Lookup memberships() {
+return memberships;
+}
+
+@Override
+public SetWatcher setWatcher() {
+return setWatcher;
+}
 
     public void endRevoked(Revocation.Lookup revocations) {
         for (Session session : all()) {

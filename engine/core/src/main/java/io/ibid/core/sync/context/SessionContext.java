@@ -1,5 +1,9 @@
 package io.ibid.core.sync.context;
 
+import java.util.function.Consumer;
+import io.ibid.core.store.Decided;
+import io.ibid.core.store.decision.Decision;
+import io.ibid.core.store.Writer;
 import io.ibid.core.env.LinkProfile;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
@@ -18,6 +22,12 @@ public interface SessionContext {
 
     /** Queues a message. It is sent at the end of the current event, or earlier if the frame is full. */
     void send(Message message);
+
+    /**
+     * Submits received changes. If the remote peer's sets give other permissions by the time of the decision, the session
+     * ends and the write fails.
+     */
+    void submitIfPermitted(Writer writer, Decision decision, Consumer<Decided> done);
 
     LinkProfile profile();
 

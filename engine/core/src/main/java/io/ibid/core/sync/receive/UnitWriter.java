@@ -1,5 +1,6 @@
 package io.ibid.core.sync.receive;
 
+import io.ibid.core.store.Writer;
 import io.ibid.core.store.Commit;
 import io.ibid.core.store.Decided;
 import io.ibid.core.store.decision.Decision;
@@ -69,7 +70,8 @@ final class UnitWriter {
 
         context.registry().writeStarted(this, context.sender());
         try {
-            context.submit(decision, unit.stagedBytes(), decided -> {
+            Writer writer = (permitted, then) -> context.submit(permitted, unit.stagedBytes(), then);
+context.session().submitIfPermitted(writer, decision, decided -> {
                 context.registry().writeEnded(this);
                 if (decided instanceof Decided.Committed(Commit commit)) {
                     lastCommitWallMs = context.wallMs();

@@ -1,5 +1,10 @@
 package io.ibid.core.sync.session;
 
+import java.util.function.Consumer;
+import io.ibid.core.store.Decided;
+import io.ibid.core.store.decision.Decision;
+import io.ibid.core.membership.Membership;
+import io.ibid.core.store.Writer;
 import io.ibid.core.auth.Grant;
 import io.ibid.core.env.CheckedPhase;
 import io.ibid.core.env.ConnectionFailure;
@@ -48,6 +53,9 @@ public final class Session implements Link.Handler, SessionContext {
 
     /** The least delay before reconnecting to a peer that has rejected our credential or denied the connection. */
     private static final long DENIED_RETRY_MS = 1_000;
+
+    /** The least delay before a peer whose sets cannot be evaluated reconnects. */
+    private static final long SETS_RETRY_MS = 2_000;
 
     private static final String NEW_LOGIN = "the session restarts with a new login";
 
@@ -113,6 +121,9 @@ public final class Session implements Link.Handler, SessionContext {
      * Set by a valid HELLO, even if the peer is not admitted, and replaced by a RENEW. Other threads read its grant.
      */
     private volatile @Nullable RemotePeer remote;
+
+    /** Null unless the remote peer's permissions have sets. */
+    private @Nullable SetGate gate;
 
     /** Why the session has ended, unless that was routine or the link just closed. */
     private @Nullable ConnectionFailure failure;
@@ -203,6 +214,14 @@ public final class Session implements Link.Handler, SessionContext {
 
     @Override
     public void received(byte[] frame) {
+        if (gate == null || gate.isOpen()) {
+            handle(frame);
+        } else if (!isEnded()) {
+            gate.holdIncoming(() -> handle(frame));
+        }
+    }
+
+    private void handle(byte[] frame) {
         event(() -> {
             keepalive.onFrameReceived(nowMs());
             boolean wasInBackground = in.isInBackground();
@@ -361,10 +380,14 @@ public final class Session implements Link.Handler, SessionContext {
         RemotePeer peer = handshake.validate(hello);
         remote = peer;
         requireUnexpiredGrant();
+Membership membership = membershipOf(peer, hello.credential());
         owner.onHello(this, peer, hello.nonce());
         if (isEnded()) {
             return;
         }
+if (membership != null) {
+gate = new SetGate(this, owner.setWatcher(), membership, peer.grant().permissions());
+}
         handshake.compareClocks(hello, peer);
         if (owner.hasWorseLink(this, peer)) {
             phase = phase.transitionTo(new Phase.Probation(peer), this);
@@ -421,10 +444,14 @@ public final class Session implements Link.Handler, SessionContext {
 
     private void onRenew(Message.Renew renew) {
         RemotePeer renewed = handshake.validate(renew, Objects.requireNonNull(remote));
-        if (renewed == null) {
+        Membership membership = renewed == null ? null : membershipOf(renewed, renew.credential());
+        if (renewed == null || (membership == null) != (gate == null)) {
             fail(FaultCode.STOPPING, NEW_LOGIN);
-        } else {
-            remote = renewed;
+            return;
+        }
+        remote = renewed;
+        if (gate != null) {
+            gate.renew(Objects.requireNonNull(membership));
         }
     }
 
@@ -462,6 +489,35 @@ public final class Session implements Link.Handler, SessionContext {
             link.credentialRefused();
         }
         closeLink(reason);
+    }
+
+    // ---- permissions by membership
+
+    private @Nullable Membership membershipOf(RemotePeer peer, byte[] credential) {
+        try {
+            return owner.memberships().find(peer.peerKey(), peer.grant(), credential);
+        } catch (IbidException rejected) {
+            throw new ProtocolException(FaultCode.AUTH, String.valueOf(rejected.getMessage()));
+        }
+    }
+
+    @Override
+    public void submitIfPermitted(Writer writer, Decision decision, Consumer<Decided> done) {
+        if (gate == null) {
+            writer.submit(decision, done);
+        } else {
+            gate.submit(writer, decision, done);
+        }
+    }
+
+    void onSetsChanged() {
+        fail(FaultCode.AUTH, Membership.CHANGED);
+    }
+
+    /** The cause may quote a document, so only the log names it. */
+    void onSetsFailed(Throwable cause) {
+        log.warn("Remote peer {} cannot be served: {}", name(), cause.getMessage());
+        fail(FaultCode.BUSY, "the server cannot evaluate the sets of the permissions; see its log", SETS_RETRY_MS);
     }
 
     // ---- calls from one direction to the other
@@ -524,7 +580,16 @@ public final class Session implements Link.Handler, SessionContext {
     private void flush() {
         if (out.size() > 0 && !isEnded()) {
             keepalive.onFrameSent(nowMs());
-            link.send(out.take(), mayCompress());
+            transmit(out.take(), mayCompress());
+        }
+    }
+
+    /** Every frame but the final ERROR leaves through here. */
+    private void transmit(byte[] frame, boolean isCompressible) {
+        if (gate == null || gate.isOpen()) {
+            link.send(frame, isCompressible);
+        } else {
+            gate.holdOutgoing(frame, isCompressible);
         }
     }
 
@@ -564,11 +629,12 @@ public final class Session implements Link.Handler, SessionContext {
 
     @Override
     public long queuedBytes() {
-        if (link.queuedBytes() == 0) {
+        long heldBytes = gate == null ? 0 : gate.queuedBytes();
+if (heldBytes + link.queuedBytes() == 0) {
             return 0;
         }
         awaitsDrain = true;
-        return link.queuedBytes(); // again, since the link may have emptied before it could see the flag
+        return heldBytes + link.queuedBytes(); // again, since the link may have emptied before it could see the flag
     }
 
     /** Sends a frame of a side channel. The channels are woken when their frames have left. */
@@ -576,7 +642,7 @@ public final class Session implements Link.Handler, SessionContext {
         if (!isEnded()) {
             awaitsDrain = true;
             noteTraffic(true);
-            link.send(frame, false);
+            transmit(frame, false);
         }
     }
 
@@ -677,6 +743,9 @@ public final class Session implements Link.Handler, SessionContext {
         Message.Fault fault = new Message.Fault(code, text, retryAfterMs);
         String reason = code.label() + ": " + text;
         end(reason, fault);
+if (gate != null && !gate.isOpen()) {
+out.take(); // the queued messages are dropped with the held frames
+}
         out.add(fault);
         link.send(out.take(), mayCompress());
         closeLink(reason);
@@ -749,6 +818,9 @@ public final class Session implements Link.Handler, SessionContext {
             sender().close();
             receiver().close();
         }
+if (gate != null) {
+gate.close();
+}
         sideChannels.close();
     }
 

@@ -1,5 +1,7 @@
 package io.ibid.core.sync.session;
 
+import io.ibid.core.membership.Membership;
+import io.ibid.core.membership.SetWatcher;
 import io.ibid.core.channel.SideChannel;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.sync.context.SessionContext;
@@ -17,6 +19,10 @@ public interface SessionHost {
     ReceiverRegistry receivers();
 
     Interceptor interceptor();
+
+Membership.Lookup memberships();
+
+SetWatcher setWatcher();
 
     /** See {@link SessionContext#isCrowded}. */
     boolean isCrowded();

@@ -1,6 +1,5 @@
-package io.ibid.server.auth;
+package io.ibid.core.membership;
 
-import static io.ibid.server.auth.FakeProvider.json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -16,12 +15,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 final class PermissionsTemplateTest {
     private static PermissionsTemplate template(String rule) {
-        return new PermissionsTemplate((Value.Struct)
+        return PermissionsTemplate.parse((Value.Struct)
                 Json.parse("{\"read\":{\"queriesByCollection\":{\"orders\":[" + Json.write(Value.of(rule)) + "]}}}"));
     }
 
     private static Permissions permissions(String rule, String claims) {
-        return template(rule).permissionsFor((Value.Struct) Json.parse(json(claims)));
+        return template(rule).withClaims((Value.Struct) Json.parse(claims.replace('\'', '"'))).withEmptySets();
     }
 
     private static boolean reads(Permissions permissions, Value shop) {
@@ -47,7 +46,7 @@ final class PermissionsTemplateTest {
         for (String rule : List.of("_id.shop == {{shop}}", "_id.shop = {{ shop }}", "_id.shop in {{shop}}")) {
             for (String text : texts) {
                 Permissions permissions =
-                        template(rule).permissionsFor(Value.Struct.of(Map.of("shop", Value.of(text))));
+                        template(rule).withClaims(Value.Struct.of(Map.of("shop", Value.of(text)))).withEmptySets();
                 assertThat(reads(permissions, Value.of(text)))
                         .as("%s with %s", rule, text)
                         .isTrue();

@@ -11,17 +11,17 @@ import java.util.List;
  * The list of an IN, prepared for lookups. A long list is sorted, so that thousands of elements stay cheap for each
  * row.
  */
-final class Membership {
+final class SearchedList {
 
     private final Value[] elements;
     private final boolean open;
 
-    private Membership(Value[] elements, boolean open) {
+    private SearchedList(Value[] elements, boolean open) {
         this.elements = elements;
         this.open = open;
     }
 
-    static Membership of(List<Value> list) {
+    static SearchedList of(List<Value> list) {
         Value[] present = new Value[list.size()];
         int size = 0;
         for (Value element : list) {
@@ -33,7 +33,7 @@ final class Membership {
         if (QueryThreshold.LINEAR_IN_LIST_ELEMENTS.isExceededBy(size)) {
             Arrays.sort(elements, ValueOrder.TOTAL);
         }
-        return new Membership(elements, size < list.size());
+        return new SearchedList(elements, size < list.size());
     }
 
     /** Evaluates {@code x IN list} without preparation, for a list that is searched only once. */

@@ -1,0 +1,135 @@
+package io.ibid.core.membership;
+
+import java.util.ArrayList;
+import io.ibid.core.store.image.ChangeEntry;
+import io.ibid.core.store.image.ChangeScan;
+import io.ibid.core.query.ColumnQuery;
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.error.IbidException;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import java.util.Objects;
+import io.ibid.core.auth.Permissions;
+import io.ibid.core.store.read.Published;
+import io.ibid.core.store.read.ReadSettings;
+import io.ibid.core.store.record.Record;
+import io.ibid.core.query.data.Row;
+import java.util.SortedSet;
+import io.ibid.core.threshold.SyncThreshold;
+import io.ibid.core.threshold.TransportThreshold;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import io.ibid.core.query.data.Typing;
+import io.ibid.core.value.Value;
+import io.ibid.core.value.ValueOrder;
+/** The sets of one login on one snapshot, and the permissions that they give. It holds no snapshot. Immutable. */
+public final class FilledSets {
+    /** A concurrent edit of a deleted membership leaves a husk, which must not bring the access back. */
+    private static final ReadSettings WITHOUT_HUSKS = new ReadSettings(true);
+
+    private final List<EvaluatedSet> evaluated = new ArrayList<>();
+    private final List<SetValues> sets = new ArrayList<>();
+    private final SortedSet<String> collections = new TreeSet<>();
+    private final Permissions permissions;
+    private final Published.Position position;
+
+    FilledSets(PermissionsTemplate template, Value.Struct loginArguments, Published snapshot) {
+        this.position = snapshot.position();
+        Value.Struct arguments = loginArguments;
+        for (SetDefinition definition : template.sets()) {
+            EvaluatedSet set = evaluate(template, definition, arguments, snapshot);
+            evaluated.add(set);
+            collections.add(set.query().collection());
+            arguments = arguments.with(definition.name(), new Value.Array(set.elements().stream().map(EvaluatedSet.Element::value).toList()));
+        }
+        long freeBytes = TransportThreshold.PERMISSIONS_BYTES.value() - Placeholders.jsonBytes(template.fill(name -> List.of()));
+        List<List<Value>> kept = Truncation.fit(evaluated, freeBytes);
+        Map<String, List<Value>> sorted = new TreeMap<>();
+        for (int i = 0; i < kept.size(); i++) {
+            SetDefinition definition = template.sets().get(i);
+            EvaluatedSet set = evaluated.get(i);
+            List<Value> values = kept.get(i);
+            boolean isTruncated = set.overflows() || values.size() < set.elements().size();
+            sets.add(new SetValues(definition.name(), template.queryOf(definition), set.query().collection(), values, isTruncated, set.skipped()));
+            sorted.put(definition.name(), values.stream().sorted(ValueOrder.TOTAL).toList());
+        }
+        this.permissions = Permissions.parse(template.fill(name -> Objects.requireNonNull(sorted.get(name))));
+    }
+
+    private static EvaluatedSet evaluate(PermissionsTemplate template, SetDefinition set, Value.Struct arguments, Published snapshot) {
+        try {
+            ColumnQuery query = new ColumnQuery(template.queryOf(set), arguments);
+            return new EvaluatedSet(query, template.uses(set), snapshot.source(WITHOUT_HUSKS));
+        } catch (IbidException failure) {
+            throw new SetsUnavailableException("the set \"" + set.name() + "\"", failure);
+        }
+    }
+
+    /** Returns the filled rules. Their lists are sorted, so the same values in another order give equal permissions. */
+    public Permissions permissions() {
+        return permissions;
+    }
+
+    public List<SetValues> sets() {
+        return List.copyOf(sets);
+    }
+
+    /** Estimates the heap size, for a cache. */
+    public long memoryBytes() {
+        return evaluated.stream().mapToLong(EvaluatedSet::memoryBytes).sum();
+    }
+
+    List<EvaluatedSet> evaluated() {
+        return evaluated;
+    }
+
+    /** Returns the state on which the sets were evaluated. */
+    Published.Position position() {
+        return position;
+    }
+
+    long documentsRead() {
+        return evaluated.stream().mapToLong(EvaluatedSet::documentsRead).sum();
+    }
+
+    /**
+     * Returns true if the change index proves that the snapshot has the same sets.
+     *
+     * @param known a state that has these sets
+     * @param extraChanges how many changed documents may be read beyond {@link SyncThreshold#SET_CHECKED_CHANGES}
+     */
+    boolean holdAt(Published snapshot, Published.Position known, long extraChanges) {
+        if (snapshot.position().equals(known)) {
+            return true;
+        }
+        if (!snapshot.listsChangesAfter(known)) {
+            return false;
+        }
+        try (ChangeScan changes = snapshot.changes(collections, known.commit(), null)) {
+            long read = 0;
+            for (ChangeEntry change = changes.next(); change != null; change = changes.next()) {
+                if (SyncThreshold.SET_CHECKED_CHANGES.isExceededBy(++read - extraChanges) || areAffectedBy(change.key(), rowOf(snapshot, change.key()))) {
+                    return false;
+                }
+            }
+            return true;
+        }
+    }
+
+    /** @param row see {@link #rowOf} */
+    boolean areAffectedBy(DocumentKey key, @Nullable Row row) {
+        for (EvaluatedSet set : evaluated) {
+            if (set.query().collection().equals(key.collection()) && set.isAffectedBy(key.id(), row)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns the document as sets see it; null if it is absent or a husk. */
+    static @Nullable Row rowOf(Published snapshot, DocumentKey key) {
+        Record record = snapshot.record(key);
+        return record != null && record.isVisible(WITHOUT_HUSKS.hideHusks()) ? record.row(Typing.FLEXIBLE) : null;
+    }
+}

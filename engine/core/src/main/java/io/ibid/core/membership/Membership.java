@@ -1,0 +1,79 @@
+package io.ibid.core.membership;
+
+import io.ibid.core.auth.Grant;
+import io.ibid.core.error.IbidException;
+import org.jspecify.annotations.Nullable;
+import io.ibid.core.env.PeerKey;
+import io.ibid.core.store.read.Published;
+import io.ibid.core.value.Value;
+/**
+ * The sets of one login. It remembers its last evaluation, and repeats that only if a changed document affects it.
+ * Thread-safe.
+ */
+public final class Membership {
+    /** The text of the ERROR that ends a session whose sets differ from its token's. */
+    public static final String CHANGED = "the memberships of the user have changed; log in again";
+
+    /** Finds the sets of a remote peer's login. */
+    @FunctionalInterface
+    public interface Lookup {
+        /**
+         * Called on the loop for each verified credential, so it must not evaluate the sets.
+         *
+         * @return null if the login has no sets
+         * @throws IbidException with the reason, if the credential is rejected
+         */
+        @Nullable Membership find(PeerKey device, Grant grant, byte[] credential);
+    }
+
+    /** Sets, and a state that is known to have them. */
+    record Verified(FilledSets sets, Published.Position position) {}
+
+    private final PermissionsTemplate template;
+    private final Value.Struct arguments;
+
+    /** Every value is true for its own position, so a race between two threads can only cost time. */
+    private volatile @Nullable Verified newest;
+
+    /** @param nowMs the time of the login */
+    public Membership(PermissionsTemplate template, String user, long nowMs) {
+        this.template = template;
+        this.arguments = SetDefinition.arguments(user, nowMs);
+    }
+
+    public PermissionsTemplate template() {
+        return template;
+    }
+
+    /**
+     * Returns the sets in any state of any store, including the head under the write lock. It may run queries, so the
+     * loop must not call it.
+     *
+     * @throws SetsUnavailableException if a set cannot be evaluated
+     */
+    public FilledSets at(Published snapshot) {
+        try {
+            Verified known = newest;
+            FilledSets sets = known != null && holds(known, snapshot) ? known.sets : new FilledSets(template, arguments, snapshot);
+            remember(new Verified(sets, snapshot.position()));
+            return sets;
+        } catch (SetsUnavailableException named) {
+            throw named;
+        } catch (IbidException failure) {
+            throw new SetsUnavailableException("the sets", failure);
+        }
+    }
+
+    /** Reads about as many changes as a new evaluation would read documents, at most. */
+    private static boolean holds(Verified known, Published snapshot) {
+        Published.Position from = known.position.isAfter(snapshot.position()) ? known.sets.position() : known.position;
+        return known.sets.holdAt(snapshot, from, known.sets.documentsRead());
+    }
+
+    void remember(Verified verified) {
+        Verified known = newest;
+        if (known == null || !known.position.isAfter(verified.position)) {
+            newest = verified;
+        }
+    }
+}

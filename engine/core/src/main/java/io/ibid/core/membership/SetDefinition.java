@@ -1,0 +1,59 @@
+package io.ibid.core.membership;
+
+import io.ibid.core.error.IbidException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import io.ibid.core.threshold.SyncThreshold;
+import io.ibid.core.query.function.Truth;
+import io.ibid.core.value.Value;
+import static io.ibid.core.membership.Placeholders.invalid;
+
+/**
+ * One element of a template's {@code sets}.
+ *
+ * @param query may have placeholders for claims
+ */
+record SetDefinition(String name, String query) {
+    private static final String USER = "user";
+    private static final String NOW = "now";
+
+    /** Checks the form of the list and the names, but not the queries. */
+    static List<SetDefinition> parseAll(Value sets) {
+        if (Truth.isAbsent(sets)) {
+            return List.of();
+        }
+        if (!(sets instanceof Value.Array(List<Value> elements))) {
+            throw invalid("invalid permissions: sets must be an array of objects with a name and a query");
+        }
+        if (SyncThreshold.PERMISSION_SETS.isExceededBy(elements.size())) {
+            throw invalid("invalid permissions: they have " + elements.size() + " sets, and the limit is " + SyncThreshold.PERMISSION_SETS.value());
+        }
+        Map<String, SetDefinition> byName = new LinkedHashMap<>();
+        for (Value element : elements) {
+            if (!(element instanceof Value.Struct fields
+                    && fields.size() == 2
+                    && fields.get("name") instanceof Value.Text(String name)
+                    && fields.get("query") instanceof Value.Text(String query))) {
+                throw invalid("invalid permissions: sets[" + byName.size() + "] must have the strings name and query, and no other field");
+            }
+            SetDefinition set = new SetDefinition(name, query);
+            if (!name.matches("[A-Za-z_][A-Za-z0-9_]*") || name.equals(USER) || name.equals(NOW)) {
+                throw set.rejected("its name must consist of letters, digits and _, and may not begin with a digit, or be user or now");
+            }
+            if (byName.put(name, set) != null) {
+                throw set.rejected("an earlier set has the same name");
+            }
+        }
+        return List.copyOf(byName.values());
+    }
+
+    /** Returns the arguments of the first set. Each set adds its own values for the later ones. */
+    static Value.Struct arguments(String user, long nowMs) {
+        return Value.Struct.builder().put(USER, Value.of(user)).put(NOW, Value.of(nowMs)).build();
+    }
+
+    IbidException rejected(String cause) {
+        return invalid("invalid permissions: the set \"" + name + "\": " + cause);
+    }
+}

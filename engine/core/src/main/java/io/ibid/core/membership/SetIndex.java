@@ -1,0 +1,114 @@
+package io.ibid.core.membership;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.function.Consumer;
+import io.ibid.core.query.Criterion;
+import io.ibid.core.value.DocumentId;
+import io.ibid.core.store.record.DocumentKey;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import java.util.Objects;
+import io.ibid.core.query.PredicateIndex;
+import io.ibid.core.store.read.Published;
+import io.ibid.core.query.data.Row;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import io.ibid.core.query.function.Truth;
+import io.ibid.core.value.Value;
+/**
+ * Finds the watches whose sets a changed document may affect: those to which it has given a value, and those whose
+ * criteria it meets now. So it needs no earlier version of the document. Loop only.
+ */
+final class SetIndex {
+    private final TreeMap<String, OfCollection> byCollection = new TreeMap<>();
+    private final Map<SetWatch, List<Indexed>> byWatch = new LinkedHashMap<>();
+
+    private record Indexed(SetWatch watch, EvaluatedSet set, @Nullable List<Criterion> criteria) {}
+
+    private static final class OfCollection {
+        private final PredicateIndex<Indexed> byCriteria = new PredicateIndex<>();
+        private final Map<DocumentId, List<Indexed>> byDocument = new LinkedHashMap<>();
+        private int sets;
+    }
+
+    void add(SetWatch watch, FilledSets sets) {
+        List<Indexed> all = new ArrayList<>();
+        for (EvaluatedSet set : sets.evaluated()) {
+            OfCollection index = byCollection.computeIfAbsent(set.query().collection(), name -> new OfCollection());
+            Indexed indexed = new Indexed(watch, set, selective(set.query().criteria(), index.byCriteria));
+            index.sets++;
+            index.byCriteria.add(indexed, indexed.criteria);
+            for (DocumentId document : set.documents()) {
+                index.byDocument.computeIfAbsent(document, id -> new ArrayList<>(1)).add(indexed);
+            }
+            all.add(indexed);
+        }
+        byWatch.put(watch, all);
+    }
+
+    /** Avoids a test such as {@code ended IS MISSING}, which few sets may share but most documents meet. */
+    private static @Nullable List<Criterion> selective(List<List<Criterion>> alternatives, PredicateIndex<?> index) {
+        List<List<Criterion>> narrow = alternatives.stream().filter(criteria -> criteria.stream().noneMatch(SetIndex::isBroad)).toList();
+        return index.leastShared(narrow.isEmpty() ? alternatives : narrow);
+    }
+
+    private static boolean isBroad(Criterion criterion) {
+        return !(criterion instanceof Criterion.OneOf oneOf) || oneOf.values().stream().anyMatch(value -> Truth.isAbsent(value) || value instanceof Value.Bool);
+    }
+
+    void remove(SetWatch watch) {
+        for (Indexed indexed : byWatch.getOrDefault(watch, List.of())) {
+            String collection = indexed.set.query().collection();
+            OfCollection index = Objects.requireNonNull(byCollection.get(collection));
+            index.byCriteria.remove(indexed, indexed.criteria);
+            for (DocumentId document : indexed.set.documents()) {
+                index.byDocument.computeIfPresent(document, (id, sets) -> {
+                    sets.remove(indexed);
+                    return sets.isEmpty() ? null : sets;
+                });
+            }
+            if (--index.sets == 0) {
+                byCollection.remove(collection);
+            }
+        }
+        byWatch.remove(watch);
+    }
+
+    void clear() {
+        byCollection.clear();
+        byWatch.clear();
+    }
+
+    boolean covers(String collection) {
+        return byCollection.containsKey(collection);
+    }
+
+    SortedSet<String> collections() {
+        return new TreeSet<>(byCollection.keySet());
+    }
+
+    /**
+     * Adds the watches that the document affects in this state.
+     *
+     * @return the number of sets that were tested
+     */
+    int findAffected(Published state, DocumentKey key, Collection<SetWatch> affected) {
+        OfCollection index = byCollection.get(key.collection());
+        if (index == null) {
+            return 0;
+        }
+        Row row = FilledSets.rowOf(state, key);
+        Consumer<Indexed> test = indexed -> {
+            if (indexed.set.isAffectedBy(key.id(), row)) {
+                affected.add(indexed.watch);
+            }
+        };
+        List<Indexed> holders = index.byDocument.getOrDefault(key.id(), List.of());
+        holders.forEach(test);
+        return holders.size() + index.byCriteria.find(null, row, test);
+    }
+}

@@ -1,0 +1,84 @@
+package io.ibid.core.membership;
+
+import org.jspecify.annotations.Nullable;
+import io.ibid.core.auth.Permissions;
+import io.ibid.core.store.read.Published;
+/** Follows one login's sets through the commits, for as long as they give the same permissions. Loop only. */
+public final class SetWatch {
+
+    /** Called on the loop. The watch is closed before {@link #onChanged} and {@link #onFailed}. */
+    public interface Listener {
+        /** Called when {@link SetWatch#seenCommit} may have grown after it was behind. */
+        default void onAdvanced() {}
+
+        /** Called when the sets give other permissions. */
+        void onChanged();
+
+        /** Called when the sets cannot be evaluated. */
+        void onFailed(Throwable cause);
+    }
+
+    private final SetWatcher watcher;
+    private final Membership membership;
+    private final Permissions permissions;
+    private final Listener listener;
+
+    /** Null until the first evaluation has given the expected permissions. */
+    private Membership.@Nullable Verified verified;
+
+    /** Whether the sets are in the watcher's index, so that they hold wherever the watcher has got to. */
+    private boolean isIndexed;
+
+    SetWatch(SetWatcher watcher, Membership membership, Permissions permissions, Listener listener) {
+        this.watcher = watcher;
+        this.membership = membership;
+        this.permissions = permissions;
+        this.listener = listener;
+    }
+
+    /** Returns the newest commit at which the sets are known to give the permissions, or -1 if there is none yet. */
+    public long seenCommit() {
+        return verified == null ? -1 : seenSince(verified.position()).commit();
+    }
+
+    private Published.Position seenSince(Published.Position own) {
+        return isIndexed && watcher.examined().isAfter(own) ? watcher.examined() : own;
+    }
+
+    /** Returns the membership, which then needs to read only the changes after {@link #seenCommit}. */
+    public Membership membership() {
+        if (verified != null) {
+            membership.remember(new Membership.Verified(verified.sets(), seenSince(verified.position())));
+        }
+        return membership;
+    }
+
+    public Permissions permissions() {
+        return permissions;
+    }
+
+    /** Idempotent. */
+    public void close() {
+        watcher.remove(this);
+    }
+
+    Listener listener() {
+        return listener;
+    }
+
+    void onVerified(Membership.Verified newest, boolean hasEnteredIndex) {
+        verified = newest;
+        isIndexed = hasEnteredIndex;
+    }
+
+    boolean isIndexed() {
+        return isIndexed;
+    }
+
+    /** Stops {@link #seenCommit} where it is. */
+    void onLeftIndex() {
+        if (verified != null) {
+            onVerified(new Membership.Verified(verified.sets(), seenSince(verified.position())), false);
+        }
+    }
+}

@@ -1,0 +1,280 @@
+package io.ibid.core.membership;
+
+import java.util.ArrayList;
+import io.ibid.core.store.image.ChangeEntry;
+import io.ibid.core.store.image.ChangeScan;
+import io.ibid.core.store.Commit;
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.error.IbidException;
+import java.util.LinkedHashSet;
+import java.util.List;
+import org.slf4j.Logger;
+import io.ibid.core.env.Logs;
+import org.jspecify.annotations.Nullable;
+import java.util.Objects;
+import io.ibid.core.env.Offload;
+import io.ibid.core.auth.Permissions;
+import io.ibid.core.store.read.Published;
+import java.util.Set;
+import java.util.function.Supplier;
+import io.ibid.core.threshold.SyncThreshold;
+import io.ibid.core.env.Timers;
+import io.ibid.core.store.change.Touch;
+/**
+ * Examines each commit once for all watches, and evaluates only the sets that it affects. A watch is in the
+ * {@link SetIndex}, or waits for its evaluation, or is being evaluated off the loop. Each evaluation advances its watch,
+ * so no stream of commits can starve one. Loop only.
+ */
+public final class SetWatcher {
+    private static final Logger log = Logs.of(SetWatcher.class);
+
+    private final Timers timers;
+    private final Offload offload;
+    private final Supplier<Published> published;
+    private final SetIndex index = new SetIndex();
+    private final Set<SetWatch> watches = new LinkedHashSet<>();
+    private final Set<SetWatch> waiting = new LinkedHashSet<>();
+    private final Set<SetWatch> evaluating = new LinkedHashSet<>();
+
+    /** The newest published commit. */
+    private long head;
+
+    /** The state up to which all changes were tested against the index. It is behind only during a backlog. */
+    private Published.Position examined;
+
+    private @Nullable Backlog backlog;
+    private long evaluations;
+
+    /**
+     * Changes that are too many for one task of the loop. They are read from the change index of one snapshot.
+     *
+     * @param commit with {@code document}, the last entry that was examined
+     */
+    private record Backlog(Published snapshot, long commit, @Nullable DocumentKey document) {}
+
+    /** @param published opens the newest durable state, which the caller closes */
+    public SetWatcher(Timers timers, Offload offload, Supplier<Published> published) {
+        this.timers = timers;
+        this.offload = offload;
+        this.published = published;
+        try (Published opened = published.get()) {
+            this.examined = opened.position();
+            this.head = opened.commitId();
+        }
+    }
+
+    /** Starts to check that the sets give these permissions. It never calls the listener from within this call. */
+    public SetWatch watch(Membership membership, Permissions permissions, SetWatch.Listener listener) {
+        SetWatch watch = new SetWatch(this, membership, permissions, listener);
+        watches.add(watch);
+        waiting.add(watch);
+        startEvaluations();
+        return watch;
+    }
+
+    void remove(SetWatch watch) {
+        watch.onLeftIndex();
+        index.remove(watch);
+        waiting.remove(watch);
+        watches.remove(watch);
+    }
+
+    /** Returns the newest published commit. */
+    public long head() {
+        return head;
+    }
+
+    /** Returns how often a watch was checked off the loop, since the database was opened. */
+    public long evaluations() {
+        return evaluations;
+    }
+
+    Published.Position examined() {
+        return examined;
+    }
+
+    // ---- finding the affected watches
+
+    /** Called for each published commit, before any other part can send its content. */
+    public void onCommit(Commit commit) {
+        head = commit.id();
+        if (backlog != null) {
+            return;
+        }
+        try {
+            if (!isWatched(commit) || (!commit.isLarge() && tryExamine(commit))) {
+                examined = commit.after().position();
+            } else {
+                continueLater(new Backlog(commit.after().acquire(), examined.commit(), null));
+            }
+        } catch (IbidException failure) {
+            restartAfter(failure);
+        }
+    }
+
+    private boolean isWatched(Commit commit) {
+        return !watches.isEmpty() && commit.collections().stream().anyMatch(index::covers);
+    }
+
+    private boolean tryExamine(Commit commit) {
+        long tests = 0;
+        for (Touch touch : commit.touched()) {
+            if (SyncThreshold.SET_TURN_TESTS.isReachedBy(tests)) {
+                return false;
+            }
+            tests += examine(commit.after(), touch.key());
+        }
+        return true;
+    }
+
+    /** Wakes the watches that the document affects, and returns the cost of that in tests. */
+    private int examine(Published state, DocumentKey key) {
+        List<SetWatch> affected = new ArrayList<>();
+        int tests = index.findAffected(state, key, affected);
+        for (SetWatch watch : affected) {
+            if (watch.isIndexed() && watch.seenCommit() < state.commitId()) {
+                watch.onLeftIndex();
+                index.remove(watch);
+                waiting.add(watch);
+            }
+        }
+        startEvaluations();
+        return 1 + tests;
+    }
+
+    private void continueLater(Backlog rest) {
+        backlog = rest;
+        timers.after(0, () -> {
+            if (rest.equals(backlog)) {
+                try {
+                    examineSlice(rest);
+                } catch (IbidException failure) {
+                    restartAfter(failure);
+                }
+            }
+        });
+    }
+
+    private void examineSlice(Backlog slice) {
+        Published snapshot = slice.snapshot;
+        if (!snapshot.listsChangesAfter(examined)) {
+            restart();
+            return;
+        }
+        try (ChangeScan changes = snapshot.changes(index.collections(), slice.commit, slice.document)) {
+            long tests = 0;
+            for (ChangeEntry change = changes.next(); change != null; change = changes.next()) {
+                tests += examine(snapshot, change.key());
+                if (SyncThreshold.SET_TURN_TESTS.isReachedBy(tests)) {
+                    continueLater(new Backlog(snapshot, change.commit(), change.key()));
+                    return;
+                }
+            }
+        }
+        examined = snapshot.position();
+        dropBacklog();
+        if (examined.commit() < head) {
+            continueLater(new Backlog(published.get(), examined.commit(), null));
+        }
+        for (SetWatch watch : List.copyOf(watches)) {
+            if (watch.isIndexed()) {
+                watch.listener().onAdvanced();
+            }
+        }
+    }
+
+    private void restartAfter(IbidException failure) {
+        log.debug("Cannot examine the changes up to commit {}, so each watch reads them and reports its own failure", head, failure);
+        restart();
+    }
+
+    /** Checks every watch anew, because changes may have been missed. Idempotent. */
+    public void restart() {
+        dropBacklog();
+        watches.forEach(SetWatch::onLeftIndex);
+        index.clear();
+        try (Published newest = published.get()) {
+            examined = newest.position();
+            head = newest.commitId();
+        }
+        watches.stream().filter(watch -> !evaluating.contains(watch)).forEach(waiting::add);
+        startEvaluations();
+    }
+
+    private void dropBacklog() {
+        if (backlog != null) {
+            backlog.snapshot.close();
+            backlog = null;
+        }
+    }
+
+    /** Called after the loop has ended. */
+    public void close() {
+        dropBacklog();
+    }
+
+    // ---- evaluating
+
+    private void startEvaluations() {
+        while (!waiting.isEmpty() && !SyncThreshold.SET_CONCURRENT_EVALUATIONS.isReachedBy(evaluating.size())) {
+            SetWatch watch = waiting.iterator().next();
+            Evaluation evaluation = new Evaluation(watch);
+            offload.run(evaluation::run, evaluation::done);
+            waiting.remove(watch);
+            evaluating.add(watch);
+            evaluations++;
+        }
+    }
+
+    private final class Evaluation {
+        private final SetWatch watch;
+        private final Membership membership;
+        private Membership.@Nullable Verified result;
+
+        Evaluation(SetWatch watch) {
+            this.watch = watch;
+            this.membership = watch.membership();
+        }
+
+        /** Runs off the loop. */
+        void run() {
+            try (Published snapshot = published.get()) {
+                result = new Membership.Verified(membership.at(snapshot), snapshot.position());
+            }
+        }
+
+        void done(@Nullable Throwable failure) {
+            boolean isWanted = evaluating.remove(watch) && watches.contains(watch);
+            startEvaluations();
+            if (!isWanted) {
+                return;
+            }
+            if (result == null) {
+                watch.close();
+                watch.listener().onFailed(Objects.requireNonNull(failure));
+            } else if (!result.sets().permissions().equals(watch.permissions())) {
+                watch.close();
+                watch.listener().onChanged();
+            } else {
+                catchUp(result);
+                watch.listener().onAdvanced();
+            }
+        }
+
+        /** Returns the watch to the index, unless the commits during its evaluation need another one. */
+        private void catchUp(Membership.Verified verified) {
+            try (Published newest = published.get()) {
+                if (verified.sets().holdAt(newest, verified.position(), 0)) {
+                    index.add(watch, verified.sets());
+                    watch.onVerified(new Membership.Verified(verified.sets(), newest.position()), true);
+                    return;
+                }
+            } catch (IbidException failure) {
+                log.debug("Cannot read the newest changes, so the next evaluation reports the failure", failure);
+            }
+            watch.onVerified(verified, false);
+            waiting.add(watch);
+            startEvaluations();
+        }
+    }
+}

@@ -1,0 +1,147 @@
+package io.ibid.core.sync.session;
+
+import io.ibid.core.threshold.Ablation;
+import java.util.ArrayDeque;
+import io.ibid.core.store.change.Change;
+import java.util.function.Consumer;
+import io.ibid.core.store.Decided;
+import io.ibid.core.store.decision.Decision;
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.store.decision.Head;
+import io.ibid.core.error.IbidException;
+import io.ibid.core.membership.Membership;
+import io.ibid.core.auth.Permissions;
+import io.ibid.core.store.change.Proposal;
+import io.ibid.core.membership.SetWatch;
+import io.ibid.core.membership.SetWatcher;
+import io.ibid.core.store.Writer;
+/**
+ * Stands between the link and a session whose remote peer has permissions with sets. It has two rules:
+ *
+ * <ul>
+ *   <li>A frame of any channel, in either direction, passes once the sets have seen the commit that was the newest when
+ *       the frame reached the gate. Later commits do not hold it back.
+ *   <li>Received changes are decided only if the sets give the same permissions under the write lock.
+ * </ul>
+ *
+ * Held frames are bounded as the link's own are: outgoing ones count as queued, and an incoming one pauses the reading.
+ * Loop only.
+ */
+final class SetGate implements SetWatch.Listener {
+    private final Session session;
+    private final SetWatcher watcher;
+    private final ArrayDeque<HeldFrame> held = new ArrayDeque<>();
+    private SetWatch watch;
+    private long outgoingBytes;
+    private int incomingFrames;
+
+    private record HeldFrame(long commit, Runnable pass) {}
+
+    SetGate(Session session, SetWatcher watcher, Membership membership, Permissions permissions) {
+        this.session = session;
+        this.watcher = watcher;
+        this.watch = watcher.watch(membership, permissions, this);
+    }
+
+    /** Follows the sets of a later login, which has the same permissions. */
+    void renew(Membership membership) {
+        watch.close();
+        watch = watcher.watch(membership, watch.permissions(), this);
+    }
+
+    boolean isOpen() {
+        return (held.isEmpty() && watch.seenCommit() >= watcher.head()) || Ablation.UNGATEDSEND.isOn();
+    }
+
+    void holdOutgoing(byte[] frame, boolean isCompressible) {
+        outgoingBytes += frame.length;
+        held.add(new HeldFrame(watcher.head(), () -> {
+            outgoingBytes -= frame.length;
+            session.link().send(frame, isCompressible);
+        }));
+    }
+
+    void holdIncoming(Runnable handle) {
+        if (incomingFrames++ == 0) {
+            session.link().pauseReading();
+        }
+        held.add(new HeldFrame(watcher.head(), () -> {
+            handle.run();
+            if (--incomingFrames == 0) {
+                session.link().resumeReading();
+            }
+        }));
+    }
+
+    long queuedBytes() {
+        return outgoingBytes;
+    }
+
+    @Override
+    public void onAdvanced() {
+        if (held.isEmpty()) {
+            return;
+        }
+        while (!held.isEmpty() && held.element().commit <= watch.seenCommit()) {
+            held.remove().pass.run();
+        }
+        if (session.link().queuedBytes() == 0) {
+            session.drained(); // a link that has sent the frames at once need not report that
+        }
+    }
+
+    @Override
+    public void onChanged() {
+        session.onSetsChanged();
+    }
+
+    @Override
+    public void onFailed(Throwable cause) {
+        session.onSetsFailed(cause);
+    }
+
+    /** See {@link Session#submitIfPermitted}. */
+    void submit(Writer writer, Decision decision, Consumer<Decided> done) {
+        GatedWrite write = new GatedWrite(decision, done);
+        writer.submit(write, write::report);
+    }
+
+    /** Drops the held frames, as a broken link would. Idempotent. */
+    void close() {
+        watch.close();
+        held.clear();
+    }
+
+    /** The head includes the commits that wait for their fsync, which no watch has seen yet. */
+    private final class GatedWrite implements Decision {
+        private final Membership membership = watch.membership();
+        private final Permissions permissions = watch.permissions();
+        private final Decision decision;
+        private final Consumer<Decided> done;
+        private boolean isOutdated;
+
+        GatedWrite(Decision decision, Consumer<Decided> done) {
+            this.decision = decision;
+            this.done = done;
+        }
+
+        /** An empty change is reported only after the commit that has changed the sets, which a new token must see. */
+        @Override
+        public Proposal decide(Head head) {
+            isOutdated = !Ablation.UNGATEDWRITE.isOn() && !membership.at(head.newest()).permissions().equals(permissions);
+            return isOutdated ? Change.NOTHING : decision.decide(head);
+        }
+
+        void report(Decided decided) {
+            if (!isOutdated) {
+                done.accept(decided);
+                return;
+            }
+            try {
+                onChanged();
+            } finally {
+                done.accept(new Decided.Failed(new IbidException(ErrorCode.PERMISSION_DENIED, Membership.CHANGED)));
+            }
+        }
+    }
+}
