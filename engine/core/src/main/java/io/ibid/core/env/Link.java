@@ -50,6 +50,14 @@ public interface Link {
     /** Called when the remote peer has rejected the {@link #credential}. */
     default void credentialRefused() {}
 
+    /** Whether the {@link #credential} is a token that the next dial exchanges after {@link #credentialOutdated}. */
+    default boolean exchangesCredential() {
+        return false;
+    }
+
+    /** Called when the server has reported that the sets of the {@link #credential} have changed. */
+    default void credentialOutdated() {}
+
     /**
      * Verifies that the remote peer has the identity that its HELLO claims, and decides what it may do. The core takes
      * the server role from the result alone.

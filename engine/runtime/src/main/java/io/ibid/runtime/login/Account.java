@@ -39,6 +39,7 @@ final class Account {
     private final Runnable onChanged;
     private final Renewal renewal;
     private final ExpirationHandlers handlers;
+    private final TokenExchange exchange;
     private final List<Attempt> attempts = new ArrayList<>();
     private final List<TokenRequest> requests = new ArrayList<>();
     private boolean isDialled;
@@ -70,6 +71,10 @@ final class Account {
         this.renewal = new Renewal(context.timers(), this::current, this::renew);
         this.handlers =
                 new ExpirationHandlers(context.timers(), this::current, () -> !attempts.isEmpty(), renewal::endPause);
+        this.exchange = new TokenExchange(
+                context,
+                (former, done) -> new LoginAttempt(context, server, former, isObeyed, done),
+                this::onExchanged);
     }
 
     Renewal renewal() {
@@ -134,6 +139,7 @@ final class Account {
 
     /** See {@link Logins#restartAfterFullHeap}. */
     void restart(Failed cause) {
+        exchange.cancel();
         renewal.stop();
         handlers.abandon();
         for (Attempt attempt : List.copyOf(attempts)) {
@@ -207,6 +213,7 @@ final class Account {
     }
 
     private void recordSuccess(ServerLogin login) {
+        exchange.cancel();
         kept.put(server.toString(), login);
         failure = null;
         reported = null;
@@ -256,12 +263,29 @@ final class Account {
     void onRejected(String token) {
         ServerLogin login = current();
         if (login != null && login.credential().equals(token)) {
+            exchange.cancel();
             kept.put(server.toString(), login.rejected());
             onChanged.run();
         }
     }
 
+    /** See {@link Logins#onOutdated}. */
+    void onOutdated(String token) {
+        exchange.onOutdated(token);
+    }
+
+    private void onExchanged(LoginOutcome outcome) {
+        switch (outcome) {
+            case Accepted accepted -> {
+                kept.put(server.toString(), accepted.login());
+                onChanged.run();
+            }
+            case Failed failed -> List.copyOf(requests).forEach(request -> request.fail(failed.cause()));
+        }
+    }
+
     void logOut() {
+        exchange.cancel();
         kept.remove(server.toString());
         secret = null;
         provider = null;
@@ -288,6 +312,7 @@ final class Account {
     }
 
     private void failRequests() {
+        exchange.cancel();
         List.copyOf(requests).forEach(request -> request.fail(Logins.NOT_LOGGED_IN));
     }
 
@@ -299,7 +324,9 @@ final class Account {
             /** The time to begin a login is over, and the dial waits only for a first attempt that is in flight. */
             LATE,
             /** The account's secret is being read or used. */
-            LOGGING_IN
+            LOGGING_IN,
+            /** The dial waits for the {@link TokenExchange}. */
+            EXCHANGING
         }
 
         private final Consumer<String> done;
@@ -324,7 +351,9 @@ final class Account {
             if (phase == Phase.LOGGING_IN || !requests.contains(this)) {
                 return;
             }
-            if (secret != null) {
+            if (phase == Phase.EXCHANGING) {
+                finish();
+            } else if (secret != null) {
                 phase = Phase.LOGGING_IN;
                 withSecret(this::logInIfNeeded, this::fail);
             } else if (!keepsWaiting()) {
@@ -367,6 +396,9 @@ final class Account {
             if (login == null) {
                 reported = failure;
                 fail(Objects.requireNonNullElse(failure, Logins.NOT_LOGGED_IN));
+            } else if (exchange.isNeededBy(login) && requests.contains(this)) {
+                phase = Phase.EXCHANGING;
+                exchange.start(login);
             } else if (tryEnd()) {
                 done.accept(login.credential());
             }

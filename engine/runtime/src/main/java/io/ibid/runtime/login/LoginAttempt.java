@@ -40,7 +40,7 @@ final class LoginAttempt {
 
     private final LoginContext context;
     private final ServerAddress server;
-    private final Logins.Secret secret;
+    private final LoginProof proof;
     private final @Nullable Predicate<PeerKey> isObeyed;
     private final Consumer<LoginOutcome> done;
     private final LoginHttp.Connection connection;
@@ -54,12 +54,12 @@ final class LoginAttempt {
     LoginAttempt(
             LoginContext context,
             ServerAddress server,
-            Logins.Secret secret,
+            LoginProof proof,
             @Nullable Predicate<PeerKey> isObeyed,
             Consumer<LoginOutcome> done) {
         this.context = context;
         this.server = server;
-        this.secret = secret;
+        this.proof = proof;
         this.isObeyed = isObeyed;
         this.done = done;
         this.connection = context.host().http().open(server);
@@ -72,13 +72,13 @@ final class LoginAttempt {
     private void onChallenge(Value.Struct challenge) {
         String digest = isObeyed == null ? null : context.target().revocationsDigest();
         offload(
-                () -> context.protocol().request(challenge, secret, digest),
+                () -> context.protocol().request(challenge, proof, digest),
                 json -> send(LoginProtocol.LOGIN_PATH, json, this::onAccepted));
     }
 
     private void onAccepted(Value.Struct response) {
         connection.close();
-        offload(() -> context.protocol().read(response, secret), login -> storeRevocations(login, response));
+        offload(() -> context.protocol().read(response, proof), login -> storeRevocations(login, response));
     }
 
     /** The revocations must be in effect before the certificate lets other peers connect. */

@@ -56,18 +56,21 @@ public final class LoginProtocol {
      * @param first the first response
      * @param revocationsDigest null if the revocations of this server do not bind the device
      */
-    String request(Value.Struct first, Logins.Secret secret, @Nullable String revocationsDigest) throws IOException {
+    String request(Value.Struct first, LoginProof proof, @Nullable String revocationsDigest) throws IOException {
         String challenge = text(first, "challenge");
         byte[] signature = host.signer().apply(challenge.getBytes(StandardCharsets.US_ASCII));
         Value.Struct.Builder request = Value.Struct.builder()
                 .put("databaseID", Value.of(databaseId))
-                .put("provider", Value.of(secret.provider()))
-                .put("token", Value.of(secret.token()))
                 .put("challenge", Value.of(challenge))
                 .put(
                         "signature",
                         Value.of(Base64.getUrlEncoder().withoutPadding().encodeToString(signature)))
                 .put("peerKey", Value.of(host.peerKey()));
+        switch (proof) {
+            case Logins.Secret secret ->
+                request.put("provider", Value.of(secret.provider())).put("token", Value.of(secret.token()));
+            case ServerLogin former -> request.put("exchange", Value.of(former.credential()));
+        }
         if (revocationsDigest != null) {
             request.put("revocationsDigest", Value.of(revocationsDigest));
             if (!hasTimedOut) {
@@ -141,22 +144,28 @@ public final class LoginProtocol {
         throw new IOException("the response to the login has a revocation that is not a string");
     }
 
-    /** Reads the second response. */
-    ServerLogin read(Value.Struct response, Logins.Secret secret) throws IOException {
+    /** Reads the second response. An exchange replaces only the tokens and the certificate of a login. */
+    ServerLogin read(Value.Struct response, LoginProof proof) throws IOException {
         hasTimedOut = false;
         long seconds = response.get("expirationSeconds") instanceof Value.Int whole ? whole.value() : 0;
         long lifeMs = TimeUnit.SECONDS.toMillis(Math.clamp(seconds, 0, Integer.MAX_VALUE));
+        String successor = response.get("successorJwt") instanceof Value.Text(String jwt) ? jwt : null;
         try {
-            return new ServerLogin(
-                    text(response, "jwt"),
-                    text(response, "userID"),
-                    clientInfo(response),
-                    host.reader().read(response),
-                    !secret.provider().equals(Logins.DEVELOPMENT)
-                            || response.get("requiresCredentials").equals(Value.of(true)),
-                    hash(secret),
-                    ServerLogin.Lifetime.of(clock, lifeMs, lifeMs),
-                    response.get("successorJwt") instanceof Value.Text(String successor) ? successor : null);
+            return switch (proof) {
+                case Logins.Secret secret ->
+                    new ServerLogin(
+                            text(response, "jwt"),
+                            text(response, "userID"),
+                            clientInfo(response),
+                            host.reader().read(response),
+                            !secret.provider().equals(Logins.DEVELOPMENT)
+                                    || response.get("requiresCredentials").equals(Value.of(true)),
+                            hash(secret),
+                            ServerLogin.Lifetime.of(clock, lifeMs, lifeMs),
+                            successor);
+                case ServerLogin former ->
+                    former.with(text(response, "jwt"), host.reader().read(response), successor);
+            };
         } catch (MalformedException e) {
             throw new IOException("the response to the login has an invalid certificate: " + e.getMessage());
         }

@@ -50,7 +50,7 @@ public final class Logins {
     private static final Secret GUEST = new Secret(DEVELOPMENT, "development");
 
     /** The provider and the token that a device logs in with. */
-    public record Secret(String provider, String token) {
+    public record Secret(String provider, String token) implements LoginProof {
         /** Omits the token. */
         @Override
         public String toString() {
@@ -242,6 +242,13 @@ public final class Logins {
     public void onRejected(ServerAddress server, String token) {
         if (!isClosed) {
             accountAt(server, false).onRejected(token);
+        }
+    }
+
+    /** Records that the sets of a token have changed at the server. The next dial exchanges it first. */
+    public void onOutdated(ServerAddress server, String token) {
+        if (!isClosed) {
+            accountAt(server, false).onOutdated(token);
         }
     }
 

@@ -24,7 +24,8 @@ public record ServerLogin(
         boolean requiresCredentials,
         String secretHash,
         Lifetime lifetime,
-        @Nullable String successorCredential) {
+        @Nullable String successorCredential)
+        implements LoginProof {
 
     /**
      * How long a login lasts, by the clock of this device.
@@ -89,18 +90,16 @@ public record ServerLogin(
     public ServerLogin rejected() {
         LoginCredential successor = certified == null ? null : certified.successor();
         if (successor != null && successorCredential != null) {
-            return new ServerLogin(
-                    successorCredential,
-                    userId,
-                    clientInfo,
-                    successor,
-                    requiresCredentials,
-                    secretHash,
-                    lifetime,
-                    null);
+            return with(successorCredential, successor, null);
         }
         Lifetime ended = Lifetime.restored(lifetime.clock(), lifetime.totalMs(), 0);
         return new ServerLogin(credential, userId, clientInfo, certified, requiresCredentials, secretHash, ended, null);
+    }
+
+    /** Returns the same login with other tokens and another certificate. */
+    ServerLogin with(String token, @Nullable LoginCredential certificate, @Nullable String successorToken) {
+        return new ServerLogin(
+                token, userId, clientInfo, certificate, requiresCredentials, secretHash, lifetime, successorToken);
     }
 
     /** Omits the token. */

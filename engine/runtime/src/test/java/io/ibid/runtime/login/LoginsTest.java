@@ -73,6 +73,8 @@ class LoginsTest {
         private long nowMs = 1_000;
         private long order;
         private int loginRequests;
+        private final List<Long> exchangesAtMs = new ArrayList<>();
+        private int status = 200;
         private byte @Nullable [] stored;
 
         void advance(long ms) {
@@ -124,7 +126,7 @@ class LoginsTest {
                 @Override
                 public void send(URI uri, @Nullable String json, Listener listener) {
                     listener.onBytes(respond(json).replace('\'', '"').getBytes(StandardCharsets.UTF_8));
-                    listener.onComplete(200);
+                    listener.onComplete(json == null ? 200 : status);
                 }
 
                 @Override
@@ -135,6 +137,10 @@ class LoginsTest {
         private String respond(@Nullable String json) {
             if (json == null) {
                 return "{'challenge': 'c'}";
+            }
+            if (((Value.Struct) Json.parse(json)).get("exchange") instanceof Value.Text(String former)) {
+                exchangesAtMs.add(nowMs);
+                return "{'jwt': '%s+', 'certificate': 'ann', 'expirationSeconds': 60}".formatted(former);
             }
             String user = ((Value.Text) ((Value.Struct) Json.parse(json)).get("token")).value();
             return "{'jwt': 'jwt-%d', 'userID': '%s', 'certificate': '%s', 'expirationSeconds': 60}"
@@ -256,6 +262,63 @@ class LoginsTest {
         host.advance(100);
 
         assertThat(events).containsExactly("ben", "saved", "jwt-1");
+    }
+
+    private void outdateLogin() {
+        logIn(MAIN, "ann");
+        host.advance(100);
+        logins.onOutdated(MAIN, "jwt-1");
+        events.clear();
+    }
+
+    @Test
+    void a_dial_exchanges_an_outdated_token_at_once_but_only_once_a_second_and_keeps_its_lifetime() {
+        outdateLogin();
+        ServerLogin before = logins.view().current(MAIN);
+        dial(MAIN);
+        host.advance(3 * OFFLOAD_MS);
+        assertThat(events).containsExactly("jwt-1+", "saved");
+
+        logins.onOutdated(MAIN, "jwt-1+");
+        dial(MAIN);
+        host.advance(5_000);
+        assertThat(host.exchangesAtMs).containsExactly(1_110L, 2_110L);
+        assertThat(logins.view().current(MAIN)).isEqualTo(before.with("jwt-1++", before.certified(), null));
+        assertThat(open().view().current(MAIN).credential()).isEqualTo("jwt-1++");
+    }
+
+    @Test
+    void a_failed_exchange_keeps_the_login_and_after_a_rejected_one_the_dial_shows_the_old_token() {
+        outdateLogin();
+        for (int status : List.of(503, 401, 200)) {
+            host.status = status;
+            dial(MAIN);
+            host.advance(2_000);
+            assertThat(logins.view().userInEffect(MAIN)).isEqualTo("ann");
+        }
+        assertThat(host.exchangesAtMs).hasSize(2);
+        assertThat(events).hasSize(3).endsWith("jwt-1").first().asString().contains("503");
+    }
+
+    @Test
+    void an_exchange_does_not_undo_a_logout() {
+        outdateLogin();
+        dial(MAIN);
+        host.advance(OFFLOAD_MS);
+        logins.logOut(MAIN, () -> {});
+        host.advance(2_000);
+        assertThat(events).containsExactly("nobody", "not logged in to this server", "saved");
+    }
+
+    @Test
+    void an_exchange_does_not_undo_a_change_of_user() {
+        outdateLogin();
+        logIn(MAIN, "ben");
+        host.advance(OFFLOAD_MS / 2);
+        dial(MAIN);
+        host.advance(2_000);
+        assertThat(host.exchangesAtMs).hasSize(1);
+        assertThat(events).containsExactly("ben", "jwt-2", "saved", "returned");
     }
 
     @Test

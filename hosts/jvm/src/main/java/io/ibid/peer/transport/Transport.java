@@ -441,7 +441,7 @@ public final class Transport implements Links, AutoCloseable {
     private void dialServer(ServerAddress server, Dialler dialler) throws IOException {
         Loopback.requireUnlessSecure(server);
         ShownToken token = new ShownToken(logins, server, logins.awaitToken(server));
-        links.start(WebSocketWire.dial(web, server, token.bytes(), token::refused), true, token, dialler::connected);
+        links.start(WebSocketWire.dial(web, server, token), true, token, dialler::connected);
     }
 
     private void dialTcp(String address, Dialler dialler) throws IOException {

@@ -79,5 +79,10 @@ public final class ServerLinks implements Links {
         public void onRejected(String token) {
             logins.onRejected(server, token);
         }
+
+        @Override
+        public void onOutdated(String token) {
+            logins.onOutdated(server, token);
+        }
     }
 }

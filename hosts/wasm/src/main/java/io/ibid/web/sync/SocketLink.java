@@ -48,6 +48,8 @@ final class SocketLink implements Link, Network.SocketListener {
         String token();
 
         void onRejected(String token);
+
+        void onOutdated(String token);
     }
 
     private final Loop loop;
@@ -280,6 +282,16 @@ final class SocketLink implements Link, Network.SocketListener {
     public void credentialRefused() {
         String refused = shownToken;
         loop.execute(() -> owner.onRejected(refused));
+    }
+
+    @Override
+    public boolean exchangesCredential() {
+        return true;
+    }
+
+    @Override
+    public void credentialOutdated() {
+        owner.onOutdated(shownToken);
     }
 
     /** Accepts the role that the remote peer claims, because this side has configured and dialled the URL. */

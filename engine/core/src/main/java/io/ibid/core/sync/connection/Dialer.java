@@ -187,6 +187,12 @@ final class Dialer implements Links.Dialler {
             }
             return;
         }
+        if (error == FaultCode.RIGHTS && session.link().exchangesCredential()) {
+            resetAfterSuccess();
+            dialAfter(0, 0); // the dial waits for the exchange of the token, which has its own rate limit
+            return;
+        }
+
         if (session.wasEstablished()) {
             resetAfterSuccess();
         } else if (error == null) {

@@ -103,6 +103,7 @@ final class Handshake {
                 | Message.Hello.RENEWALS
                 | Message.Hello.LOSSES
                 | Message.Hello.OPENING_ACTORS
+                | (link.exchangesCredential() ? Message.Hello.EXCHANGES : 0)
                 | (host.access().supportsSignedVersions(leadsUpstream()) ? Message.Hello.SIGNED_VERSIONS : 0)
                 | (host.access().login().authorities().isEmpty() ? 0 : Message.Hello.LOGINS)
                 | (host.tombstones().resurrects() ? Message.Hello.RESURRECTS : 0)

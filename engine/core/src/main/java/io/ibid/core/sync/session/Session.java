@@ -487,6 +487,8 @@ gate = new SetGate(this, owner.setWatcher(), membership, peer.grant().permission
         end(reason, new Message.Fault(code, received.text(), retryAfterMs));
         if (code == FaultCode.AUTH) {
             link.credentialRefused();
+        } else if (code == FaultCode.RIGHTS) {
+            link.credentialOutdated();
         }
         closeLink(reason);
     }

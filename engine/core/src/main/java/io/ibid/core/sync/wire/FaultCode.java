@@ -32,15 +32,22 @@ public enum FaultCode {
     /** A temporary condition: reconnect later. */
     BUSY,
     /** This peer is stopping. */
-    STOPPING;
+    STOPPING,
+    /** The sets of the login have changed, so the device must exchange its token. */
+    RIGHTS;
 
     private static final FaultCode[] CODES = values();
+
+    /** Returns the code for a device whose sets have changed. One that cannot exchange its token must log in again. */
+    public static FaultCode ofChangedRights(long capabilities) {
+        return (capabilities & Message.Hello.EXCHANGES) != 0 ? RIGHTS : AUTH;
+    }
 
     /** Returns whether the error recurs until a user changes a setting or logs in, so that it deserves a warning. */
     public boolean needsUserAction() {
         return switch (this) {
             case VERSION, DATABASE, SELF, COPY, AUTH -> true;
-            case PROTOCOL, DUPLICATE, DENIED, CAPACITY, LIMIT, CREDIT, NEED, BUSY, STOPPING -> false;
+            case PROTOCOL, DUPLICATE, DENIED, CAPACITY, LIMIT, CREDIT, NEED, BUSY, STOPPING, RIGHTS -> false;
         };
     }
 
@@ -52,7 +59,7 @@ public enum FaultCode {
     /** Returns whether the error becomes the remote peer's {@code last_error}. */
     public boolean isShownAsLastError(boolean isFromRemote) {
         return switch (this) {
-            case DUPLICATE, STOPPING -> false;
+            case DUPLICATE, STOPPING, RIGHTS -> false;
             case BUSY -> true;
             case VERSION, DATABASE, SELF, COPY, AUTH, PROTOCOL, DENIED, CAPACITY, LIMIT, CREDIT, NEED -> isFromRemote;
         };
@@ -62,13 +69,13 @@ public enum FaultCode {
     public boolean isViolation() {
         return switch (this) {
             case PROTOCOL, LIMIT, CREDIT, NEED -> true;
-            case VERSION, DATABASE, SELF, DUPLICATE, COPY, AUTH, DENIED, CAPACITY, BUSY, STOPPING -> false;
+            case VERSION, DATABASE, SELF, DUPLICATE, COPY, AUTH, DENIED, CAPACITY, BUSY, STOPPING, RIGHTS -> false;
         };
     }
 
     /** Returns whether healthy peers end sessions with this error. */
     public boolean isRoutine() {
-        return this == DUPLICATE || this == STOPPING;
+        return this == DUPLICATE || this == STOPPING || this == RIGHTS;
     }
 
     /** Returns the cause as far as the code alone shows it. */
@@ -81,7 +88,7 @@ public enum FaultCode {
             case AUTH -> Kind.LOGIN_REJECTED;
             case DENIED -> Kind.DENIED;
             case CAPACITY -> Kind.AT_CAPACITY;
-            case DUPLICATE, BUSY, STOPPING -> Kind.OTHER;
+            case DUPLICATE, BUSY, STOPPING, RIGHTS -> Kind.OTHER;
         };
     }
 

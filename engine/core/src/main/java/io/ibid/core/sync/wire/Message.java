@@ -89,6 +89,8 @@ public sealed interface Message {
         public static final long RENEWALS = 262_144;
         /** The peer has the loss channel. */
         public static final long LOSSES = 1_048_576;
+        /** The peer understands {@link FaultCode#RIGHTS}, and then exchanges its token. */
+        public static final long EXCHANGES = 2_097_152;
         /**
          * Each opening of the peer's store writes under actors of its own, so both histories survive if it is rolled
          * back.

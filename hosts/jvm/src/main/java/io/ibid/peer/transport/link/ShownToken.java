@@ -24,7 +24,12 @@ public final class ShownToken implements OpenLinks.Validity {
         return token.getBytes(StandardCharsets.US_ASCII);
     }
 
-    public void refused() {
+    void outdated() {
+        String outdated = token;
+        logins.post(on -> on.onOutdated(server, outdated));
+    }
+
+    void refused() {
         String rejected = token;
         logins.post(on -> on.onRejected(server, rejected));
     }

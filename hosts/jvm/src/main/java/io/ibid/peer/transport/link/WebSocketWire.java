@@ -24,28 +24,23 @@ public final class WebSocketWire implements Wire {
     private final ServerAddress address;
 
     private final byte[] credential;
-    private final Runnable refused;
+    private final @Nullable ShownToken token;
 
     private final InflowMeter meter = new InflowMeter();
     private final WebSocket socket;
     private boolean hasWritten;
 
-    private WebSocketWire(WebClient client, URI uri, ServerAddress address, byte[] credential, Runnable refused)
+    private WebSocketWire(WebClient client, URI uri, ServerAddress address, @Nullable ShownToken token)
             throws IOException {
         this.socket = WebSocket.connect(client, uri, meter);
         this.address = address;
-        this.credential = credential;
-        this.refused = refused;
+        this.credential = token == null ? new byte[0] : token.bytes();
+        this.token = token;
     }
 
-    /**
-     * Connects. Blocks until the upgrade has succeeded, failed or timed out.
-     *
-     * @param refused called when the remote peer does not accept the credential; must not block
-     */
-    public static WebSocketWire dial(WebClient client, ServerAddress address, byte[] credential, Runnable refused)
-            throws IOException {
-        return new WebSocketWire(client, address.uri(), address, credential, refused);
+    /** Connects. Blocks until the upgrade has succeeded, failed or timed out. */
+    public static WebSocketWire dial(WebClient client, ServerAddress address, ShownToken token) throws IOException {
+        return new WebSocketWire(client, address.uri(), address, token);
     }
 
     /**
@@ -54,7 +49,7 @@ public final class WebSocketWire implements Wire {
      */
     public static @Nullable MessagePipe dialPeer(WebClient client, ServerAddress address) throws IOException {
         try {
-            return new WebSocketWire(client, address.peerUri(), address, new byte[0], () -> {});
+            return new WebSocketWire(client, address.peerUri(), address, null);
         } catch (ConnectionException failed) {
             if (failed.failure().kind() != Kind.NOT_A_PEER) {
                 throw failed;
@@ -139,8 +134,8 @@ public final class WebSocketWire implements Wire {
     }
 
     @Override
-    public void credentialRefused() {
-        refused.run();
+    public @Nullable ShownToken token() {
+        return token;
     }
 
     /** This side has configured and dialled the URL, so it believes the remote peer's claim about its role. */

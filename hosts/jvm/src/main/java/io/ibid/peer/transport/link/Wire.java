@@ -3,6 +3,7 @@ package io.ibid.peer.transport.link;
 import io.ibid.core.auth.Grant;
 import io.ibid.core.env.Inflow;
 import io.ibid.peer.transport.stream.MessagePipe;
+import org.jspecify.annotations.Nullable;
 
 /** A connection whose messages are frames, and which can authenticate its remote peer. */
 public interface Wire extends MessagePipe {
@@ -17,8 +18,10 @@ public interface Wire extends MessagePipe {
         return new byte[0];
     }
 
-    /** Reports that the remote peer has rejected the {@link #credential}. Must not block. */
-    default void credentialRefused() {}
+    /** Returns the token that is the {@link #credential}; null unless this side has dialled a server. */
+    default @Nullable ShownToken token() {
+        return null;
+    }
 
     /**
      * Verifies the remote peer's HELLO and returns its grant, as {@link io.ibid.core.env.Link#authenticate} describes.

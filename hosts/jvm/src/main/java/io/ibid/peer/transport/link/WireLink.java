@@ -259,7 +259,23 @@ final class WireLink implements Link {
 
     @Override
     public void credentialRefused() {
-        wire.credentialRefused();
+        ShownToken token = wire.token();
+        if (token != null) {
+            token.refused();
+        }
+    }
+
+    @Override
+    public boolean exchangesCredential() {
+        return wire.token() != null;
+    }
+
+    @Override
+    public void credentialOutdated() {
+        ShownToken token = wire.token();
+        if (token != null) {
+            token.outdated();
+        }
     }
 
     @Override
