@@ -2,7 +2,6 @@ package io.ibid.cli.shell;
 
 import io.ibid.cli.client.StatementClient;
 import io.ibid.core.error.IbidException;
-import io.ibid.core.query.function.Function;
 import io.ibid.core.query.function.Functions;
 import io.ibid.core.query.syntax.TokenKind;
 import io.ibid.core.value.Value;
@@ -59,7 +58,7 @@ final class Vocabulary {
     }
 
     static List<String> functions() {
-        return Functions.functions().stream().map(Function::name).toList();
+        return Functions.names();
     }
 
     /** Returns all collections as they are written in a statement, with the system collections last. */

@@ -96,7 +96,8 @@ class DittoSync internal constructor(private val bridge: Bridge, private val sto
     }
 
     /** The local work that no server has yet, or no other peer where there is no server. */
-    fun observeUndelivered(): Flow<List<DittoUndelivered>> = store.observe("SELECT * FROM system:undelivered")
+    fun observeUndelivered(): Flow<List<DittoUndelivered>> = store
+        .observe("SELECT `collection`, document_id, kind, reason, state, user_id, attachment_id, bytes FROM system:undelivered")
         .map { result -> result.items.map { DittoUndelivered(it.value) } }
         .distinctUntilChanged()
 }

@@ -22,4 +22,9 @@ public record Login(
     public Login(Grant grant, List<PeerKey> authorities) {
         this(grant, authorities, null);
     }
+
+    /** Returns the user's id, or null for {@link #NONE}. */
+    public @Nullable String userId() {
+        return equals(NONE) ? null : grant.userId();
+    }
 }

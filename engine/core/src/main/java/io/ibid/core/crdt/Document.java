@@ -9,6 +9,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,6 +67,25 @@ public final class Document {
     /** Returns a document that can be changed without changing this one. */
     public Document copy() {
         return restore(vv, reap, reapCommit, epochs, slots.copy(), arrivals, hint);
+    }
+
+    /** Returns a document with only the cells of some events. It is for reading, and must never be merged. */
+    public Document onlyEvents(Predicate<Dot> isKept) {
+        Slots kept = new Slots();
+        for (int i = 0; i < slots.size(); i++) {
+            Slot slot = slots.slot(i);
+            Slot.Builder cells = new Slot.Builder();
+            for (int j = 0; j < slot.size(); j++) {
+                if (isKept.test(slot.dot(j))) {
+                    cells.append(slot.dot(j), slot.cell(j));
+                }
+            }
+            Slot left = cells.build();
+            if (left != null) {
+                kept.appendTrusted(slots.key(i), left);
+            }
+        }
+        return restore(vv, reap, reapCommit, epochs, kept, arrivals.restrictedTo(kept, Arrivals.PENDING), null);
     }
 
     // ---- state

@@ -4,13 +4,16 @@ import io.ibid.core.live.LiveQueries;
 import io.ibid.core.mesh.ChooserSettings;
 import io.ibid.core.mesh.ConnectionChooser;
 import io.ibid.core.mesh.Presence;
+import io.ibid.core.query.function.PeerFunction;
 import io.ibid.core.revocation.Revocations;
 import io.ibid.core.settings.Catalogue;
 import io.ibid.core.settings.ParameterValues;
 import io.ibid.core.settings.Parameters;
+import io.ibid.core.settings.SyncScopes;
 import io.ibid.core.store.read.ReadSettings;
 import io.ibid.core.sync.SyncEngine;
 import io.ibid.core.sync.progress.InitialSync;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Puts the system parameters into effect: derives the settings of statements, and updates the parts that keep a copy of
@@ -27,6 +30,8 @@ final class ActiveSettings {
     private volatile StatementSettings cached;
     /** The settings with which observers computed their results. Loop only. */
     private ReadSettings observed;
+    /** The scopes with which observers computed their results; null before the first are applied. Loop only. */
+    private @Nullable SyncScopes observedScopes;
 
     ActiveSettings(
             Parameters parameters,
@@ -67,7 +72,12 @@ final class ActiveSettings {
     /** Passes the present parameters to the parts that keep a copy. Loop only. */
     void apply() {
         ParameterValues values = parameters.current();
-        sync.restrictTo(values.get(Catalogue.USER_COLLECTION_SYNC_SCOPES));
+        SyncScopes scopes = values.get(Catalogue.USER_COLLECTION_SYNC_SCOPES);
+        sync.restrictTo(scopes);
+        if (!scopes.equals(observedScopes)) {
+            observedScopes = scopes;
+            liveQueries.rerunCallersOf(PeerFunction.MAY_WRITE);
+        }
         sync.tombstones().setConfiguredHours(DatabaseConfig.tombstoneHours(values));
         sync.tombstones().setResurrects(values.get(Catalogue.STALE_PEER_POLICY).equals("RESURRECT"));
         sync.setInitialSync(InitialSync.of(values));

@@ -96,6 +96,12 @@ final class BlobDestinations implements Destinations {
     }
 
     @Override
+    public boolean isUserPresent(Published now) {
+        return isServer()
+                || LoginTable.isPresent(now.image(), sync.access().login().userId());
+    }
+
+    @Override
     public boolean mayWrite(DocumentKey document) {
         return sync.access().login().grant().permissions().mayWrite(document.collection(), document.id());
     }

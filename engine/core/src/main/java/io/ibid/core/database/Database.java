@@ -15,6 +15,7 @@ import io.ibid.core.mesh.ConnectionChooser;
 import io.ibid.core.mesh.MeshTopology;
 import io.ibid.core.mesh.Presence;
 import io.ibid.core.mesh.PresenceGraph;
+import io.ibid.core.query.function.PeerFunction;
 import io.ibid.core.redelivery.Redelivery;
 import io.ibid.core.redelivery.Trimming;
 import io.ibid.core.remote.RemoteQueries;
@@ -125,6 +126,9 @@ sync().abortSessions();
                 publisher::snapshotForSessions,
                 writer,
 setWatcher, () -> settings().options());
+        sync.subscriptions()
+                .whenAdmittedChange(
+                        () -> env.timers().after(0, () -> liveQueries.rerunCallersOf(PeerFunction.SUBSCRIBED)));
         this.requests = new Requests(
                 databaseId, env.clock(), env.randomness(), parameters, memory.of(MemoryUse.REQUEST_HISTORY));
         sync.systemCollections().forEach(store::register);
@@ -376,6 +380,7 @@ setWatcher.restart();
         sync.setLogin(login);
         presence.setLogin(login);
         chooser.setLogin(login.grant());
+        liveQueries.rerunCallersOf(PeerFunction.MAY_WRITE);
         logins.apply(login, new LoginChanges.Caller(applied, failed));
     }
 

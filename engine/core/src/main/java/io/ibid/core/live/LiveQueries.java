@@ -4,6 +4,7 @@ import io.ibid.core.env.Offload;
 import io.ibid.core.env.Timers;
 import io.ibid.core.memory.MemoryAccount;
 import io.ibid.core.query.LiveSelect;
+import io.ibid.core.query.function.PeerFunction;
 import io.ibid.core.store.Commit;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.read.ReadSettings;
@@ -141,6 +142,14 @@ public final class LiveQueries {
             watchers.forEachTestable(watcher -> watcher.skip(Long.MAX_VALUE));
         }
         notifyUnlessExamining();
+    }
+
+    /** Runs the queries again that call this function, because its results may have changed. */
+    public void rerunCallersOf(PeerFunction function) {
+        all.stream()
+                .filter(query -> query.select().statement().calls(function))
+                .toList()
+                .forEach(LiveQuery::redeliver);
     }
 
     void notifyUnlessExamining() {

@@ -28,6 +28,7 @@ import io.ibid.core.query.explain.Profile;
 import io.ibid.core.query.expression.Limits;
 import io.ibid.core.query.expression.Scope;
 import io.ibid.core.query.expression.Warnings;
+import io.ibid.core.query.function.PeerFunction;
 import io.ibid.core.query.plan.Plan;
 import io.ibid.core.query.plan.StatementKind;
 import io.ibid.core.query.plan.StatementOptions;
@@ -35,6 +36,7 @@ import io.ibid.core.query.plan.Term;
 import io.ibid.core.query.preparation.Preparation;
 import io.ibid.core.query.preparation.Program;
 import io.ibid.core.query.syntax.Command;
+import io.ibid.core.query.syntax.Expression;
 import io.ibid.core.query.syntax.Parser;
 import io.ibid.core.query.syntax.QueryException;
 import io.ibid.core.threshold.QueryThreshold;
@@ -61,6 +63,8 @@ public final class Statement {
     private final Scope.Layout layout;
     private final String[] parameters;
     private final int[] parameterPlaces;
+    private final List<Expression.Parameter> keys;
+    private final List<PeerFunction> peerFunctions;
     private final Warnings warnings;
     private final Map<String, String> arrayWarnings;
     private final List<String> collections;
@@ -87,6 +91,8 @@ public final class Statement {
         LinkedHashMap<String, Integer> places = preparation.compiler().parameters();
         parameters = places.keySet().toArray(new String[0]);
         parameterPlaces = places.values().stream().mapToInt(Integer::intValue).toArray();
+        keys = preparation.compiler().keys();
+        peerFunctions = preparation.compiler().peerFunctions();
         warnings = preparation.warnings();
         arrayWarnings = preparation.arrayWarnings();
         collections = collections(program, false);
@@ -104,6 +110,8 @@ public final class Statement {
         layout = prepared.layout;
         parameters = prepared.parameters;
         parameterPlaces = prepared.parameterPlaces;
+        keys = prepared.keys;
+        peerFunctions = prepared.peerFunctions;
         warnings = prepared.warnings;
         arrayWarnings = prepared.arrayWarnings;
         collections = prepared.collections;
@@ -218,6 +226,10 @@ public final class Statement {
     /** Returns the names of the parameters, without the colon, in the order of their appearance. */
     public List<String> parameters() {
         return List.of(parameters);
+    }
+
+    public boolean calls(PeerFunction function) {
+        return peerFunctions.contains(function);
     }
 
     /** Returns the user collections that the statement reads, sorted. A mutation reads its target. */
@@ -376,9 +388,9 @@ public final class Statement {
     }
 
     /**
-     * Rejects arguments that are too large together, or that lack a parameter.
+     * Rejects arguments that are too large together, that lack a parameter, or in which a key is not a string.
      *
-     * @throws QueryException {@code query/parameter}
+     * @throws QueryException {@code query/parameter} or {@code query/evaluation}
      */
     void requireArguments(Value.Struct arguments) {
         requireSizeWithinLimit(arguments);
@@ -387,6 +399,9 @@ public final class Statement {
                 throw QueryException.at(
                         QUERY_PARAMETER, "Parameter " + parameters[i] + " was not provided", text, parameterPlaces[i]);
             }
+        }
+        for (Expression.Parameter key : keys) {
+            key.asKey(arguments, text);
         }
     }
 

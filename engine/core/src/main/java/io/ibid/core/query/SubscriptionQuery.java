@@ -17,6 +17,7 @@ import io.ibid.core.query.expression.Limits;
 import io.ibid.core.query.function.Functions;
 import io.ibid.core.query.plan.StatementOptions;
 import io.ibid.core.query.plan.Term;
+import io.ibid.core.query.preparation.Binder;
 import io.ibid.core.query.preparation.Preparation;
 import io.ibid.core.query.syntax.Command;
 import io.ibid.core.query.syntax.Expression;
@@ -135,6 +136,8 @@ public final class SubscriptionQuery implements RowFilter {
             ConditionFilter condition = null;
             if (where != null) {
                 requireDeterministic(where);
+                // Older peers cannot parse a key in brackets.
+                where = Binder.resolveKeys(where, text, arguments);
                 condition = new ConditionFilter(where, text, arguments);
                 if (condition.holdsAlways()) {
                     condition = null;

@@ -12,6 +12,7 @@ import io.ibid.core.storage.file.Damage;
 import io.ibid.core.store.change.Parts;
 import io.ibid.core.store.decision.GeneratedId;
 import io.ibid.core.store.image.FeedSet;
+import io.ibid.core.store.image.FormerIdentities;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.IndexTable;
 import io.ibid.core.store.image.Loss;
@@ -155,6 +156,7 @@ record Opening(Names names, Image image, long lease, boolean hasNewMarker) {
                     || !found.belongsTo(identity.devicePublicKey())
                     || !storage.doubts().isEmpty();
             if (isAnother) {
+                FormerIdentities.addPresent(snapshot, batch);
                 putIdentity(batch, identity, randomness);
                 batch.put(
                         Keys.meta(Keys.INHERITED),

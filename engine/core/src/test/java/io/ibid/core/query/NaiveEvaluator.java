@@ -88,6 +88,8 @@ final class NaiveEvaluator {
             case Expression.Parameter it -> parameters.get(it.name());
             case Expression.Names it -> names(it.names());
             case Expression.Member it -> get(evaluate(it.base()), it.name());
+            case Expression.Keyed it ->
+                evaluate(new Expression.Member(it.at(), it.base(), ((Value.Text) evaluate(it.key())).value()));
             case Expression.Subscript it -> element(evaluate(it.base()), it.index());
             case Expression.Negation it -> arithmetic("-", Value.of(0), evaluate(it.operand()), true);
             case Expression.Not it -> not(evaluate(it.operand()));

@@ -185,12 +185,18 @@ final class NaiveStore {
                     List.of(alias), List.of(document.visible(definitions, strict)), OracleStore.ARGUMENTS);
             NaiveDocument shown = document.copy();
             for (Assignment assignment : update.assignments()) {
-                List<String> names = assignment.names();
+                List<String> names = names(assignment);
                 boolean qualified = names.size() > 1 && names.getFirst().equals(alias);
                 change(document, shown, assignment, qualified ? names.subList(1, names.size()) : names, before, fields);
             }
         }
         return new Outcome(ids, images(ids, update.target().collection(), strict));
+    }
+
+    private static List<String> names(Assignment assignment) {
+        return assignment.steps().stream()
+                .map(step -> ((Command.Step.Name) step).name())
+                .toList();
     }
 
     private void change(
@@ -203,7 +209,7 @@ final class NaiveStore {
         if (assignment instanceof Assignment.Nested nested) {
             for (Assignment inner : nested.operations()) {
                 List<String> whole = new ArrayList<>(path);
-                whole.addAll(inner.names());
+                whole.addAll(names(inner));
                 change(document, shown, inner, whole, before, fields);
             }
             return;

@@ -77,7 +77,7 @@ class QueryErrorTest {
                 SELECT trim(a) FROM c => query/invalid expected FROM, found ); to trim a single string, quote the function name in backticks: `trim`(text) (line 1, column 14)
                 SELECT array[0] FROM c => query/invalid expected FOR, found FROM; to refer to a field named array, quote it in backticks (line 1, column 17)
                 SELECT object(a) FROM c => query/invalid expected :, found FROM; to refer to a field named object, quote it in backticks (line 1, column 18)
-                SELECT items[:key] FROM c => query/invalid expected an integer as array index, found : (line 1, column 14)
+                SELECT items[a] FROM c => query/invalid expected an integer as array index, found a (line 1, column 14)
                 SELECT a. FROM c => query/invalid expected identifier, found FROM (line 1, column 11)
                 SELECT : x => query/invalid expected an expression, found : (line 1, column 8)
                 SELECT a IS b => query/invalid expected NULL, UNKNOWN or MISSING, found b (line 1, column 13)

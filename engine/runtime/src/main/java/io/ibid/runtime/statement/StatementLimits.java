@@ -4,6 +4,7 @@ import io.ibid.core.database.requests.Request;
 import io.ibid.core.env.Clock;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.query.data.PeerContext;
 import io.ibid.core.query.expression.Limits;
 import io.ibid.core.value.Value;
 import java.util.function.BooleanSupplier;
@@ -24,6 +25,7 @@ public final class StatementLimits implements Limits {
     private final BooleanSupplier cancelled;
     private final Supplier<Origin> origin;
     private final @Nullable Request request;
+    private final Supplier<PeerContext> peer;
     private ResourceShare.Permit permit = ResourceShare.Permit.FREE;
     private long reserved;
     private long resultBytes;
@@ -43,7 +45,8 @@ public final class StatementLimits implements Limits {
             MemoryPool pool,
             BooleanSupplier cancelled,
             Supplier<Origin> origin,
-            @Nullable Request request) {
+            @Nullable Request request,
+            Supplier<PeerContext> peer) {
         this.clock = clock;
         this.nowMs = clock.wallMs();
         this.startedNs = clock.nanoTime();
@@ -53,6 +56,7 @@ public final class StatementLimits implements Limits {
         this.cancelled = cancelled;
         this.origin = origin;
         this.request = request;
+        this.peer = peer;
     }
 
     @Override
@@ -140,6 +144,11 @@ public final class StatementLimits implements Limits {
         if (request != null) {
             request.planned(plan, planNs, argumentBytes);
         }
+    }
+
+    @Override
+    public PeerContext peer() {
+        return peer.get();
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.ibid.core.query.execution.Procedures;
 import io.ibid.core.query.execution.Result;
 import io.ibid.core.query.execution.Schema;
 import io.ibid.core.query.execution.Settings;
+import io.ibid.core.query.function.PeerFunction;
 import io.ibid.core.query.plan.StatementKind;
 import io.ibid.core.store.decision.Transaction;
 import io.ibid.core.store.read.Published;
@@ -26,6 +27,7 @@ public final class StatementRun {
     private final ExecuteOptions how;
     private final @Nullable Request request;
     private @Nullable StatementLimits limits;
+    private @Nullable RunContext context;
 
     StatementRun(
             StatementRunner runner,
@@ -51,9 +53,17 @@ public final class StatementRun {
     /** Returns the limits of this run. The time limit counts from the first call. */
     public StatementLimits limits() {
         if (limits == null) {
-            limits = runner.limits(how, request);
+            limits = runner.limits(how, request, this::context);
         }
         return limits;
+    }
+
+    /** The context is created on first use, since the login may change while a write waits for the lock. */
+    private RunContext context() {
+        if (context == null) {
+            context = runner.context(how);
+        }
+        return context;
     }
 
     /** Reads the newest published snapshot. The execution keeps the database open until it is closed. */
@@ -97,7 +107,10 @@ public final class StatementRun {
     /** Runs the statement in a transaction. The caller holds the write lock. */
     public Result runIn(Transaction transaction) {
         transaction.setAuthor(how.permissions());
-        return statement.execute(transaction, arguments, limits());
+        if (!statement.isReadOnly() && statement.calls(PeerFunction.SUBSCRIBED)) {
+            context().requireSubscriptions();
+        }
+        return statement.execute(context().checked(transaction), arguments, limits());
     }
 
     /** Runs SHOW or ALTER SYSTEM. */

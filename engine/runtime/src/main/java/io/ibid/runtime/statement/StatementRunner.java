@@ -6,6 +6,7 @@ import io.ibid.core.database.requests.Request;
 import io.ibid.core.database.requests.StatementUsage;
 import io.ibid.core.query.LiveSelect;
 import io.ibid.core.query.Statement;
+import io.ibid.core.query.data.PeerContext;
 import io.ibid.core.query.expression.Limits;
 import io.ibid.core.query.plan.StatementOptions;
 import io.ibid.core.settings.Catalogue;
@@ -13,6 +14,7 @@ import io.ibid.core.settings.ParameterValues;
 import io.ibid.core.settings.SyncScopes;
 import io.ibid.core.value.Value;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -98,8 +100,12 @@ public final class StatementRunner {
         return memory.usedBytes();
     }
 
+    RunContext context(ExecuteOptions how) {
+        return new RunContext(database, rights.server(), how);
+    }
+
     /** @param request the statement's entry in {@code system:active_requests}, or null if it has none */
-    StatementLimits limits(ExecuteOptions how, @Nullable Request request) {
+    StatementLimits limits(ExecuteOptions how, @Nullable Request request, Supplier<PeerContext> peer) {
         ParameterValues values = database.parameters().current();
         long timeoutMs = how.timeoutMs() > 0
                 ? how.timeoutMs()
@@ -112,7 +118,8 @@ public final class StatementRunner {
                 memory.within(how.share()),
                 how.cancelled(),
                 () -> origin(how, request),
-                request);
+                request,
+                peer);
     }
 
     private Limits.Origin origin(ExecuteOptions how, @Nullable Request request) {

@@ -30,11 +30,13 @@ suspend fun archiveTasks(ditto: Ditto) {
 
 suspend fun beginDay(ditto: Ditto, day: String, yesterday: DittoSyncSubscription?): DittoSyncSubscription {
     yesterday?.cancel()
-    ditto.store.execute("EVICT FROM orders WHERE day < :day", mapOf("day" to day))
-    return ditto.sync.registerSubscription("SELECT * FROM orders WHERE _id.shop = 'north' AND day >= :day", mapOf("day" to day))
+    val today = ditto.sync.registerSubscription("SELECT * FROM orders WHERE _id.shop = 'north' AND day >= :day", mapOf("day" to day))
+    ditto.store.execute("EVICT FROM orders o WHERE NOT subscribed(o)")
+    return today
 }
 
-fun startSync(ditto: Ditto, currentToken: suspend () -> String) {
+suspend fun startSync(ditto: Ditto, currentToken: suspend () -> String) {
+    ditto.store.execute("ALTER SYSTEM SET forbidden_writes = 'FAIL'")
     ditto.auth?.expirationHandler = { _, _ -> ditto.auth?.login(currentToken(), "staff") }
     ditto.sync.start()
 }

@@ -125,6 +125,8 @@ final class DamagedTillTest {
                         "{\"document_id\":10,\"user_id\":\"ann\",\"was_undelivered\":false}",
                         "{\"document_id\":11,\"user_id\":\"ann\",\"was_undelivered\":false}",
                         "{\"document_id\":13,\"user_id\":\"ann\",\"was_undelivered\":true}");
+        assertThat(rows(till, "SELECT fields.state FROM system:undelivered WHERE document_id = 49"))
+                .containsExactly("{\"state\":\"open\"}");
         sync();
         assertThat(rows(till, "SELECT _id FROM orders WHERE state != 'open' OR _id = 10"))
                 .containsExactly("{\"_id\":11}");

@@ -3,7 +3,6 @@ package io.ibid.server.console;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.core.query.function.Function;
 import io.ibid.core.query.function.Functions;
 import io.ibid.core.query.syntax.TokenKind;
 import java.io.IOException;
@@ -36,7 +35,6 @@ class ConsoleVocabularyTest {
     void the_editor_knows_every_keyword_and_function() throws IOException {
         assertThat(listed("RESERVED")).hasSameElementsAs(keywords(true));
         assertThat(listed("UNRESERVED")).hasSameElementsAs(keywords(false));
-        assertThat(listed("FUNCTIONS"))
-                .containsAll(Functions.functions().stream().map(Function::name).toList());
+        assertThat(listed("FUNCTIONS")).containsAll(Functions.names());
     }
 }

@@ -31,6 +31,9 @@ public interface Destinations {
     /** Returns whether this peer's login, or else its last one, may read the document. */
     boolean mayRead(Published now, DocumentKey document);
 
+    /** Returns whether the user who owns the present user's retained copies is logged in, or needs no login. */
+    boolean isUserPresent(Published now);
+
     /** Returns whether this peer's own login may change the document. */
     boolean mayWrite(DocumentKey document);
 

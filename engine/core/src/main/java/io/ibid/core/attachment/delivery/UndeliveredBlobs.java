@@ -15,10 +15,12 @@ import io.ibid.core.store.image.Loss;
 import io.ibid.core.store.image.ReferenceTrust;
 import io.ibid.core.store.image.ReferenceTrust.Reference;
 import io.ibid.core.store.image.References;
+import io.ibid.core.store.image.RetainedDocuments;
 import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.image.UndeliveredBlobTable;
 import io.ibid.core.store.image.UndeliveredBlobTable.Entry;
 import io.ibid.core.store.image.UndeliveredBlobTable.Version;
+import io.ibid.core.store.read.OwnValues;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.DocumentKey;
@@ -226,9 +228,25 @@ final class UndeliveredBlobs {
     /** Returns whether the blob is here only for the delivery of documents that this peer's user may not see. */
     boolean hides(AttachmentId id) {
         try (Published now = published.get()) {
-            Predicate<DocumentKey> shows = document -> now.record(document) != null
-                    || (destinations.mayRead(now, document) && !now.retained().isOnlyOfOtherUsers(document));
+            Predicate<DocumentKey> shows = document -> shows(now, document, id);
             return now.isReferenced(id) && References.first(now.image(), id, collection -> true, shows) == null;
         }
+    }
+
+    /** A user's own attachment stays readable in a hidden copy, so that the application can save refused work. */
+    private boolean shows(Published now, DocumentKey document, AttachmentId id) {
+        Record stored = now.record(document);
+        if (References.of(stored).contains(id)) {
+            return true;
+        }
+        RetainedDocuments retained = now.retained();
+        if (References.of(retained.get(document)).contains(id)) {
+            return destinations.isUserPresent(now)
+                    && (destinations.mayRead(now, document) || new OwnValues(now).hasToken(document, id));
+        }
+        if (RetainedDocuments.references(retained.copies(document)).contains(id)) {
+            return false;
+        }
+        return stored != null || (destinations.mayRead(now, document) && !retained.isOnlyOfOtherUsers(document));
     }
 }

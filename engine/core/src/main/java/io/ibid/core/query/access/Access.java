@@ -71,6 +71,15 @@ public final class Access {
         return base;
     }
 
+    /** @param use the fields that are read besides those of the conditions */
+    boolean readsSystemField(String collection, String field, FieldUse use) {
+        return term.system()
+                && term.collection().equals(collection)
+                && (use.reads(field)
+                        || conditions.stream()
+                                .anyMatch(condition -> condition.use().reads(field)));
+    }
+
     /** Returns the ids that the statement names, or null if it names none. */
     public Plan.@Nullable Ids ids() {
         return base instanceof Plan.IdScan scan ? scan.ids() : null;

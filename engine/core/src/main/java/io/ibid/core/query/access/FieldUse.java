@@ -64,6 +64,11 @@ public record FieldUse(boolean whole, SortedSet<Path> paths) {
         return new FieldUse(false, both);
     }
 
+    /** Returns whether any part of a top-level field is read. */
+    boolean reads(String field) {
+        return whole || paths.stream().anyMatch(path -> path.key(0).equals(field));
+    }
+
     /** Returns whether the document's id is read. */
     boolean readsId() {
         return paths.stream().anyMatch(FieldUse::isOfId);

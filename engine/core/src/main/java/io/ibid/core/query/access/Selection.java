@@ -46,6 +46,16 @@ public record Selection(
         return terms;
     }
 
+    /** Returns whether a top-level field of a {@code system:} collection may be read. */
+    public boolean readsSystemField(String collection, String field) {
+        boolean reads = access.readsSystemField(collection, field, requirements.use());
+        for (JoinStep join : joins) {
+            reads |= join.access()
+                    .readsSystemField(collection, field, join.requirements().use());
+        }
+        return reads;
+    }
+
     /** Returns the plan of the first term's documents that meet its conditions. */
     public Plan documents(Source source, Scope scope) {
         return AccessChooser.choose(access, requirements, source, scope).rows();

@@ -6,6 +6,7 @@ import io.ibid.core.query.access.IndexSpans;
 import io.ibid.core.query.data.Source;
 import io.ibid.core.query.data.Span;
 import io.ibid.core.query.data.StructRow;
+import io.ibid.core.query.data.SystemTarget;
 import io.ibid.core.query.data.Typing;
 import io.ibid.core.query.expression.Compiled;
 import io.ibid.core.query.expression.Scope;
@@ -22,6 +23,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Runs plans. Opening a plan evaluates only its ids and bounds; rows are read on demand. */
@@ -38,12 +40,19 @@ public final class Cursors {
      */
     private final SortedMap<String, List<Value.Struct>> systemRows = new TreeMap<>();
 
+    private UnaryOperator<Value.Struct> undeliveredExtension = UnaryOperator.identity();
+
     /** @param profiler records the work of the operators */
     public Cursors(Source source, Scope scope, String text, Profiler profiler) {
         this.source = source;
         this.scope = scope;
         this.text = text;
         this.profiler = profiler;
+    }
+
+    /** Sets the function through which each row of {@code system:undelivered} passes when it is read. */
+    public void extendUndelivered(UnaryOperator<Value.Struct> extension) {
+        undeliveredExtension = extension;
     }
 
     public Cursor open(Plan plan) {
@@ -67,8 +76,7 @@ public final class Cursors {
     private Cursor opened(Plan plan) {
         return switch (plan) {
             case Plan.Scan scan -> scan(scan, null, null);
-            case Plan.SystemScan(Term term, int index) ->
-                new IteratorCursor(systemRows(term).iterator(), term.typing(), scope, index);
+            case Plan.SystemScan(Term term, int index) -> systemScan(term, index);
             case Plan.IdScan scan -> idScan(scan, null, scan);
             case Plan.IndexScan scan -> indexScan(scan, mayMeetAgain(scan) ? new SeenIds(scope) : null, scan);
             case Plan.SearchScan scan -> searchScan(scan, null, scan);
@@ -178,6 +186,14 @@ public final class Cursors {
         return new SearchCursor(scan, source, scope, idFilter, firstKey, profiler.meter(scan, owner));
     }
 
+    private Cursor systemScan(Term term, int index) {
+        Iterator<Value.Struct> rows = systemRows(term).iterator();
+        // Strict mode would hide the ids and values that are objects, without which work cannot be saved or given up.
+        return term.collection().equals(SystemTarget.UNDELIVERED)
+                ? new IteratorCursor(rows, undeliveredExtension, Typing.FLEXIBLE, scope, index)
+                : new IteratorCursor(rows, UnaryOperator.identity(), term.typing(), scope, index);
+    }
+
     private List<Value.Struct> systemRows(Term term) {
         List<Value.Struct> known = systemRows.get(term.collection());
         if (known == null) {
@@ -215,7 +231,8 @@ public final class Cursors {
         throw QueryException.at(ErrorCode.QUERY_EVALUATION, clause + " takes a non-negative integer", text, bound.at());
     }
 
-    private record IteratorCursor(Iterator<Value.Struct> rows, Typing typing, Scope scope, int index)
+    private record IteratorCursor(
+            Iterator<Value.Struct> rows, UnaryOperator<Value.Struct> extension, Typing typing, Scope scope, int index)
             implements Cursor {
         @Override
         public boolean next() {
@@ -223,7 +240,7 @@ public final class Cursors {
             if (!rows.hasNext()) {
                 return false;
             }
-            scope.rows[index] = StructRow.of(rows.next(), typing);
+            scope.rows[index] = StructRow.of(extension.apply(rows.next()), typing);
             return true;
         }
 

@@ -6,6 +6,7 @@ import io.ibid.core.value.Cbor;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One visible document as a statement sees it under its {@link Typing}: an invisible variant of a field is MISSING.
@@ -73,6 +74,16 @@ public interface Row {
      */
     default Value conflicts() {
         return Value.MISSING;
+    }
+
+    /** Returns the collection of a stored document, and null for any other row. */
+    default @Nullable String collection() {
+        return null;
+    }
+
+    /** Returns a stored document as another typing shows it. */
+    default Row withTyping(Typing typing) {
+        return this;
     }
 
     /** Estimates the heap size of this row, by which a sort accounts for its rows. */

@@ -3,6 +3,7 @@ package io.ibid.core.query.data;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** The data that a statement reads: one immutable snapshot, or the newest state with a transaction's own writes. */
@@ -64,6 +65,16 @@ public interface Source {
      */
     @Nullable
     List<Value.Struct> system(String name);
+
+    /**
+     * Returns a function that adds the written values to a user's own rows of {@code system:undelivered}. They are no
+     * part of {@link #system}, because they may be large, and must not reach diagnostics.
+     *
+     * @param userId the user who is logged in, or null
+     */
+    default UnaryOperator<Value.Struct> ownFields(@Nullable String userId) {
+        return UnaryOperator.identity();
+    }
 
     /** Returns the names that {@link #system} knows, sorted. */
     List<String> systemNames();

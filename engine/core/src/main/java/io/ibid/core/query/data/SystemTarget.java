@@ -12,6 +12,9 @@ public interface SystemTarget {
     /** The collection whose rows DELETE passes to {@link Target#giveUp} instead, as part of the transaction. */
     String UNDELIVERED = "undelivered";
 
+    /** The field of {@link #UNDELIVERED} that {@link Source#ownFields} adds. */
+    String OWN_FIELDS = "fields";
+
     /** The collection whose rows DELETE passes to {@link Target#dismissLoss} instead, as part of the transaction. */
     String LOSSES = "losses";
 

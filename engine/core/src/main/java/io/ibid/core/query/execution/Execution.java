@@ -30,6 +30,7 @@ import io.ibid.core.query.plan.Plan;
 import io.ibid.core.query.plan.Projector;
 import io.ibid.core.query.plan.StatementKind;
 import io.ibid.core.query.plan.Term;
+import io.ibid.core.query.preparation.AssignedPaths;
 import io.ibid.core.query.preparation.Program;
 import io.ibid.core.query.syntax.Expression;
 import io.ibid.core.query.syntax.QueryException;
@@ -87,7 +88,12 @@ public final class Execution {
         planNs = scope.limits.nanoTime() - start;
         plan = chosen;
         reportPlan(program, chosen);
-        return new Cursors(source, scope, text, profiler).open(chosen);
+        Cursors cursors = new Cursors(source, scope, text, profiler);
+        if (selection.readsSystemField(SystemTarget.UNDELIVERED, SystemTarget.OWN_FIELDS)
+                && scope.limits.peer().isApplication()) {
+            cursors.extendUndelivered(source.ownFields(scope.limits.peer().userId()));
+        }
+        return cursors.open(chosen);
     }
 
     private void reportPlan(Program program, @Nullable Plan chosen) {
@@ -229,6 +235,7 @@ public final class Execution {
     }
 
     public Result update(Program.Update update, Target target) {
+        requireSeparatePaths(update);
         Written written = new Written(update, update.returning(), target);
         String collection = update.target().collection();
         Source source = target.source();
@@ -257,8 +264,16 @@ public final class Execution {
         return written.result();
     }
 
+    /** Checks the paths again if arguments supply some of their keys. */
+    private void requireSeparatePaths(Program.Update update) {
+        if (update.hasKeyParameters()) {
+            AssignedPaths paths = new AssignedPaths(text);
+            update.changes().forEach(change -> paths.add(change.path().resolve(arguments, text), change.at()));
+        }
+    }
+
     private Modification modification(Program.Change change) {
-        Path path = change.path();
+        Path path = change.path().resolve(arguments, text);
         Compiled operand = change.operand();
         Value value = operand == null ? Value.MISSING : operand.evaluate(scope);
         int at = operand == null ? change.at() : operand.at();
@@ -289,9 +304,11 @@ public final class Execution {
     }
 
     private static boolean isArgument(Expression operand) {
-        return operand instanceof Expression.Member member
-                ? isArgument(member.base())
-                : operand instanceof Expression.Parameter;
+        return switch (operand) {
+            case Expression.Member member -> isArgument(member.base());
+            case Expression.Keyed keyed -> isArgument(keyed.base());
+            default -> operand instanceof Expression.Parameter;
+        };
     }
 
     private static boolean isFiniteNumber(Value value) {

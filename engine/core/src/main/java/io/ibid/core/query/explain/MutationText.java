@@ -34,7 +34,7 @@ final class MutationText {
         List<Value> unset = new ArrayList<>();
         List<Value> apply = new ArrayList<>();
         for (Program.Change change : update.changes()) {
-            String path = path(change.path());
+            String path = path(change.path().prefix()) + change.path().restText();
             String operand = change.operand() == null || !(text.text(change.operand()) instanceof Value.Text written)
                     ? ""
                     : written.value();

@@ -7,10 +7,12 @@ import io.ibid.core.query.data.Row;
 import io.ibid.core.query.function.Function;
 import io.ibid.core.query.function.Functions;
 import io.ibid.core.query.function.LikePattern;
+import io.ibid.core.query.function.PeerFunction;
 import io.ibid.core.query.function.RegularExpressions;
 import io.ibid.core.query.function.Truth;
 import io.ibid.core.query.syntax.Expression;
 import io.ibid.core.query.syntax.QueryException;
+import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
 import java.util.List;
@@ -27,6 +29,11 @@ final class CallCompiler {
 
     /** Compiles a call. The binder has checked that the function exists and takes that many arguments. */
     Evaluator call(Expression.Call call) {
+        PeerFunction ofPeer = PeerFunction.find(call.name());
+        if (ofPeer != null) {
+            compiler.markCalled(ofPeer);
+            return ofPeer == PeerFunction.MAY_WRITE ? mayWrite(call) : subscribed(call);
+        }
         if (call.name().equalsIgnoreCase("siblings")) {
             return siblings((Expression.Field) call.arguments().getFirst());
         }
@@ -72,6 +79,49 @@ final class CallCompiler {
         }
     }
 
+    private Evaluator mayWrite(Expression.Call call) {
+        List<Evaluator> arguments = compiler.compileAll(call.arguments());
+        return scope ->
+                mayWrite(arguments.get(0).evaluate(scope), arguments.get(1).evaluate(scope), scope);
+    }
+
+    private static Value mayWrite(Value collection, Value id, Scope scope) {
+        if (Truth.isAbsent(collection) || Truth.isAbsent(id)) {
+            return Truth.isMissing(collection) || Truth.isMissing(id) ? Value.MISSING : Value.NULL;
+        }
+        if (!(collection instanceof Value.Text(String name))) {
+            return scope.wrongType("may_write");
+        }
+        DocumentId document;
+        try {
+            document = DocumentId.of(id);
+        } catch (IbidException notAnId) {
+            return scope.wrongType("may_write");
+        }
+        return Value.of(scope.limits.peer().mayWrite(name, document));
+    }
+
+    private Evaluator subscribed(Expression.Call call) {
+        int term = termOf(call);
+        return scope -> {
+            Row row = scope.rows[term];
+            if (row == null) {
+                return Value.MISSING;
+            }
+            String collection = row.collection();
+            return Value.of(collection != null && scope.limits.peer().isSubscribed(collection, row));
+        };
+    }
+
+    /** Returns the FROM term whose document is the argument. Grouping by that document leaves only its value. */
+    private int termOf(Expression.Call call) {
+        if (call.arguments().getFirst() instanceof Expression.WholeDocument document) {
+            return document.term();
+        }
+        throw compiler.error(
+                ErrorCode.QUERY_EVALUATION, call.name() + " cannot read a group; add the call to GROUP BY", call);
+    }
+
     private Evaluator siblings(Expression.Field field) {
         compiler.markUnknown();
         int term = field.term();
@@ -85,7 +135,7 @@ final class CallCompiler {
     /** Compiles a function that reads the stored form of the document that is its argument. */
     private Evaluator ofDocument(Expression.Call call, java.util.function.Function<Row, Value> read) {
         compiler.markUnknown();
-        int term = ((Expression.WholeDocument) call.arguments().getFirst()).term();
+        int term = termOf(call);
         return scope -> {
             Row row = scope.rows[term];
             return row == null ? Value.MISSING : read.apply(row);

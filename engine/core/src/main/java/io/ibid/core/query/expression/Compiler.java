@@ -9,6 +9,7 @@ import io.ibid.core.query.data.Row;
 import io.ibid.core.query.function.Arithmetic;
 import io.ibid.core.query.function.Function;
 import io.ibid.core.query.function.Functions;
+import io.ibid.core.query.function.PeerFunction;
 import io.ibid.core.query.function.Truth;
 import io.ibid.core.query.syntax.Expression;
 import io.ibid.core.query.syntax.QueryException;
@@ -30,6 +31,8 @@ public final class Compiler {
     private final Warnings warnings;
     private final LinkedHashMap<String, Integer> parameterPlaces = new LinkedHashMap<>();
     private final Map<String, Integer> parameterSlots = new LinkedHashMap<>();
+    private final List<Expression.Parameter> keys = new ArrayList<>(0);
+    private final List<PeerFunction> peerFunctions = new ArrayList<>(0);
     private final Scope constants;
     private final OperatorCompiler operators;
     private final CallCompiler calls;
@@ -62,6 +65,27 @@ public final class Compiler {
     /** Returns the parameters by name, in the order of their slots, each with the offset of its first use. */
     public LinkedHashMap<String, Integer> parameters() {
         return parameterPlaces;
+    }
+
+    /** Declares that a parameter names the key of a map, and returns its evaluator. */
+    public Evaluator compileKey(Expression.Parameter key) {
+        keys.add(key);
+        return parameter(key);
+    }
+
+    /** Returns the parameters that name keys. Their arguments must be checked before an expression is evaluated. */
+    public List<Expression.Parameter> keys() {
+        return List.copyOf(keys);
+    }
+
+    void markCalled(PeerFunction function) {
+        peerFunctions.add(function);
+        markUnknown();
+    }
+
+    /** Returns the functions of the peer that the compiled expressions call. */
+    public List<PeerFunction> peerFunctions() {
+        return List.copyOf(peerFunctions);
     }
 
     public Scope.Layout layout(int terms) {
@@ -101,7 +125,7 @@ public final class Compiler {
     /** Returns whether the function may return a different value in each execution. */
     public static boolean isVolatile(Expression.Call call) {
         Function function = Functions.find(call.name());
-        return function != null && !function.deterministic();
+        return function == null ? PeerFunction.find(call.name()) != null : !function.deterministic();
     }
 
     QueryException error(ErrorCode code, String message, Expression at) {
@@ -190,6 +214,11 @@ public final class Compiler {
                 Evaluator base = compile(member.base());
                 String name = member.name();
                 yield scope -> Navigation.member(base.evaluate(scope), name);
+            }
+            case Expression.Keyed keyed -> {
+                Evaluator base = compile(keyed.base());
+                Evaluator key = compileKey(keyed.key());
+                yield scope -> Navigation.member(base.evaluate(scope), ((Value.Text) key.evaluate(scope)).value());
             }
             case Expression.Subscript subscript -> {
                 Evaluator base = compile(subscript.base());

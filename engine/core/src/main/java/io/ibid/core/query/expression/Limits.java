@@ -1,5 +1,6 @@
 package io.ibid.core.query.expression;
 
+import io.ibid.core.query.data.PeerContext;
 import io.ibid.core.query.data.WorkLimits;
 import io.ibid.core.value.Value;
 import java.util.function.Supplier;
@@ -36,6 +37,11 @@ public interface Limits extends WorkLimits {
      * @param argumentBytes the size of the arguments that the plan may keep reachable
      */
     default void planned(Supplier<Value.Struct> plan, long planNs, long argumentBytes) {}
+
+    /** Returns the caller's rights and the peer's state, which are constant during one execution. */
+    default PeerContext peer() {
+        return PeerContext.NONE;
+    }
 
     /** Returns where the statement comes from, for profiles. */
     default Origin origin() {

@@ -98,6 +98,17 @@ public final class Functions {
         return false;
     }
 
+    /** Returns the sorted names of the {@link #functions}, and of those that read stored documents or the peer. */
+    public static List<String> names() {
+        List<String> names = new ArrayList<>(BY_NAME.keySet());
+        names.addAll(List.of("conflicts", "field_types", "siblings"));
+        for (PeerFunction function : PeerFunction.values()) {
+            names.add(function.text());
+        }
+        Collections.sort(names);
+        return names;
+    }
+
     public static Collection<Function> functions() {
         return BY_NAME.values();
     }
@@ -111,6 +122,6 @@ public final class Functions {
         if (hint != null) {
             return hint;
         }
-        return NearestName.resembling(name, BY_NAME.keySet());
+        return NearestName.resembling(name, names());
     }
 }

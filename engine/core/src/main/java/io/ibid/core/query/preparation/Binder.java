@@ -7,6 +7,7 @@ import io.ibid.core.error.ErrorCode;
 import io.ibid.core.query.expression.Warnings;
 import io.ibid.core.query.function.Function;
 import io.ibid.core.query.function.Functions;
+import io.ibid.core.query.function.PeerFunction;
 import io.ibid.core.query.plan.Term;
 import io.ibid.core.query.syntax.Expression;
 import io.ibid.core.query.syntax.Expression.Operator;
@@ -203,6 +204,19 @@ public final class Binder {
         return members(new Expression.ObjectLiteral(at, ids), names);
     }
 
+    /** Returns a bound expression in which each {@code base[:key]} has become the path that its argument names. */
+    public static Expression resolveKeys(Expression bound, String text, Value.Struct arguments) {
+        Expression resolved = Trees.mapChildren(bound, child -> resolveKeys(child, text, arguments));
+        if (resolved instanceof Expression.Keyed(int at, Expression base, Expression.Parameter key)) {
+            return members(base, List.of("", key.asKey(arguments, text)));
+        }
+        // The text of a subscription identifies it, so a member without a key before it must keep its form.
+        return resolved instanceof Expression.Member(int at, Expression base, String name) && !resolved.equals(bound)
+                ? members(base, List.of("", name))
+                : resolved;
+    }
+
+    /** Follows all names but the first, which is that of the base. */
     private static Expression members(Expression base, List<String> names) {
         if (base instanceof Expression.Field field && names.size() > 1) {
             Path path = field.path();
@@ -253,7 +267,14 @@ public final class Binder {
             }
             return new Expression.Call(call.at(), "siblings", List.of(argument));
         }
-        if (call.name().equalsIgnoreCase("field_types") || call.name().equalsIgnoreCase("conflicts")) {
+        PeerFunction ofPeer = PeerFunction.find(call.name());
+        if (ofPeer == PeerFunction.MAY_WRITE) {
+            requireCount(call, ofPeer.text(), 2, 2);
+            return Trees.mapChildren(new Expression.Call(call.at(), ofPeer.text(), arguments), this::bind);
+        }
+        if (ofPeer == PeerFunction.SUBSCRIBED
+                || call.name().equalsIgnoreCase("field_types")
+                || call.name().equalsIgnoreCase("conflicts")) {
             String name = call.name().toLowerCase(Locale.ROOT);
             requireCount(call, name, 1, 1);
             if (!(bind(arguments.getFirst()) instanceof Expression.WholeDocument document)) {

@@ -1,6 +1,5 @@
 package io.ibid.core.query.preparation;
 
-import static io.ibid.core.error.ErrorCode.QUERY_EVALUATION;
 import static io.ibid.core.error.ErrorCode.QUERY_UNSUPPORTED;
 
 import io.ibid.core.query.access.Access;
@@ -17,6 +16,7 @@ import io.ibid.core.query.plan.Term;
 import io.ibid.core.query.preparation.Program.ChangeKind;
 import io.ibid.core.query.syntax.Command;
 import io.ibid.core.query.syntax.Command.Assignment;
+import io.ibid.core.query.syntax.Command.Step;
 import io.ibid.core.query.syntax.Expression;
 import io.ibid.core.query.syntax.QueryException;
 import io.ibid.core.value.FieldType;
@@ -110,46 +110,51 @@ final class MutationPlanner {
         Binder binder = preparation.binder(List.of(target));
         Typing typing = writeTyping(target);
         List<Program.Change> changes = new ArrayList<>();
-        TreeSet<Path> paths = new TreeSet<>();
+        AssignedPaths paths = new AssignedPaths(preparation.text());
         for (Assignment assignment : update.assignments()) {
-            List<String> names = assignment.names();
-            boolean qualified = names.size() > 1 && names.getFirst().equals(target.alias());
-            Path path = new Path(qualified ? names.subList(1, names.size()) : names);
-            add(assignment, path, changes, paths, binder, typing);
+            List<Step> steps = assignment.steps();
+            boolean qualified = steps.size() > 1 && steps.getFirst().equals(new Step.Name(target.alias()));
+            add(assignment, qualified ? steps.subList(1, steps.size()) : steps, changes, paths, binder, typing);
         }
         List<Expression> read = new ArrayList<>();
+        TreeSet<Path> changed = new TreeSet<>();
         for (Program.Change change : changes) {
+            changed.add(change.path().prefix());
             if (change.operand() != null) {
                 read.add(change.operand().expression());
             }
         }
         Directives directives = preparation.directives(update.directive(), target);
-        Selection rows = rows(target, binder, update.where(), update.range(), FieldUse.of(0, read), paths, directives);
+        Selection rows =
+                rows(target, binder, update.where(), update.range(), FieldUse.of(0, read), changed, directives);
         return new Program.Update(target, typing, rows, changes, returning(update.returning(), target));
     }
 
     private void add(
             Assignment assignment,
-            Path path,
+            List<Step> steps,
             List<Program.Change> changes,
-            TreeSet<Path> paths,
+            AssignedPaths paths,
             Binder binder,
             Typing typing) {
         if (assignment instanceof Assignment.Nested nested) {
             for (Assignment operation : nested.operations()) {
-                Path inner = path;
-                for (String name : operation.names()) {
-                    inner = inner.child(name);
-                }
+                List<Step> inner = new ArrayList<>(steps);
+                inner.addAll(operation.steps());
                 add(operation, inner, changes, paths, binder, typing);
             }
             return;
         }
         int at = assignment.at();
-        if (path.keys().getFirst().equals("_id")) {
-            throw preparation.error(QUERY_EVALUATION, "The document id `_id` cannot be modified", at);
+        PathTemplate path = PathTemplate.of(steps);
+        for (Step step : path.rest()) {
+            if (step instanceof Expression.Parameter key) {
+                preparation.compiler().compileKey(key);
+            }
         }
-        requireSingle(path, paths, at);
+        if (!path.hasParameters()) {
+            paths.add(path.prefix(), at);
+        }
         changes.add(
                 switch (assignment) {
                     case Assignment.Set set -> {
@@ -170,31 +175,21 @@ final class MutationPlanner {
     }
 
     private Program.Change change(
-            int at, ChangeKind kind, Path path, @Nullable Expression operand, Binder binder, String place) {
+            int at, ChangeKind kind, PathTemplate path, @Nullable Expression operand, Binder binder, String place) {
         Compiled compiled = operand == null ? null : preparation.compiled(binder.bind(operand, place));
         return new Program.Change(at, kind, path, compiled);
     }
 
-    /**
-     * Rejects a path that overlaps an earlier one. A path sorts directly before all paths that it is a prefix of. So
-     * two overlapping paths are either neighbours, or a path between them has already collided with the first.
-     */
-    private void requireSingle(Path path, TreeSet<Path> paths, int at) {
-        Path before = paths.floor(path);
-        Path after = paths.higher(path);
-        if ((before != null && path.startsWith(before)) || (after != null && after.startsWith(path))) {
-            throw preparation.error(QUERY_EVALUATION, "More than one modification specified for the path " + path, at);
-        }
-        paths.add(path);
-    }
-
-    private void warnAboutEmptyObject(Assignment.Set set, Path path, Typing typing) {
-        FieldType declared = typing.declared().get(path);
+    private void warnAboutEmptyObject(Assignment.Set set, PathTemplate path, Typing typing) {
+        FieldType declared = path.hasParameters() ? null : typing.declared().get(path.prefix());
         boolean map = declared == null ? typing.objects() == FieldType.MAP : declared == FieldType.MAP;
         if (map
                 && set.value() instanceof Expression.ObjectLiteral object
                 && object.pairs().isEmpty()) {
-            preparation.warnings().add("SET " + path + " = {} leaves a MAP as it is; UNSET removes its fields");
+            preparation
+                    .warnings()
+                    .add("SET " + path.prefix() + path.restText()
+                            + " = {} leaves a MAP as it is; UNSET removes its fields");
         }
     }
 

@@ -8,7 +8,6 @@ import io.ibid.core.query.expression.Compiled;
 import io.ibid.core.query.plan.Plan;
 import io.ibid.core.query.plan.Term;
 import io.ibid.core.query.syntax.Command;
-import io.ibid.core.value.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -63,11 +62,23 @@ public sealed interface Program {
             Typing typing,
             Selection rows,
             List<Change> changes,
-            @Nullable Plan returning) implements Program {}
+            @Nullable Plan returning) implements Program {
+        public boolean hasKeyParameters() {
+            for (Change change : changes) {
+                if (change.path().hasParameters()) {
+                    return true;
+                }
+            }
+            return false;
+        }
+    }
 
     /** One assignment; the operand is null where the kind has none. */
     record Change(
-            int at, ChangeKind kind, Path path, @Nullable Compiled operand) {}
+            int at,
+            ChangeKind kind,
+            PathTemplate path,
+            @Nullable Compiled operand) {}
 
     enum ChangeKind {
         SET,

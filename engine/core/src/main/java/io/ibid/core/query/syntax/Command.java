@@ -145,27 +145,32 @@ public sealed interface Command {
     sealed interface Assignment {
         int at();
 
-        List<String> names();
+        List<Step> steps();
 
-        record Set(int at, List<String> names, Expression value) implements Assignment {}
+        record Set(int at, List<Step> steps, Expression value) implements Assignment {}
 
-        record Unset(int at, List<String> names) implements Assignment {}
+        record Unset(int at, List<Step> steps) implements Assignment {}
 
-        record Increment(int at, List<String> names, Expression amount) implements Assignment {}
+        record Increment(int at, List<Step> steps, Expression amount) implements Assignment {}
 
         /** RESTART. The value is null if none is written, which means 0. */
-        record Restart(int at, List<String> names, @Nullable Expression value) implements Assignment {}
+        record Restart(int at, List<Step> steps, @Nullable Expression value) implements Assignment {}
 
-        record PnIncrement(int at, List<String> names, Expression amount) implements Assignment {}
+        record PnIncrement(int at, List<Step> steps, Expression amount) implements Assignment {}
 
         /** {@code path -> tombstone()}, an older spelling of UNSET. */
-        record Tombstone(int at, List<String> names) implements Assignment {}
+        record Tombstone(int at, List<Step> steps) implements Assignment {}
 
         /** {@code path -> default()}. */
-        record Default(int at, List<String> names) implements Assignment {}
+        record Default(int at, List<Step> steps) implements Assignment {}
 
         /** {@code path -> (...)}; the operations' paths continue from this one. */
-        record Nested(int at, List<String> names, List<Assignment> operations) implements Assignment {}
+        record Nested(int at, List<Step> steps, List<Assignment> operations) implements Assignment {}
+    }
+
+    /** One key in the path of an assignment: a name, or a parameter in brackets. */
+    sealed interface Step permits Step.Name, Expression.Parameter {
+        record Name(String name) implements Step {}
     }
 
     /** DELETE or EVICT. */

@@ -1,5 +1,6 @@
 package io.ibid.core.query.syntax;
 
+import io.ibid.core.error.ErrorCode;
 import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
 import java.util.List;
@@ -21,7 +22,27 @@ public sealed interface Expression {
     record Literal(int at, Value value) implements Expression {}
 
     /** {@code :name}. */
-    record Parameter(int at, String name) implements Expression {}
+    record Parameter(int at, String name) implements Expression, Command.Step {
+        /**
+         * Returns the argument as the key of a map.
+         *
+         * @param text the statement, for messages
+         * @throws QueryException unless the argument is a string
+         */
+        public String asKey(Value.Struct arguments, String text) {
+            Value given = arguments.get(name);
+            if (given instanceof Value.Text(String key)) {
+                return key;
+            }
+            throw given instanceof Value.Missing
+                    ? QueryException.at(ErrorCode.QUERY_PARAMETER, "Parameter " + name + " was not provided", text, at)
+                    : QueryException.at(
+                            ErrorCode.QUERY_EVALUATION,
+                            ":" + name + " names the key of a map, so it must be a string",
+                            text,
+                            at);
+        }
+    }
 
     /** A path as written: {@code a.b.c}. At least one name. */
     record Names(int at, List<String> names) implements Expression {}
@@ -49,6 +70,9 @@ public sealed interface Expression {
 
     /** {@code base.name}, where the base is not a path. */
     record Member(int at, Expression base, String name) implements Expression {}
+
+    /** {@code base[:key]}; the argument is one key of an object. */
+    record Keyed(int at, Expression base, Parameter key) implements Expression {}
 
     /** {@code base[index]}; a negative index counts from the end. */
     record Subscript(int at, Expression base, long index) implements Expression {}

@@ -224,6 +224,8 @@ final class ExpressionParser {
             int at = in.at();
             if (in.accept(TokenKind.DOT)) {
                 result = new Expression.Member(at, result, in.member());
+            } else if (in.isKey()) {
+                result = new Expression.Keyed(at, result, in.key());
             } else if (in.accept(TokenKind.OPEN_BRACKET)) {
                 boolean negative = in.accept(TokenKind.MINUS);
                 if (!in.is(TokenKind.INTEGER_LITERAL)) {

@@ -76,7 +76,7 @@ final class MutationParser {
     Command.Update update(Command.@Nullable Directive directive) {
         int at = in.at();
         in.expect(TokenKind.UPDATE);
-        Command.FromTerm target = target();
+        Command.FromTerm target = target(false);
         List<Assignment> assignments = new ArrayList<>();
         if (in.accept(TokenKind.APPLY)) {
             do {
@@ -91,7 +91,7 @@ final class MutationParser {
         if (in.accept(TokenKind.UNSET)) {
             do {
                 int unsetAt = in.at();
-                assignments.add(new Assignment.Unset(unsetAt, in.path()));
+                assignments.add(new Assignment.Unset(unsetAt, path()));
             } while (in.accept(TokenKind.COMMA));
         }
         if (assignments.isEmpty()) {
@@ -101,35 +101,53 @@ final class MutationParser {
                 at, directive, target, assignments, selects.where(), selects.rangeInAnyOrder(), selects.returning());
     }
 
-    private Command.FromTerm target() {
+    private Command.FromTerm target(boolean mayHaveAlias) {
         int at = in.at();
         Command.CollectionReference collection = selects.collection();
-        return new Command.FromTerm(at, collection, null, selects.hints());
+        String alias = mayHaveAlias && (in.accept(TokenKind.AS) || isBareAlias()) ? in.name() : null;
+        return new Command.FromTerm(at, collection, alias, selects.hints());
+    }
+
+    /** A word is an alias only before WHERE or USE, so that a mistyped statement cannot evict a whole collection. */
+    private boolean isBareAlias() {
+        return in.isName() && (in.kind(1) == TokenKind.WHERE || in.kind(1) == TokenKind.USE);
+    }
+
+    /** Reads {@code a.b[:key].c}. */
+    private List<Command.Step> path() {
+        List<Command.Step> steps = new ArrayList<>();
+        steps.add(new Command.Step.Name(in.name()));
+        while (in.isKey() || in.is(TokenKind.DOT)) {
+            boolean isName = in.accept(TokenKind.DOT);
+            in.requireLevels(steps.size() + 1);
+            steps.add(isName ? new Command.Step.Name(in.member()) : in.key());
+        }
+        return steps;
     }
 
     private Assignment apply() {
         int at = in.at();
-        List<String> names = in.path();
+        List<Command.Step> steps = path();
         if (in.accept(TokenKind.INCREMENT)) {
             in.expect(TokenKind.BY);
-            return new Assignment.Increment(at, names, expressions.parse());
+            return new Assignment.Increment(at, steps, expressions.parse());
         }
         if (in.accept(TokenKind.PN_INCREMENT)) {
             in.expect(TokenKind.BY);
-            return new Assignment.PnIncrement(at, names, expressions.parse());
+            return new Assignment.PnIncrement(at, steps, expressions.parse());
         }
         if (in.accept(TokenKind.RESTART)) {
-            return new Assignment.Restart(at, names, in.accept(TokenKind.WITH) ? expressions.parse() : null);
+            return new Assignment.Restart(at, steps, in.accept(TokenKind.WITH) ? expressions.parse() : null);
         }
         throw in.expected("INCREMENT, RESTART or PN_INCREMENT");
     }
 
     private Assignment set(int depth) {
         int at = in.at();
-        List<String> names = in.path();
+        List<Command.Step> steps = path();
         if (in.reads("=")) {
             in.skip();
-            return new Assignment.Set(at, names, expressions.parse());
+            return new Assignment.Set(at, steps, expressions.parse());
         }
         if (!in.accept(TokenKind.ARROW)) {
             throw in.expected("= or ->");
@@ -141,11 +159,11 @@ final class MutationParser {
                 operations.add(set(depth + 1));
             } while (in.accept(TokenKind.COMMA));
             in.expect(TokenKind.CLOSE);
-            return new Assignment.Nested(at, names, operations);
+            return new Assignment.Nested(at, steps, operations);
         }
         Assignment mutator = switch (in.kind()) {
-            case TOMBSTONE -> new Assignment.Tombstone(at, names);
-            case DEFAULT -> new Assignment.Default(at, names);
+            case TOMBSTONE -> new Assignment.Tombstone(at, steps);
+            case DEFAULT -> new Assignment.Default(at, steps);
             default -> throw in.expected("(, tombstone() or default()");
         };
         in.skip();
@@ -160,7 +178,7 @@ final class MutationParser {
         in.skip();
         in.expect(TokenKind.FROM);
         return new Command.Remove(
-                at, directive, evict, target(), selects.where(), selects.rangeInAnyOrder(), selects.returning());
+                at, directive, evict, target(evict), selects.where(), selects.rangeInAnyOrder(), selects.returning());
     }
 
     Command.Tombstone tombstone() {

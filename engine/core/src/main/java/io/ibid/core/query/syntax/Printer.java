@@ -84,12 +84,14 @@ public final class Printer {
                 Notation.name(out, member.name());
             }
             case Expression.Subscript subscript -> {
-                if (subscript.base() instanceof Expression.Names names) {
-                    expression(names);
-                } else {
-                    base(subscript.base());
-                }
+                beforeBracket(subscript.base());
                 out.append('[').append(subscript.index()).append(']');
+            }
+            case Expression.Keyed keyed -> {
+                beforeBracket(keyed.base());
+                out.append('[');
+                expression(keyed.key());
+                out.append(']');
             }
             case Expression.Negation negation -> {
                 out.append("-(");
@@ -219,6 +221,14 @@ public final class Printer {
             out.append(' ');
         }
         out.append("END");
+    }
+
+    private void beforeBracket(Expression base) {
+        if (base instanceof Expression.Names) {
+            expression(base);
+        } else {
+            base(base);
+        }
     }
 
     private void aggregate(Expression.Aggregate aggregate) {

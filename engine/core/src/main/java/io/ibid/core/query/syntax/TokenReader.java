@@ -162,6 +162,19 @@ final class TokenReader {
         return names;
     }
 
+    /** Returns whether {@code [:key]} begins here. */
+    boolean isKey() {
+        return is(TokenKind.OPEN_BRACKET) && isParameter(1);
+    }
+
+    /** Reads {@code [:key]}. */
+    Expression.Parameter key() {
+        expect(TokenKind.OPEN_BRACKET);
+        Expression.Parameter key = new Expression.Parameter(at(), parameterName());
+        expect(TokenKind.CLOSE_BRACKET);
+        return key;
+    }
+
     String parameterName() {
         index++;
         int at = index++;

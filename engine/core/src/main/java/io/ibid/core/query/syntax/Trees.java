@@ -47,6 +47,10 @@ public final class Trees {
                 Expression changed = change.apply(base);
                 yield changed == base ? expression : new Expression.Member(at, changed, name);
             }
+            case Expression.Keyed(int at, Expression base, Expression.Parameter key) -> {
+                Expression changed = change.apply(base);
+                yield changed == base ? expression : new Expression.Keyed(at, changed, key);
+            }
             case Expression.Subscript(int at, Expression base, long index) -> {
                 Expression changed = change.apply(base);
                 yield changed == base ? expression : new Expression.Subscript(at, changed, index);

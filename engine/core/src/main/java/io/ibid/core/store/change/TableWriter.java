@@ -6,6 +6,7 @@ import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.Cursor;
 import io.ibid.core.store.image.ChangeValue;
 import io.ibid.core.store.image.Eviction;
+import io.ibid.core.store.image.FormerIdentities;
 import io.ibid.core.store.image.Grace;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.IndexTable;
@@ -283,6 +284,7 @@ final class TableWriter {
 
     /** Takes a new store id, and so new actors for all documents. */
     void renew(StoreId storeId) {
+        FormerIdentities.addPresent(base.snapshot(), batch);
         identity = identity.renewed(storeId);
         batch.put(Keys.meta(Keys.INHERITED), Metadata.number(base.head().commit()));
         batch.put(Keys.meta(Keys.IDENTITY), identity.encode());

@@ -6,6 +6,7 @@ import io.ibid.core.storage.Snapshot;
 import io.ibid.core.store.change.Parts;
 import io.ibid.core.store.image.CommitChain;
 import io.ibid.core.store.image.FeedDefinition;
+import io.ibid.core.store.image.FormerIdentities;
 import io.ibid.core.store.image.LocalStateTable;
 import io.ibid.core.store.image.LoginTable;
 import io.ibid.core.store.image.Loss;
@@ -146,6 +147,9 @@ public final class Rebuild {
         });
         tables.clear(Keys.ACKNOWLEDGEMENTS, (byte) Keys.SAVED_SEGMENT);
         tables.clear(Keys.ACKNOWLEDGEMENTS, (byte) Keys.SAVED_BLOCK);
+        if (DamagedTables.problemOf(() -> Metadata.identity(tables.snapshot())) == null) {
+            FormerIdentities.addPresent(tables.snapshot(), tables.batch());
+        }
         tables.batch().put(Keys.meta(Keys.IDENTITY), identity.encode());
         tables.batch().put(Keys.meta(Keys.INHERITED), Metadata.number(headCommit));
         LostNames.fillGaps(tables);

@@ -374,7 +374,8 @@ public final class Transaction implements Target {
         return giveUpContents(
                 new DocumentKey(collection, id),
                 userId,
-                entry -> entry.id().toString().equals(attachmentId));
+                entry -> entry.id().toString().equals(attachmentId)
+                        || entry.id().masked().toString().equals(attachmentId));
     }
 
     @Override

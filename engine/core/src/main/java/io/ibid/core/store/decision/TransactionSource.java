@@ -24,6 +24,7 @@ import io.ibid.core.value.Value;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -131,6 +132,11 @@ final class TransactionSource implements Source {
     @Override
     public @Nullable List<Value.Struct> system(String name) {
         return base.system(name);
+    }
+
+    @Override
+    public UnaryOperator<Value.Struct> ownFields(@Nullable String userId) {
+        return base.ownFields(userId);
     }
 
     @Override

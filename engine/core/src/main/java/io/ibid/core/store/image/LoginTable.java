@@ -162,6 +162,19 @@ public final class LoginTable {
         return user(name, LocalStateTable.get(snapshot, USERS, name));
     }
 
+    /**
+     * Returns whether the present user's work belongs to the one who is logged in. It does not after a logout, nor
+     * while a change of user is unfinished. Before the first login, the work belongs to whoever uses the device.
+     *
+     * @param userId the user who is logged in, or null
+     */
+    public static boolean isPresent(Image image, @Nullable String userId) {
+        User user = present(image);
+        return lostChange(image) == null
+                && usersLostAt(image) == null
+                && (user == null || user.id().equals(userId));
+    }
+
     /** Returns the permissions of the user who has logged in last, or all permissions before the first login. */
     public static Permissions presentPermissions(Image image) {
         User user = present(image);

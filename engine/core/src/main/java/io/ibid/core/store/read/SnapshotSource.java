@@ -15,6 +15,7 @@ import io.ibid.core.query.data.WorkLimits;
 import io.ibid.core.storage.Cursor;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.store.image.Image;
+import io.ibid.core.store.image.LoginTable;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Keys;
 import io.ibid.core.store.record.Record;
@@ -111,6 +112,13 @@ public record SnapshotSource(Published snapshot, ReadSettings settings, SystemRo
     @Override
     public @Nullable List<Value.Struct> system(String name) {
         return systemRows.rows(name, snapshot);
+    }
+
+    @Override
+    public UnaryOperator<Value.Struct> ownFields(@Nullable String userId) {
+        return LoginTable.isPresent(snapshot.image(), userId)
+                ? new OwnValues(snapshot)::addTo
+                : UnaryOperator.identity();
     }
 
     @Override

@@ -69,6 +69,11 @@ public final class AttachmentId implements Comparable<AttachmentId> {
         return isWhole ? new AttachmentId(bytes) : null;
     }
 
+    /** Returns an id that stands for this one in a list, but with which no token can refer to the blob. */
+    public AttachmentId masked() {
+        return ofHash(Sha256.digest().digest(bytes));
+    }
+
     /** Returns a copy of the bytes. */
     public byte[] bytes() {
         return bytes.clone();

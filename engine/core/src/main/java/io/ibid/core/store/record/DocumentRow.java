@@ -147,6 +147,16 @@ public class DocumentRow implements Row {
     }
 
     @Override
+    public String collection() {
+        return record.key().collection();
+    }
+
+    @Override
+    public Row withTyping(Typing typing) {
+        return record.row(typing);
+    }
+
+    @Override
     public Value fieldTypes() {
         return record.guarded(() -> FieldTypeList.of(this));
     }

@@ -8,6 +8,7 @@ import io.ibid.core.query.data.SystemTarget;
 import io.ibid.core.query.plan.StatementOptions;
 import io.ibid.core.settings.SyncScopes;
 import io.ibid.core.store.Undelivered;
+import io.ibid.core.store.image.LoginTable;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.read.SystemCollection;
 import io.ibid.core.sync.context.SyncHost;
@@ -281,11 +282,7 @@ public final class SyncStatus {
                 new ReadOnlyCollection("peer_access", this::accessRows),
                 new ReadOnlyCollection("authors", this::authorRows),
                 subscriptions,
-                new ReadOnlyCollection(
-                        SystemTarget.UNDELIVERED,
-                        () -> undeliveredWork().stream()
-                                .map(UndeliveredWork::row)
-                                .toList()),
+                new ReadOnlyCollection(SystemTarget.UNDELIVERED, this::undeliveredRows),
                 new ReadOnlyCollection("unsynced_evictions", this::unsyncedEvictionRows),
                 degradations);
     }
@@ -369,6 +366,16 @@ public final class SyncStatus {
             }
         }
         return logins;
+    }
+
+    private List<Value.Struct> undeliveredRows() {
+        try (Published now = host.published()) {
+            boolean isUserPresent = host.config().isServer()
+                    || LoginTable.isPresent(now.image(), host.access().login().userId());
+            return undelivered.list(now).stream()
+                    .map(work -> UndeliveredWork.row(work, isUserPresent))
+                    .toList();
+        }
     }
 
     private List<Value.Struct> unsyncedEvictionRows() {

@@ -51,15 +51,20 @@ public final class UndeliveredWork implements UndeliveredSource {
     /**
      * Returns a row of {@code system:undelivered}. Its id is a hash, because the names in it may be longer than an id
      * can be.
+     *
+     * @param isUserPresent whether the user who has logged in last is still logged in
      */
-    static Value.Struct row(Undelivered work) {
+    static Value.Struct row(Undelivered work, boolean isUserPresent) {
         AttachmentId blob = work.blob();
         Value.Struct.Builder row = Value.Struct.builder()
                 .put("collection", Value.of(work.document().collection()))
                 .put("document_id", work.document().id().value())
                 .put("user_id", work.userId() == null ? Value.NULL : Value.of(work.userId()));
         if (blob != null) {
-            row.put("attachment_id", Value.of(blob.toString()));
+            // With the real id, the reader could write a token into a document of its own, and fetch the blob.
+            boolean isMasked =
+                    work.isHidden() && (!isUserPresent || work.reason().equals(Undelivered.OTHER_USER));
+            row.put("attachment_id", Value.of((isMasked ? blob.masked() : blob).toString()));
         }
         Value.Struct names = row.build();
         Value.Struct.Builder all = Value.Struct.builder();

@@ -6,6 +6,7 @@ import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.Cbor;
 import io.ibid.core.value.Value;
+import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicReference;
@@ -51,6 +52,13 @@ public final class SubscriptionQuota {
             usage.updateAndGet(before -> new Usage(before.queries - 1, before.bytes - query.sizeBytes()));
             return null;
         });
+    }
+
+    /** Returns the counted queries of a collection, in any order. */
+    List<SubscriptionQuery> queries(String collection) {
+        return holders.keySet().stream()
+                .filter(query -> query.collection().equals(collection))
+                .toList();
     }
 
     private static Usage admit(Usage before, SubscriptionQuery query) {

@@ -24,6 +24,8 @@ public final class Subscriptions {
     private final RoutingFields routing;
     private final Runnable onAdmitted;
     private final CoalescingTimer notification;
+    private volatile Runnable admissionListener = () -> {};
+    private volatile boolean hasEverAdmitted;
     private @Nullable Supplier<SubscriptionQuery> serverQuery;
 
     /** The number of references whose priority is not the normal one. */
@@ -48,13 +50,31 @@ public final class Subscriptions {
     public void admit(SubscriptionQuery query) {
         quota.acquire(query);
         if (!query.isSystem()) {
+            hasEverAdmitted = true;
             onAdmitted.run();
+            admissionListener.run();
         }
     }
 
     /** Frees the capacity that one call of {@link #admit} took. Any thread. */
     public void release(SubscriptionQuery query) {
         quota.release(query);
+        admissionListener.run();
+    }
+
+    /** Returns the admitted queries of a collection, even if the loop has not added them yet. Any thread. */
+    public List<SubscriptionQuery> admitted(String collection) {
+        return quota.queries(collection);
+    }
+
+    /** Returns whether a query was admitted since the database was opened. Any thread. */
+    public boolean hasEverAdmitted() {
+        return hasEverAdmitted;
+    }
+
+    /** Sets the listener that runs on the thread that has admitted or released a query. */
+    public void whenAdmittedChange(Runnable listener) {
+        admissionListener = listener;
     }
 
     /** Subscribes with the normal priority. */

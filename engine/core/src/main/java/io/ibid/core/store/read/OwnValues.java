@@ -1,0 +1,102 @@
+package io.ibid.core.store.read;
+
+import io.ibid.core.crdt.Actor;
+import io.ibid.core.crdt.Arrivals;
+import io.ibid.core.crdt.Author;
+import io.ibid.core.crdt.Document;
+import io.ibid.core.crdt.Dot;
+import io.ibid.core.crdt.Known;
+import io.ibid.core.query.data.SystemTarget;
+import io.ibid.core.store.image.Absences;
+import io.ibid.core.store.image.Eviction;
+import io.ibid.core.store.image.FormerIdentities;
+import io.ibid.core.store.image.Image;
+import io.ibid.core.store.image.LoginTable;
+import io.ibid.core.store.image.Metadata;
+import io.ibid.core.store.image.References;
+import io.ibid.core.store.image.RetainedDocuments;
+import io.ibid.core.store.record.AttachmentId;
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.Record;
+import io.ibid.core.value.DocumentId;
+import io.ibid.core.value.Value;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the values that the present user has written on this device, in stored documents and in retained copies. A copy
+ * also holds the values of others, which the user may no longer read. Confined to one thread, while the snapshot is
+ * open.
+ */
+public final class OwnValues {
+    private final Image image;
+    private final RetainedDocuments retained;
+    private final Value userId;
+    private final Absences absences;
+    private final Author epochAuthor;
+    private final Predicate<Actor> actors;
+
+    public OwnValues(Published state) {
+        image = state.image();
+        retained = state.retained();
+        LoginTable.User user = LoginTable.present(image);
+        userId = user == null ? Value.NULL : Value.of(user.id());
+        absences = Absences.of(image, retained.presentUser());
+        epochAuthor = image.identity().author();
+        actors = FormerIdentities.actors(image);
+    }
+
+    /** Adds the values to a row of {@code system:undelivered}, if that row is about a document of the present user. */
+    Value.Struct addTo(Value.Struct row) {
+        if (!row.get("user_id").equals(userId)
+                || row.get("attachment_id") instanceof Value.Text
+                || !(row.get("collection") instanceof Value.Text(String collection))) {
+            return row;
+        }
+        Document own = of(new DocumentKey(collection, DocumentId.of(row.get("document_id"))));
+        // The store may have lost its former identity. An app that saved empty values would then give up the real ones.
+        boolean isUnknown = own.slots().isEmpty() && Metadata.inheritedUpTo(image.snapshot()) > 0;
+        return isUnknown
+                ? row
+                : row.with(SystemTarget.OWN_FIELDS, own.reading().root().value());
+    }
+
+    /** Returns whether the user has written a token of the blob into the document. */
+    public boolean hasToken(DocumentKey key, AttachmentId id) {
+        return References.of(Record.of(key, of(key))).contains(id);
+    }
+
+    private Document of(DocumentKey key) {
+        Set<Dot> events = new TreeSet<>();
+        Document joined = new Document();
+        join(image.record(key), joined, events);
+        join(retained.get(key), joined, events);
+        return joined.onlyEvents(events::contains);
+    }
+
+    /** Merges a version into the joined document, and collects its events that are the user's. */
+    private void join(@Nullable Record version, Document joined, Set<Dot> events) {
+        if (version == null) {
+            return;
+        }
+        Author author = Eviction.stubOf(
+                        image.eviction(image.collection(version.key().collection()), version.id()))
+                .lastAuthor(epochAuthor);
+        Document document = version.document();
+        Arrivals arrivals = document.arrivals();
+        for (int i = 0; i < arrivals.size(); i++) {
+            Actor actor = arrivals.dot(i).actor();
+            if ((author.owns(actor) || actors.test(actor)) && isOfUser(arrivals.commit(i))) {
+                events.add(arrivals.dot(i));
+            }
+        }
+        joined.merge(document.extract(Known.NOTHING), Arrivals.PENDING);
+    }
+
+    /** An absence begins with the commit that hides the user's work, and may add earlier events of it to a copy. */
+    private boolean isOfUser(long commit) {
+        return !absences.contains(commit) || (commit > 1 && !absences.contains(commit - 1));
+    }
+}

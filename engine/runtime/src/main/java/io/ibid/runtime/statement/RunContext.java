@@ -1,0 +1,95 @@
+package io.ibid.runtime.statement;
+
+import io.ibid.core.auth.Login;
+import io.ibid.core.database.Database;
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+import io.ibid.core.query.SubscriptionQuery;
+import io.ibid.core.query.data.PeerContext;
+import io.ibid.core.query.data.Row;
+import io.ibid.core.query.data.Target;
+import io.ibid.core.query.data.WriteCheckedTarget;
+import io.ibid.core.settings.Catalogue;
+import io.ibid.core.settings.ParameterValues;
+import io.ibid.core.settings.SyncScope;
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.value.DocumentId;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** The caller, the login and the subscriptions under which one statement runs. Confined to that run. */
+final class RunContext implements PeerContext {
+    private final Database database;
+    private final boolean isServer;
+    private final ExecuteOptions how;
+    private final Login login;
+    private final ParameterValues values;
+    /** The subscriptions by collection, each as they were at their first use. */
+    private final Map<String, List<SubscriptionQuery>> subscriptions = new TreeMap<>();
+
+    RunContext(Database database, boolean isServer, ExecuteOptions how) {
+        this.database = database;
+        this.isServer = isServer;
+        this.how = how;
+        this.login = database.sync().access().login();
+        this.values = database.parameters().current();
+    }
+
+    /** Returns a target that applies {@code forbidden_writes} to the writes that other peers would refuse. */
+    Target checked(Target target) {
+        return isServer || login.grant().permissions().writesEverything()
+                ? target
+                : new WriteCheckedTarget(
+                        target,
+                        this::loginMayWrite,
+                        "login",
+                        values.get(Catalogue.FORBIDDEN_WRITES).equals("FAIL"));
+    }
+
+    private boolean loginMayWrite(String collection, DocumentId id) {
+        return isServer
+                || login.grant().permissions().mayWrite(collection, id)
+                || !DocumentKey.isOfUsers(collection)
+                || values.get(Catalogue.USER_COLLECTION_SYNC_SCOPES).of(collection) == SyncScope.LOCAL_PEER_ONLY;
+    }
+
+    @Override
+    public boolean mayWrite(String collection, DocumentId id) {
+        return how.caller() != Caller.HTTP_READONLY
+                && how.permissions().mayWrite(collection, id)
+                && loginMayWrite(collection, id);
+    }
+
+    /**
+     * Rejects a mutation that calls {@code subscribed} too early. Subscriptions are not stored, so an application that
+     * evicts before it has registered them would remove everything.
+     */
+    void requireSubscriptions() {
+        if (!isServer && !database.sync().subscriptions().hasEverAdmitted()) {
+            throw new IbidException(
+                    ErrorCode.QUERY_EXECUTION,
+                    "Cannot change documents by subscribed(): no subscription has been registered since the database was"
+                            + " opened, so it is false for every document. Register the subscriptions first");
+        }
+    }
+
+    /** A server wants every document. */
+    @Override
+    public boolean isSubscribed(String collection, Row row) {
+        return isServer
+                || subscriptions.computeIfAbsent(collection, database.sync().subscriptions()::admitted).stream()
+                        .anyMatch(query -> query.matches(row.withTyping(query.typing())));
+    }
+
+    @Override
+    public boolean isApplication() {
+        return how.caller() == Caller.SDK;
+    }
+
+    @Override
+    public @Nullable String userId() {
+        return login.userId();
+    }
+}
