@@ -57,6 +57,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -118,6 +119,9 @@ public final class SimulatedPeer {
      * Whether this peer is a regional server, from its next start on. Its upstream servers are the peers that it dials.
      */
     public boolean isRegional;
+
+    /** Lets a test watch the reads of the next process, in front of its page cache. */
+    public UnaryOperator<Storage> wrapStorage = UnaryOperator.identity();
 
     /** Whether this peer accepts a session only if both ends have a login. */
     public boolean requiresLogins;
@@ -397,7 +401,8 @@ public final class SimulatedPeer {
             if (files == null || isServer) {
                 return open(
                         identity,
-                        Store.cached(files == null ? disk() : files.open(this::inBackground), memory),
+                        wrapStorage.apply(
+                                Store.cached(files == null ? disk() : files.open(this::inBackground), memory)),
                         memory);
             }
             SalvagingStorage salvaging = files.openSalvaging(

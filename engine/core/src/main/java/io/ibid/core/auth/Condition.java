@@ -2,7 +2,6 @@ package io.ibid.core.auth;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
-import io.ibid.core.query.Criterion;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.query.data.StructRow;
 import io.ibid.core.query.plan.StatementOptions;
@@ -65,9 +64,9 @@ final class Condition {
         return query.matches(StructRow.of(subject, query.typing()));
     }
 
-    /** See {@link SubscriptionQuery#criteria}. */
-    List<List<Criterion>> criteria() {
-        return query.criteria();
+    /** Returns the condition as a query on a collection of subjects. */
+    SubscriptionQuery query() {
+        return query;
     }
 
     /** Parses the condition anew: few callers need the tree, and a server holds many conditions. */

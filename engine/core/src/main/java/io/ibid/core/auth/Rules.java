@@ -3,6 +3,7 @@ package io.ibid.core.auth;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.Criterion;
 import io.ibid.core.query.PredicateIndex;
+import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.query.legacy.LegacyCondition;
 import io.ibid.core.query.syntax.QueryException;
 import io.ibid.core.value.ByteReader;
@@ -157,13 +158,18 @@ public final class Rules {
         }
         List<Criterion> all = new ArrayList<>();
         for (Condition condition : conditions(collection)) {
-            List<Criterion> criteria = index.leastShared(condition.criteria());
+            List<Criterion> criteria = index.leastShared(condition.query().criteria());
             if (criteria == null) {
                 return null;
             }
             all.addAll(criteria);
         }
         return List.copyOf(all);
+    }
+
+    /** Returns the rules of the collection as queries, for their criteria. The queries name no real collection. */
+    public List<SubscriptionQuery> queries(String collection) {
+        return conditions(collection).stream().map(Condition::query).toList();
     }
 
     public boolean coversAll(String collection) {

@@ -86,6 +86,7 @@ public final class Database {
                 env.randomness(),
                 TimeUnit.HOURS.toMillis(parameters.current().get(Catalogue.CLOCK_AHEAD_HOURS_MAX)));
         store.limitMemory(memory.of(MemoryUse.WRITES), config.sync().unitBytesMax(), env.scratch());
+        store.limitTombstoneIndex(memory.of(MemoryUse.TOMBSTONE_INDEX));
         if (config.sync().isServer()) {
             // A phone is suspended many times a day, and would add an actor to its documents each time.
             store.head().watchForSuspension();

@@ -11,6 +11,9 @@ public enum MemoryUse {
     /** The memtables and the block cache of a store of sorted files. Flushes and evicts. */
     STORE(1, 4),
 
+    /** The ids of tombstones, sorted by a field. A lookup without them reads the keys of all tombstones. */
+    TOMBSTONE_INDEX(1, 16),
+
     /** Prepared statements. Evicts. */
     STATEMENT_CACHE(1, 32),
 

@@ -1,5 +1,6 @@
 package io.ibid.core.query;
 
+import io.ibid.core.query.access.FieldUse;
 import io.ibid.core.query.expression.Compiler;
 import io.ibid.core.query.function.LikePattern;
 import io.ibid.core.query.function.Truth;
@@ -26,9 +27,40 @@ final class Criteria {
 
     private final Function<Expression, @Nullable Value> constants;
 
+    /** Whether a list that is too long for a {@link PredicateIndex} counts as having no indexable form. */
+    private final boolean rejectsLongLists;
+
+    private boolean hasRejectedList;
+
     /** @param constants evaluates an expression that reads no row; returns null if the evaluation fails */
     Criteria(Function<Expression, @Nullable Value> constants) {
+        this(constants, true);
+    }
+
+    private Criteria(Function<Expression, @Nullable Value> constants, boolean rejectsLongLists) {
         this.constants = constants;
+        this.rejectsLongLists = rejectsLongLists;
+    }
+
+    /**
+     * The {@link #alternatives} of one condition.
+     *
+     * @param forIndexing without long lists
+     * @param onId those that read only the id, with lists of any length
+     */
+    record Alternatives(List<List<Criterion>> forIndexing, List<List<Criterion>> onId) {
+        static final Alternatives NONE = new Alternatives(List.of(), List.of());
+
+        static Alternatives of(Expression condition, Function<Expression, @Nullable Value> constants) {
+            Criteria bounded = new Criteria(constants);
+            List<List<Criterion>> found = bounded.alternatives(condition);
+            List<List<Criterion>> all =
+                    bounded.hasRejectedList ? new Criteria(constants, false).alternatives(condition) : found;
+            List<List<Criterion>> onId = all.stream()
+                    .filter(criteria -> criteria.stream().map(Criterion::path).allMatch(FieldUse::isOfId))
+                    .toList();
+            return new Alternatives(found, onId.equals(found) ? found : List.copyOf(onId));
+        }
     }
 
     /** Returns the criteria, or null if the condition has no indexable form. */
@@ -54,10 +86,17 @@ final class Criteria {
             case Expression.Call call
             when call.arguments().size() == 2 ->
                 call(call.name(), call.arguments().getFirst(), call.arguments().getLast());
+            case Expression.Match match -> like(match);
             case Expression.Literal(int at, Value value) when !Truth.isTrue(value) -> List.of();
             default -> null;
         };
-        return criteria == null || QueryThreshold.CONDITION_CRITERIA.isExceededBy(criteria.size()) ? null : criteria;
+        return criteria == null || rejectList(criteria.size()) ? null : criteria;
+    }
+
+    private boolean rejectList(int length) {
+        boolean rejects = rejectsLongLists && QueryThreshold.CONDITION_CRITERIA.isExceededBy(length);
+        hasRejectedList |= rejects;
+        return rejects;
     }
 
     /**
@@ -152,10 +191,29 @@ final class Criteria {
         if (name.equalsIgnoreCase("starts_with")
                 && first instanceof Expression.Field field
                 && constant(second) instanceof Value.Text prefix) {
-            String after = new LikePattern.Beginning(prefix.value(), false, true).after();
-            return List.of(new Criterion.Within(field.path(), prefix, after == null ? null : Value.of(after)));
+            return startingWith(field.path(), prefix.value());
         }
         return null;
+    }
+
+    /** Handles a prefix of the id or of one of its fields, by which permissions often name a tenant. */
+    private @Nullable List<Criterion> like(Expression.Match match) {
+        if (match.kind() == Expression.MatchKind.LIKE
+                && !match.negated()
+                && match.escape() == null
+                && match.operand() instanceof Expression.Field field
+                && FieldUse.isOfId(field.path())
+                && constant(match.pattern()) instanceof Value.Text(String text)) {
+            LikePattern pattern = LikePattern.compile(text, '\\', false);
+            String prefix = pattern == null ? "" : pattern.beginning().text();
+            return prefix.isEmpty() ? null : startingWith(field.path(), prefix);
+        }
+        return null;
+    }
+
+    private static List<Criterion> startingWith(Path path, String prefix) {
+        String after = new LikePattern.Beginning(prefix, false, true).after();
+        return List.of(new Criterion.Within(path, Value.of(prefix), after == null ? null : Value.of(after)));
     }
 
     private static Operator mirrored(Operator operator) {
@@ -180,10 +238,10 @@ final class Criteria {
         return oneOf(values, path);
     }
 
-    private static @Nullable List<Criterion> oneOf(List<Value> values, Path path) {
+    private @Nullable List<Criterion> oneOf(List<Value> values, Path path) {
         List<Value> possible =
                 values.stream().filter(value -> !Truth.isAbsent(value)).toList();
-        if (QueryThreshold.CONDITION_CRITERIA.isExceededBy(possible.size())) {
+        if (rejectList(possible.size())) {
             return null;
         }
         return possible.isEmpty() ? List.of() : List.of(new Criterion.OneOf(path, possible));

@@ -69,7 +69,7 @@ public final class SubscriptionQuery implements RowFilter {
     private final int sizeBytes;
     private volatile Value.@Nullable Binary digest;
     private final @Nullable ConditionFilter condition;
-    private final List<List<Criterion>> criteria;
+    private final Criteria.Alternatives criteria;
     private final FieldUse read;
     private final List<String> warnings;
 
@@ -78,7 +78,7 @@ public final class SubscriptionQuery implements RowFilter {
             String canonicalText,
             Value.Struct arguments,
             @Nullable ConditionFilter condition,
-            List<List<Criterion>> criteria,
+            Criteria.Alternatives criteria,
             FieldUse read,
             List<String> warnings) {
         this.criteria = criteria;
@@ -155,8 +155,8 @@ public final class SubscriptionQuery implements RowFilter {
                     canonicalArguments.build(),
                     condition,
                     where == null
-                            ? List.of()
-                            : new Criteria(part -> ConditionFilter.constant(part, text, arguments)).alternatives(where),
+                            ? Criteria.Alternatives.NONE
+                            : Criteria.Alternatives.of(where, part -> ConditionFilter.constant(part, text, arguments)),
                     where == null ? FieldUse.NOTHING : FieldUse.of(0, List.of(where)),
                     warnings(parsed, term, select.range()));
         }
@@ -304,12 +304,17 @@ public final class SubscriptionQuery implements RowFilter {
      * if the condition has no indexable form.
      */
     public List<List<Criterion>> criteria() {
-        return criteria;
+        return criteria.forIndexing();
+    }
+
+    /** Returns the {@link #criteria} that read only the id, including lists that are too long for those. */
+    public List<List<Criterion>> idCriteria() {
+        return criteria.onId();
     }
 
     /** Returns the only ids that the query can select, if its condition lists them as strings, and otherwise null. */
     public @Nullable List<DocumentId> pinnedIds() {
-        for (List<Criterion> alternative : criteria) {
+        for (List<Criterion> alternative : criteria()) {
             if (alternative.stream().allMatch(SubscriptionQuery::listsTextIds)) {
                 return alternative.stream()
                         .flatMap(criterion -> ((Criterion.OneOf) criterion).values().stream())
@@ -335,7 +340,7 @@ public final class SubscriptionQuery implements RowFilter {
         Predicate<Path> isIndexed = path -> (FieldUse.isOfId(path) && path.depth() == 1)
                 || available.stream()
                         .anyMatch(index -> index.keys().getFirst().path().equals(path));
-        return criteria.stream()
+        return criteria().stream()
                 .anyMatch(
                         alternative -> alternative.stream().map(Criterion::path).allMatch(isIndexed));
     }
@@ -344,11 +349,13 @@ public final class SubscriptionQuery implements RowFilter {
      * Runs the query as a statement, and returns the ids of at most {@code max} visible documents that it selects.
      * Returns null if the statement fails, or costs more than a few steps per document; {@link #matches} may succeed
      * even then.
+     *
+     * @param documentsMax the steps are granted for at most so many documents
      */
-    public @Nullable List<DocumentId> selectIds(Source source, int max) {
+    public @Nullable List<DocumentId> selectIds(Source source, int max, long documentsMax) {
         String text = "SELECT _id" + canonicalText.substring(canonicalText.indexOf(" FROM "));
         StatementOptions options = typing().strict() ? StatementOptions.STRICT : StatementOptions.FLEXIBLE;
-        Limits limits = new FilterLimits(STEPS_PER_DOCUMENT * source.count(collection()));
+        Limits limits = new FilterLimits(STEPS_PER_DOCUMENT * Math.min(documentsMax, source.count(collection())));
         try (Result result = Statement.prepare(text, options).execute(source, arguments, limits)) {
             List<DocumentId> ids = new ArrayList<>();
             for (ResultRow row = result.next(); row != null && ids.size() < max; row = result.next()) {

@@ -29,6 +29,7 @@ import io.ibid.core.store.image.UndeliveredBlobTable;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.read.SystemCollection;
 import io.ibid.core.store.read.SystemRows;
+import io.ibid.core.store.read.TombstoneIndex;
 import io.ibid.core.store.record.Keys;
 import io.ibid.core.store.record.Names;
 import io.ibid.core.store.record.StoreId;
@@ -53,6 +54,8 @@ public final class Store implements AutoCloseable {
     private Names names;
     private final Clock wall;
     private final SystemRows systemRows = new SystemRows();
+    private final TombstoneIndex tombstones =
+            new TombstoneIndex(MemoryAccounts.ofHeap(Long.MAX_VALUE).of(MemoryUse.TOMBSTONE_INDEX));
     private final Head head;
     private MemoryAccount account = MemoryAccounts.ofHeap(Long.MAX_VALUE).of(MemoryUse.WRITES);
     private WriteMemory batchMemory = new WriteMemory(account, Long.MAX_VALUE);
@@ -81,7 +84,7 @@ public final class Store implements AutoCloseable {
         this.hasNewMarker = opening.hasNewMarker();
         this.names = opening.names();
         this.wall = wall;
-        Published opened = new Published(opening.image(), systemRows);
+        Published opened = new Published(opening.image(), systemRows, tombstones);
         this.head = new Head(opened, opening.lease(), wall, randomness, hardBoundMs);
         this.published = opened.acquire();
     }
@@ -138,6 +141,11 @@ public final class Store implements AutoCloseable {
         long batchBytes = Math.min(batchBytesMax, writes.shareBytes() / 2);
         limitBatches(batchBytes);
         spillTo(scratch, batchBytes / 2);
+    }
+
+    /** Bounds the memory of the {@link TombstoneIndex}. */
+    public void limitTombstoneIndex(MemoryAccount memory) {
+        tombstones.limitMemory(memory);
     }
 
     /**
@@ -265,7 +273,7 @@ public final class Store implements AutoCloseable {
         hasNewMarker = opening.hasNewMarker();
         unfinished = null;
         head.restartAt(
-                new Published(opening.image().withVersion(previous.image().version() + 1), systemRows),
+                new Published(opening.image().withVersion(previous.image().version() + 1), systemRows, tombstones),
                 opening.lease());
         published = head.newest().acquire();
         previous.close();

@@ -145,20 +145,21 @@ public record Image(
     }
 
     /**
-     * Passes the collection's tombstones to the visitor until that returns false. Costs two seeks for each hour with
-     * any tombstone.
+     * Passes the collection's tombstones to the visitor, and returns false as soon as that does. Costs two seeks for
+     * each hour with any tombstone.
      */
-    public void scanTombstones(String collection, Predicate<DocumentKey> visitor) {
+    public boolean scanTombstones(String collection, Predicate<DocumentKey> visitor) {
         for (int hour = nextTombstoneHour(0); hour >= 0; hour = nextTombstoneHour(hour + 1)) {
             byte[] prefix = Keys.tombstones(hour, collection(collection));
             try (Cursor cursor = snapshot.scan(prefix, Keys.after(prefix), false)) {
                 while (cursor.next()) {
                     if (!visitor.test(documentKey(cursor.key(), 1 + Integer.BYTES))) {
-                        return;
+                        return false;
                     }
                 }
             }
         }
+        return true;
     }
 
     /** Returns -1 if no tombstone is of this hour or a later one. */

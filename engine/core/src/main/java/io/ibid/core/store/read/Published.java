@@ -5,6 +5,7 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.error.RetriedOnFullHeap;
 import io.ibid.core.query.data.Modification;
 import io.ibid.core.query.data.Source;
+import io.ibid.core.query.data.Span;
 import io.ibid.core.query.data.SystemTarget;
 import io.ibid.core.query.data.Target;
 import io.ibid.core.query.data.Typing;
@@ -45,6 +46,7 @@ public final class Published implements AutoCloseable {
 
     private final Image image;
     private final SystemRows systemRows;
+    private final TombstoneIndex tombstones;
     private final ConcurrentHashMap<String, Metadata.Count> counts = new ConcurrentHashMap<>(1);
     private final AtomicInteger holders = new AtomicInteger(1);
 
@@ -65,14 +67,15 @@ public final class Published implements AutoCloseable {
     }
 
     /** Creates the first state of an opening. */
-    public Published(Image image, SystemRows systemRows) {
-        this(image, systemRows, new Position(new Object(), image.head().commit()));
+    public Published(Image image, SystemRows systemRows, TombstoneIndex tombstones) {
+        this(image, systemRows, tombstones, new Position(new Object(), image.head().commit()));
     }
 
-    private Published(Image image, SystemRows systemRows, Position purged) {
+    private Published(Image image, SystemRows systemRows, TombstoneIndex tombstones, Position purged) {
         this.purged = purged;
         this.image = image;
         this.systemRows = systemRows;
+        this.tombstones = tombstones;
     }
 
     /**
@@ -81,7 +84,7 @@ public final class Published implements AutoCloseable {
      * @param hasPurged whether the change has removed tombstones or evictions from the change index
      */
     public Published next(Image changed, boolean hasPurged) {
-        return new Published(changed, systemRows, hasPurged ? position() : purged);
+        return new Published(changed, systemRows, tombstones, hasPurged ? position() : purged);
     }
 
     public Position position() {
@@ -168,7 +171,23 @@ public final class Published implements AutoCloseable {
 
     /** Scans all documents of a collection, tombstones included. */
     public RecordScan records(String collection) {
-        return new RecordScan(this, collection);
+        return new RecordScan(this, collection, Span.ALL);
+    }
+
+    /** Passes the records of a span of ids, tombstones included, and returns false as soon as the visitor does. */
+    public boolean scanWhile(String collection, Span ids, Predicate<Record> visitor) {
+        try (RecordScan scan = new RecordScan(this, collection, ids)) {
+            for (Record record = scan.next(); record != null; record = scan.next()) {
+                if (!visitor.test(record)) {
+                    return false;
+                }
+            }
+        }
+        return true;
+    }
+
+    TombstoneIndex tombstones() {
+        return tombstones;
     }
 
     /**

@@ -93,7 +93,12 @@ public final class DocumentEntries {
     }
 
     public static Value ofId(Record record, Path path) {
-        Value at = record.idValue();
+        return ofId(record.idValue(), path);
+    }
+
+    /** Returns the part of an id at a path that begins with {@code _id}. */
+    public static Value ofId(Value id, Path path) {
+        Value at = id;
         for (int i = 1; i < path.depth(); i++) {
             at = at instanceof Value.Struct struct ? struct.get(path.key(i)) : Value.MISSING;
         }

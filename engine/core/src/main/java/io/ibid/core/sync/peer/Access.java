@@ -133,6 +133,13 @@ public final class Access {
         return remote.grant().permissions().mayRead(key.collection(), key.id());
     }
 
+    /** Returns the documents for which {@link #mayRead} is true. */
+    public Permitted readable(RemotePeer remote) {
+        return new Permitted(
+                key -> mayRead(remote, key),
+                List.of(remote.grant().permissions().read()));
+    }
+
     /** Returns whether {@link #mayRead} is true for every document of the collection. */
     public boolean mayReadAll(RemotePeer remote, String collection) {
         return isPeerInfo(collection)
@@ -166,6 +173,12 @@ public final class Access {
      */
     public boolean mayCompare(RemotePeer remote, DocumentKey key) {
         return mayRead(remote, key) || mayWrite(remote, key);
+    }
+
+    /** Returns the documents for which {@link #mayCompare} is true. */
+    public Permitted comparable(RemotePeer remote) {
+        Permissions permissions = remote.grant().permissions();
+        return new Permitted(key -> mayCompare(remote, key), List.of(permissions.read(), permissions.write()));
     }
 
     /** Returns whether this peer's own login allows it to receive the document. */

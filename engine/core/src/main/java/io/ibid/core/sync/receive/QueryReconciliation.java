@@ -151,7 +151,7 @@ final class QueryReconciliation {
         long commit = snapshot.commitId();
         key.onScanStarted(selection, commit);
         Supplier<Inventory> scan = () -> new Inventory(
-                selection.items(snapshot, key.hash(), context::mayCompare, relay),
+                selection.items(snapshot, key.hash(), context.comparable(), relay),
                 candidates != null && candidates.exist(snapshot));
         context.offload(scan, task -> {
             key.onScanEnded(
@@ -288,14 +288,11 @@ final class QueryReconciliation {
     }
 
     private SortedMap<Long, VersionVector> withOwnVersions(SortedMap<Long, VersionVector> wanted, Published snapshot) {
-        selection.forEach(
-                snapshot,
-                key.hash(),
-                (record, hash) -> wanted.computeIfPresent(
-                        hash,
-                        (same, none) -> context.mayCompare(record.key()) && !relay.lacksSignature(snapshot, record)
-                                ? record.vv()
-                                : none));
+        selection.find(snapshot, key.hash(), context.comparable(), wanted.keySet(), (record, hash) -> {
+            if (!relay.lacksSignature(snapshot, record)) {
+                wanted.put(hash, record.vv());
+            }
+        });
         return wanted;
     }
 

@@ -14,6 +14,7 @@ import io.ibid.core.sync.context.SessionContext;
 import io.ibid.core.sync.context.SyncConfig;
 import io.ibid.core.sync.context.SyncHost;
 import io.ibid.core.sync.peer.Access;
+import io.ibid.core.sync.peer.Permitted;
 import io.ibid.core.sync.peer.RemotePeer;
 import io.ibid.core.sync.progress.AntiEntropyRound;
 import io.ibid.core.sync.progress.PeerProgress;
@@ -92,6 +93,11 @@ record ReceiveContext(
     /** Returns whether fingerprints and filters for the remote peer may include the document. Any thread. */
     boolean mayCompare(DocumentKey key) {
         return host.access().mayCompare(remote, key);
+    }
+
+    /** Returns the documents for which {@link #mayCompare} is true. Any thread. */
+    Permitted comparable() {
+        return host.access().comparable(remote);
     }
 
     /** See {@link PeerProgress#antiEntropy}. */

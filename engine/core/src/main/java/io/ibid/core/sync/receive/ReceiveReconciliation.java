@@ -213,7 +213,7 @@ final class ReceiveReconciliation {
         Published snapshot = context.published();
         Selection selection = Selection.of(queries.query(id), snapshot);
         QueryReconciliation.Purpose purpose = purposeOf(id, selection);
-        long own = selection.documents(snapshot);
+        long own = selection.documents(snapshot, context.comparable());
         if (own == 0 || (purpose == QueryReconciliation.Purpose.FIRST_SYNC && isCheaperWhole(selection, own))) {
             // An empty fingerprint asks for everything that the query selects.
             snapshot.close();

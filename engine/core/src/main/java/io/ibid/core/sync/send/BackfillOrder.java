@@ -3,6 +3,7 @@ package io.ibid.core.sync.send;
 import io.ibid.core.env.LinkProfile;
 import io.ibid.core.relay.RelayPolicy;
 import io.ibid.core.store.image.ChangeScan;
+import io.ibid.core.store.read.IdLookup;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.read.ReadSettings;
 import io.ibid.core.store.read.RecordScan;
@@ -40,7 +41,7 @@ final class BackfillOrder {
         }
         try (Published snapshot = context.published()) {
             List<String> collections = snapshot.image().existing(subscriptions.scannedCollections()).stream()
-                    .filter(collection -> subscriptions.since(collection) == 0)
+                    .filter(collection -> subscriptions.since(collection) == 0 && !hasFewReadable(snapshot, collection))
                     .toList();
             long documents = collections.stream()
                     .mapToLong(snapshot.source(ReadSettings.SHOWN)::count)
@@ -59,6 +60,12 @@ final class BackfillOrder {
             // Only the change index shows which later versions came from the remote peer, and need not go back.
             return Math.min(shared, subscriptions.originsTrustedAfter());
         }
+    }
+
+    /** Returns whether the lane will look up a few documents of a large collection, whose order then saves nothing. */
+    private boolean hasFewReadable(Published snapshot, String collection) {
+        IdLookup readable = context.readable().lookupIfLarge(snapshot, collection);
+        return readable != null && !SyncThreshold.ID_ORDER_DOCUMENTS.isExceededBy(readable.estimate());
     }
 
     /** Estimates the stored size of the collections from the first documents of each. */

@@ -3,17 +3,21 @@ package io.ibid.core.sync.send;
 import io.ibid.core.store.image.ChangeEntry;
 import io.ibid.core.store.image.ChangeScan;
 import io.ibid.core.store.image.IdOrderScan;
+import io.ibid.core.store.read.IdLookup;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.read.ReadSettings;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.store.record.StoreId;
+import io.ibid.core.sync.peer.Permitted;
 import io.ibid.core.threshold.SyncThreshold;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -88,7 +92,15 @@ public record BacklogEstimate(long documents, long bytes) {
     }
 
     /** @param scanned how many documents were seen, those that the estimate leaves out included */
-    private record Sample(BacklogEstimate estimate, long scanned) {}
+    private record Sample(BacklogEstimate estimate, long scanned) {
+        BacklogEstimate scaledTo(long documents) {
+            return documents <= scanned
+                    ? estimate
+                    : new BacklogEstimate(
+                            estimate.documents * documents / scanned,
+                            Math.round((double) estimate.bytes / scanned * documents));
+        }
+    }
 
     private static Sample sample(
             Published snapshot,
@@ -141,13 +153,45 @@ public record BacklogEstimate(long documents, long bytes) {
      * remote peer decides by that number whether a reconciliation is worthwhile. Documents that the remote peer may not
      * read do not count.
      */
-    static BacklogEstimate forResumeOk(
+    static BacklogEstimate forResumeOk(Published snapshot, Position position, StoreId remote, Permitted readable) {
+        SortedSet<String> collections = position.collections();
+        if (collections == null || position.commit() > 0) {
+            return byScan(snapshot, position, remote, readable::contains);
+        }
+        BacklogEstimate total = NOTHING;
+        SortedSet<String> scanned = new TreeSet<>();
+        for (String collection : collections) {
+            IdLookup lookup = readable.lookupIfLarge(snapshot, collection);
+            if (lookup == null) {
+                scanned.add(collection);
+            } else {
+                total = total.plus(byLookup(snapshot, lookup, readable));
+            }
+        }
+        return total.plus(byScan(snapshot, new Position(scanned, 0), remote, readable::contains));
+    }
+
+    public BacklogEstimate plus(BacklogEstimate other) {
+        return new BacklogEstimate(documents + other.documents, bytes + other.bytes);
+    }
+
+    /** A sample of a large collection would miss the few documents that a restricted peer may read. */
+    private static BacklogEstimate byLookup(Published snapshot, IdLookup lookup, Permitted readable) {
+        List<DocumentKey> seen = new ArrayList<>();
+        boolean isComplete =
+                lookup.sampleWhile(key -> seen.add(key) && !SyncThreshold.ESTIMATE_DOCUMENTS.isReachedBy(seen.size()));
+        Sampler sampler = new Sampler();
+        seen.stream().filter(readable::contains).forEach(key -> sampler.add(snapshot, key));
+        Sample sample = new Sample(new BacklogEstimate(sampler.documents, sampler.bytes()), seen.size());
+        return isComplete ? sample.estimate : sample.scaledTo(lookup.estimate());
+    }
+
+    private static BacklogEstimate byScan(
             Published snapshot, Position position, StoreId remote, Predicate<DocumentKey> mayRead) {
         Sample sample = sample(
                 snapshot, position, position.commit() == 0 ? null : remote, SyncThreshold.ESTIMATE_DOCUMENTS, mayRead);
-        BacklogEstimate counted = sample.estimate;
         if (sample.scanned < SyncThreshold.ESTIMATE_DOCUMENTS.value() || position.commit() > 0) {
-            return counted;
+            return sample.estimate;
         }
         long documents = 0;
         Collection<String> collections =
@@ -155,11 +199,7 @@ public record BacklogEstimate(long documents, long bytes) {
         for (String collection : collections) {
             documents += snapshot.source(ReadSettings.SHOWN).count(collection);
         }
-        return documents <= sample.scanned
-                ? counted
-                : new BacklogEstimate(
-                        counted.documents * documents / sample.scanned,
-                        Math.round((double) counted.bytes / sample.scanned * documents));
+        return sample.scaledTo(documents);
     }
 
     private static List<String> userCollections(Published snapshot) {

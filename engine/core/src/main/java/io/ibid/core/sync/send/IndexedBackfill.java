@@ -4,38 +4,38 @@ import io.ibid.core.env.Logs;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.query.data.Source;
 import io.ibid.core.store.image.ChangeEntry;
+import io.ibid.core.store.read.IdLookup;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.read.ReadSettings;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
-import io.ibid.core.sync.subscription.Selection;
+import io.ibid.core.sync.subscription.DocumentFinder;
 import io.ibid.core.threshold.SyncThreshold;
-import io.ibid.core.value.DocumentId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Lets a backfill from nothing find its documents by secondary indexes, instead of reading whole collections.
+ * Lets a backfill from nothing find its documents by indexes, instead of reading whole collections. A
+ * {@link DocumentFinder} runs off the loop, and its result forms a {@link Shortlist}.
  *
- * <p>A scan reads the documents that no subscription selects only because the remote peer may hold an older version
- * that was selected. So the remote peer is asked by HELD first. If it holds nothing of a collection, the subscriptions
- * run as statements off the loop, and their results and the tombstones that they select form a {@link Shortlist}. In
- * every other case the lane scans the collection. Loop only.
+ * <p>The list always omits the documents that the remote peer may not read. Of a document that no subscription selects,
+ * the peer may hold an older version that was selected. So the list omits those only if the peer has responded to HELD
+ * that it holds nothing of the collection. The lane scans the collections that are not listed. Loop only.
  */
 final class IndexedBackfill {
     private static final Logger log = Logs.of(IndexedBackfill.class);
 
     /**
-     * The entries of the change index that the lane must send of these collections, up to a commit and in the order of
+     * The entries of the change index that the lane must examine of these collections, up to a commit and in the order of
      * its scan. A document may have changed since, and then has another entry after that commit.
      */
     record Shortlist(SortedSet<String> collections, long commit, List<ChangeEntry> entries) {}
@@ -56,46 +56,67 @@ final class IndexedBackfill {
     private final SendContext context;
     private final HeldInquiry.Candidates candidates;
     private final long baseline;
+    private final boolean isResumed;
+
+    /** The collections to list, each with the queries that may narrow its list; none if only the permissions do. */
     private final SortedMap<String, List<SubscriptionQuery>> queries = new TreeMap<>();
 
     /** Volatile, because the listing reads it off the loop. */
     private volatile Phase phase = new Planning();
 
-    IndexedBackfill(SendContext context, HeldInquiry.Candidates candidates, long baseline) {
+    private IndexedBackfill(SendContext context, HeldInquiry.Candidates candidates, long baseline, boolean isResumed) {
         this.context = context;
         this.candidates = candidates;
         this.baseline = baseline;
+        this.isResumed = isResumed;
+    }
+
+    static IndexedBackfill fromStart(SendContext context, HeldInquiry.Candidates candidates, long baseline) {
+        return new IndexedBackfill(context, candidates, baseline, false);
+    }
+
+    /** The remote peer holds what it has staged, so only the permissions narrow the rest of the backfill. */
+    static IndexedBackfill resumed(SendContext context, HeldInquiry.Candidates candidates, long baseline) {
+        return new IndexedBackfill(context, candidates, baseline, true);
     }
 
     /**
      * Chooses the collections at the first call. Returns false if no collection of the lane is large and has an index
-     * for each of its subscriptions.
+     * for its read rules, or for each of its subscriptions.
      */
     boolean plan(LaneSubscriptions subscriptions, Published snapshot) {
         if (!(phase instanceof Planning)) {
             return true;
         }
         phase = new Asking();
-        Source source = snapshot.source(ReadSettings.SHOWN);
-        queries.putAll(subscriptions.unpinnedQueries());
-        queries.entrySet()
-                .removeIf(entry -> !entry.getValue().stream().allMatch(query -> query.mayUse(source.indexes()))
-                        || !context.access().isInScope(context.remote(), entry.getKey())
-                        || !SyncThreshold.INDEXED_BACKFILL_DOCUMENTS.isExceededBy(source.count(entry.getKey())));
-        queries.keySet().forEach(candidates::requestFilter);
+        subscriptions.unpinnedQueries().forEach((collection, ofCollection) -> {
+            if (subscriptions.since(collection) == 0 && context.access().isInScope(context.remote(), collection)) {
+                plan(collection, ofCollection, snapshot);
+            }
+        });
         return !queries.isEmpty();
+    }
+
+    private void plan(String collection, List<SubscriptionQuery> ofCollection, Published snapshot) {
+        Source source = snapshot.source(ReadSettings.SHOWN);
+        IdLookup readable = context.readable().lookupIfLarge(snapshot, collection);
+        if (!isResumed
+                && ofCollection.stream().allMatch(query -> query.mayUse(source.indexes()))
+                && SyncThreshold.INDEXED_BACKFILL_DOCUMENTS.isExceededBy(
+                        readable == null ? source.count(collection) : readable.estimate())) {
+            queries.put(collection, ofCollection);
+            candidates.requestFilter(collection);
+        } else if (readable != null) {
+            queries.put(collection, List.of());
+        }
     }
 
     /** Returns the shortlist, or null while the lane must wait. The end of the wait wakes the pump. */
     @Nullable
     Shortlist poll(Published snapshot) {
         if (phase instanceof Asking && !candidates.awaitsFilter()) {
-            queries.keySet().removeIf(collection -> !candidates.isNothingHeld(collection));
-            if (queries.isEmpty()) {
-                phase = new Ready(nothingListed());
-            } else {
-                startListing(snapshot.acquire());
-            }
+            queries.replaceAll((collection, narrowing) -> candidates.isNothingHeld(collection) ? narrowing : List.of());
+            startListing(snapshot.acquire());
         }
         return phase instanceof Ready(Shortlist shortlist) ? shortlist : null;
     }
@@ -145,10 +166,13 @@ final class IndexedBackfill {
         SortedSet<String> collections = new TreeSet<>();
         List<ChangeEntry> entries = new ArrayList<>();
         queries.forEach((collection, ofCollection) -> {
-            Set<DocumentKey> selected = select(snapshot, collection, ofCollection, entries.size());
-            if (selected != null) {
+            DocumentFinder finder = new DocumentFinder(snapshot, collection, context.readable(), ofCollection);
+            List<DocumentKey> found = new ArrayList<>();
+            Predicate<Record> addIfFits = record -> found.add(record.key())
+                    && !SyncThreshold.SHORTLIST_DOCUMENTS.isExceededBy((long) entries.size() + found.size());
+            if (!finder.needsScan() && finder.scanWhile(addIfFits)) {
                 collections.add(collection);
-                selected.forEach(key -> entries.add(Objects.requireNonNull(snapshot.lastChange(key))));
+                found.forEach(key -> entries.add(Objects.requireNonNull(snapshot.lastChange(key))));
             }
         });
         entries.sort(LaneScan.order(baseline));
@@ -158,30 +182,5 @@ final class IndexedBackfill {
                 context.remote().peerKey(),
                 entries.size());
         return new Shortlist(collections, snapshot.commitId(), entries);
-    }
-
-    /** Returns null if a statement fails, or if the shortlist would become too long. */
-    private static @Nullable Set<DocumentKey> select(
-            Published snapshot, String collection, List<SubscriptionQuery> queries, int listed) {
-        int capacity = SyncThreshold.SHORTLIST_DOCUMENTS.intValue() - listed;
-        Set<DocumentKey> selected = new TreeSet<>();
-        for (SubscriptionQuery query : queries) {
-            List<DocumentId> ids = query.selectIds(snapshot.source(ReadSettings.SHOWN), capacity + 1);
-            if (ids == null) {
-                return null;
-            }
-            ids.forEach(id -> selected.add(new DocumentKey(collection, id)));
-            if (SyncThreshold.SHORTLIST_DOCUMENTS.isExceededBy((long) listed + selected.size())) {
-                return null;
-            }
-        }
-        snapshot.image().scanTombstones(collection, key -> {
-            Record tombstone = Objects.requireNonNull(snapshot.record(key));
-            if (queries.stream().anyMatch(query -> Selection.selects(query, tombstone))) {
-                selected.add(key);
-            }
-            return selected.size() <= capacity;
-        });
-        return selected.size() <= capacity ? selected : null;
     }
 }

@@ -9,6 +9,7 @@ import io.ibid.core.sync.context.SessionKey;
 import io.ibid.core.sync.context.SyncConfig;
 import io.ibid.core.sync.context.SyncHost;
 import io.ibid.core.sync.peer.Access;
+import io.ibid.core.sync.peer.Permitted;
 import io.ibid.core.sync.peer.RemotePeer;
 import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.sync.wire.FrameWriter;
@@ -58,6 +59,11 @@ record SendContext(
     /** Returns whether the remote peer's permissions allow it to receive the document, or to learn its id. */
     boolean mayRead(DocumentKey document) {
         return host.access().mayRead(remote, document);
+    }
+
+    /** Returns the documents for which {@link #mayRead} is true. Any thread. */
+    Permitted readable() {
+        return host.access().readable(remote);
     }
 
     /**

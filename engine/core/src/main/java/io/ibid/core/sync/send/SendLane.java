@@ -14,6 +14,7 @@ import io.ibid.core.threshold.SyncThreshold;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -57,7 +58,7 @@ final class SendLane {
      */
     private long oldestTombstoneHour;
 
-    /** Set when the lane is rewound to commit 0, until no index helps or the scan has passed the shortlist. */
+    /** Set when the lane is rewound to commit 0 or resumed, until no index helps or the shortlist is passed. */
     private @Nullable IndexedBackfill indexed;
 
     SendLane(SendContext context, BackfillOrder order, SendStream stream) {
@@ -119,7 +120,7 @@ final class SendLane {
         }
         dropShortlist(); // the subscriptions may have changed
         stream.restartScan(commit == 0 && number() != 0 ? order.choose(subscriptions) : stream.baseline());
-        indexed = commit == 0 ? new IndexedBackfill(context, candidates, stream.baseline()) : null;
+        indexed = commit == 0 ? IndexedBackfill.fromStart(context, candidates, stream.baseline()) : null;
     }
 
     /** Continues from where an earlier session was interrupted. */
@@ -136,6 +137,9 @@ final class SendLane {
                     checked == null ? subscriptions.since() : checked.commit(),
                     checked == null ? null : checked.document());
             stagedUpTo = checkpoint;
+        }
+        if (number() != 0) {
+            indexed = IndexedBackfill.resumed(context, candidates, stream.baseline());
         }
         offer.needed().forEach(this::enqueueNeeded);
         stream.onResumed();
@@ -375,6 +379,9 @@ final class SendLane {
             scan.addListed(shortlist.entries(), commit, document);
             scan.addChanges(shortlist.collections(), shortlist.commit(), null);
         }
+        if (scanned != null) {
+            addCollectionsAhead(scan, scanned);
+        }
         scan.addChanges(scanned, commit, document);
         List<ChangeEntry> pinned = subscriptions.pinnedDocuments().stream()
                 .filter(key -> shortlist == null || !shortlist.collections().contains(key.collection()))
@@ -382,6 +389,20 @@ final class SendLane {
                 .sorted(LaneScan.order(stream.baseline()))
                 .toList();
         scan.addListed(pinned, commit, document);
+    }
+
+    /**
+     * Adds the collections that the remote peer has up to a later commit than the lane's position, each from that
+     * commit, and removes them from the set. Otherwise one new collection would cause a scan of all reconciled ones.
+     */
+    private void addCollectionsAhead(LaneScan scan, SortedSet<String> collections) {
+        for (String collection : List.copyOf(collections)) {
+            long since = subscriptions.since(collection);
+            if (since > commit && since >= stream.baseline()) {
+                collections.remove(collection);
+                scan.addChanges(new TreeSet<>(List.of(collection)), since, null);
+            }
+        }
     }
 
     private boolean scanStore(Published snapshot, @Nullable Shortlist shortlist) {

@@ -214,10 +214,7 @@ final class SendReconciliation {
         offload(
                 run,
                 () -> Optional.ofNullable(selection.items(
-                        snapshot,
-                        context.key().hash(),
-                        key -> access.mayRead(remote, key),
-                        access.relayPolicy(remote))),
+                        snapshot, context.key().hash(), context.readable(), access.relayPolicy(remote))),
                 snapshot::close,
                 ours -> ours.ifPresentOrElse(items -> compareFingerprints(run, items, theirs), () -> decline(run)));
     }
@@ -310,10 +307,10 @@ final class SendReconciliation {
     /** Runs off the loop. Returns the wanted documents of which we have changes that the remote peer lacks. */
     private List<Message.NeededDocument> lookUp(Run run, Map<Long, VersionVector> wanted, Published snapshot) {
         List<Message.NeededDocument> missing = new ArrayList<>();
-        run.selection.forEach(snapshot, context.key().hash(), (record, hash) -> {
-            VersionVector theirs = wanted.get(hash);
+        run.selection.find(snapshot, context.key().hash(), context.readable(), wanted.keySet(), (record, hash) -> {
+            VersionVector theirs = Objects.requireNonNull(wanted.get(hash));
             // Where the versions differ, the remote peer's may be the newer one.
-            if (theirs != null && !record.vv().isAtMost(theirs)) {
+            if (!record.vv().isAtMost(theirs)) {
                 missing.add(new Message.NeededDocument(record.key(), theirs));
             }
         });

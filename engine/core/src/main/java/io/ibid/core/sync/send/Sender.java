@@ -373,7 +373,7 @@ public final class Sender {
         boolean isEstimateSkipped = lane == lanes.live() && session.isCrowded();
         BacklogEstimate backlog = members.isEmpty() || isEstimateSkipped
                 ? BacklogEstimate.NOTHING
-                : BacklogEstimate.forResumeOk(snapshot, start, remote.storeId(), context::mayRead);
+                : BacklogEstimate.forResumeOk(snapshot, start, remote.storeId(), context.readable());
         List<Long> others = new ArrayList<>(lane == lanes.live() ? List.of() : members.ids());
         others.removeAll(toReconcile);
         session.send(new Message.ResumeOk(

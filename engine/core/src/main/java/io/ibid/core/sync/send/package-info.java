@@ -17,7 +17,7 @@
  * </ol>
  *
  * <p>A lane avoids the scan of a collection if its subscriptions name a few ids
- * ({@link LaneSubscriptions#pinnedDocuments}), or if a backfill from nothing can use secondary indexes
+ * ({@link LaneSubscriptions#pinnedDocuments}), or if a backfill from nothing can use indexes or read rules
  * ({@link IndexedBackfill}). A large backfill from nothing reads the documents in id order instead of the change
  * index ({@link LaneScan}, {@link BackfillOrder}).
  *

@@ -56,7 +56,7 @@ final class LagCounter {
                         peer.storeId(),
                         LAG_DOCUMENTS,
                         key -> receives(peer.recipient(), key));
-                total = new BacklogEstimate(total.documents() + unsent.documents(), total.bytes() + unsent.bytes());
+                total = total.plus(unsent);
             }
         }
         return total.documents() == 0 && LAG_DOCUMENTS.isReachedBy(examined - examinedBefore) ? null : total;

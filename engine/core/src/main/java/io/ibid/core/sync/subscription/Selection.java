@@ -5,23 +5,26 @@ import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.query.data.Row;
 import io.ibid.core.query.data.Typing;
 import io.ibid.core.relay.RelayPolicy;
+import io.ibid.core.store.read.IdLookup;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.read.ReadSettings;
-import io.ibid.core.store.read.RecordScan;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
+import io.ibid.core.sync.peer.Permitted;
 import io.ibid.core.sync.reconcile.ItemHash;
 import io.ibid.core.sync.reconcile.ItemSet;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.Value;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The documents that a query selects in one store. Its scans read whole collections, so they must run off the loop.
- * Immutable.
+ * The documents that a query selects in one store. Its scans may read whole collections, so they must run off the
+ * loop. Immutable.
  *
  * @param query null for all documents of the collections
  */
@@ -47,30 +50,39 @@ public record Selection(List<String> collections, @Nullable SubscriptionQuery qu
         return query != null && !query.isUnfiltered();
     }
 
-    /** Estimates the number of documents in the collections, selected or not. */
-    public long documents(Published published) {
-        return collections.stream()
-                .mapToLong(name -> published.source(ReadSettings.SHOWN).count(name))
-                .sum();
+    /**
+     * Estimates the number of documents that a reconciliation reads, selected or not. It is 0 only if the collections
+     * are empty.
+     */
+    public long documents(Published published, Permitted permitted) {
+        long documents = 0;
+        for (String collection : collections) {
+            long all = published.source(ReadSettings.SHOWN).count(collection);
+            IdLookup lookup = permitted.lookupIfLarge(published, collection);
+            documents += lookup == null ? all : Math.min(all, Math.max(1, lookup.estimate()));
+        }
+        return documents;
     }
 
-    /** Scans for the items of a reconciliation. Returns null if there are too many. */
-    public ItemSet.@Nullable Builder items(
-            Published published, ItemHash hash, Predicate<DocumentKey> passes, RelayPolicy relay) {
+    /** Finds the items of a reconciliation. Returns null if there are too many. */
+    public ItemSet.@Nullable Builder items(Published published, ItemHash hash, Permitted permitted, RelayPolicy relay) {
         ItemSet.Builder items = new ItemSet.Builder();
-        for (String collection : collections) {
-            try (RecordScan scan = published.records(collection)) {
-                for (Record record = scan.next(); record != null; record = scan.next()) {
-                    if (selects(record) && passes.test(record.key())) {
-                        if (SyncThreshold.RECONCILED_DOCUMENTS.isReachedBy(items.size())) {
-                            return null;
-                        }
-                        items.add(hash.item(record.key(), relay.compared(published, record)));
-                    }
+        Predicate<Record> add = record -> {
+            if (selects(record)) {
+                if (SyncThreshold.RECONCILED_DOCUMENTS.isReachedBy(items.size())) {
+                    return false;
                 }
+                items.add(hash.item(record.key(), relay.compared(published, record)));
             }
-        }
-        return items;
+            return true;
+        };
+        boolean fits = collections.stream()
+                .allMatch(name -> finder(published, name, permitted).scanWhile(add));
+        return fits ? items : null;
+    }
+
+    private DocumentFinder finder(Published published, String collection, Permitted permitted) {
+        return new DocumentFinder(published, collection, permitted, query == null ? List.of() : List.of(query));
     }
 
     /** The document must be in one of the collections. */
@@ -101,13 +113,31 @@ public record Selection(List<String> collections, @Nullable SubscriptionQuery qu
         return hint == null ? Value.Struct.EMPTY : hint.fields();
     }
 
-    /** Scans all documents of the collections, selected or not, and passes each with the hash of its key. */
-    public void forEach(Published published, ItemHash hash, BiConsumer<Record, Long> action) {
+    /**
+     * Passes the permitted documents whose keys have these hashes, each with its hash. It also finds those that the
+     * query does not select, but looks at the selected ones first.
+     */
+    public void find(
+            Published published,
+            ItemHash hash,
+            Permitted permitted,
+            Set<Long> hashes,
+            BiConsumer<Record, Long> action) {
+        Set<Long> unseen = new TreeSet<>(hashes);
+        Predicate<Record> visitor = record -> {
+            long ofKey = hash.hash(record.key());
+            if (unseen.remove(ofKey)) {
+                action.accept(record, ofKey);
+            }
+            return !unseen.isEmpty();
+        };
         for (String collection : collections) {
-            try (RecordScan scan = published.records(collection)) {
-                for (Record record = scan.next(); record != null; record = scan.next()) {
-                    action.accept(record, hash.hash(record.key()));
-                }
+            if (unseen.isEmpty()) {
+                return;
+            }
+            DocumentFinder selected = finder(published, collection, permitted);
+            if (selected.scanWhile(visitor) && selected.usesQueries()) {
+                new DocumentFinder(published, collection, permitted, List.of()).scanWhile(visitor);
             }
         }
     }
