@@ -6,6 +6,7 @@ import io.ibid.cli.terminal.Console;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Value;
+import io.ibid.server.auth.KeyRequest;
 import io.ibid.transfer.message.CommandFailure;
 import io.ibid.transfer.message.Printable;
 import java.nio.file.Path;
@@ -127,7 +128,7 @@ public final class KeysCommand extends ResourceCommand {
 
     private static Permissions read(Path file) {
         try {
-            return Permissions.parse(PermissionsFile.read("--permissions", file));
+            return KeyRequest.parsePermissions(PermissionsFile.read("--permissions", file));
         } catch (IbidException e) {
             throw CommandFailure.failure("--permissions " + file + ": " + e.getMessage());
         }

@@ -90,7 +90,11 @@ public record Grant(
 
     /** Returns the same login without any permission, which takes less memory. */
     public Grant withoutPermissions() {
-        return new Grant(userId, Permissions.NONE, metadata, isServer, issuedAtMs, expiresAtMs, provider);
+        return withPermissions(Permissions.NONE);
+    }
+
+    public Grant withPermissions(Permissions other) {
+        return new Grant(userId, other, metadata, isServer, issuedAtMs, expiresAtMs, provider);
     }
 
     /** Returns {@link #SERVER} or {@link #UNRESTRICTED}. */

@@ -36,6 +36,7 @@ public final class Permissions implements DocumentAccess {
     private final Rules read;
     private final Rules write;
     private final boolean remoteQuery;
+    private final Value holder;
 
     private Permissions(Value.Struct value) {
         requireKnown(value, "", List.of("read", "write", "remoteQuery", "qlVersion"));
@@ -44,6 +45,15 @@ public final class Permissions implements DocumentAccess {
         this.read = Rules.parse(value.get("read"), "read", language);
         this.write = Rules.parse(value.get("write"), "write", language);
         this.remoteQuery = flag(value.get("remoteQuery"), "remoteQuery");
+        this.holder = value;
+    }
+
+    private Permissions(Permissions same, Value holder) {
+        this.value = same.value;
+        this.read = same.read;
+        this.write = same.write;
+        this.remoteQuery = same.remoteQuery;
+        this.holder = holder;
     }
 
     /**
@@ -101,6 +111,16 @@ public final class Permissions implements DocumentAccess {
     /** Returns the value that {@link #parse} was given. */
     public Value.Struct toValue() {
         return value;
+    }
+
+    /** Returns the key under which uploads are recorded. It is {@link #toValue}, unless {@link #heldBy} has set another. */
+    public Value holder() {
+        return holder;
+    }
+
+    /** Returns equal permissions with a {@link #holder} that outlasts them, as a user does whose sets change. */
+    public Permissions heldBy(Value lasting) {
+        return new Permissions(this, lasting);
     }
 
     public Rules read() {

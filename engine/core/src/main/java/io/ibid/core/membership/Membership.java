@@ -1,11 +1,12 @@
 package io.ibid.core.membership;
 
 import io.ibid.core.auth.Grant;
-import io.ibid.core.error.IbidException;
-import org.jspecify.annotations.Nullable;
 import io.ibid.core.env.PeerKey;
+import io.ibid.core.error.IbidException;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.value.Value;
+import org.jspecify.annotations.Nullable;
+
 /**
  * The sets of one login. It remembers its last evaluation, and repeats that only if a changed document affects it.
  * Thread-safe.
@@ -13,6 +14,9 @@ import io.ibid.core.value.Value;
 public final class Membership {
     /** The text of the ERROR that ends a session whose sets differ from its token's. */
     public static final String CHANGED = "the memberships of the user have changed; log in again";
+
+    /** What a client learns of a set that fails. The cause may quote a document that the client may not read. */
+    public static final String UNAVAILABLE = "the server cannot evaluate the sets of the permissions; see its log";
 
     /** Finds the sets of a remote peer's login. */
     @FunctionalInterface
@@ -23,7 +27,8 @@ public final class Membership {
          * @return null if the login has no sets
          * @throws IbidException with the reason, if the credential is rejected
          */
-        @Nullable Membership find(PeerKey device, Grant grant, byte[] credential);
+        @Nullable
+        Membership find(PeerKey device, Grant grant, byte[] credential);
     }
 
     /** Sets, and a state that is known to have them. */
@@ -54,7 +59,9 @@ public final class Membership {
     public FilledSets at(Published snapshot) {
         try {
             Verified known = newest;
-            FilledSets sets = known != null && holds(known, snapshot) ? known.sets : new FilledSets(template, arguments, snapshot);
+            FilledSets sets = known != null && holds(known, snapshot)
+                    ? known.sets
+                    : new FilledSets(template, arguments, snapshot);
             remember(new Verified(sets, snapshot.position()));
             return sets;
         } catch (SetsUnavailableException named) {

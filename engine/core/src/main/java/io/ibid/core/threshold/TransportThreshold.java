@@ -97,6 +97,8 @@ public enum TransportThreshold implements Threshold {
      * again.
      */
     VERIFIED_TOKENS_BYTES(Range.tunable(1 << 20, 0, 2_048)),
+    /** Memory of the evaluated sets that a database keeps for later requests. Others are evaluated again. */
+    CACHED_SETS_BYTES(Range.limit(16 << 20)),
 
     /** Providers that one database has of its own. */
     DATABASE_PROVIDERS(Range.limit(16)),

@@ -1,5 +1,6 @@
 package io.ibid.runtime.login;
 
+import java.util.concurrent.Executor;
 import static io.ibid.core.threshold.TransportThreshold.LOGIN_WAIT_MS;
 
 import io.ibid.core.env.ConnectionFailure;
@@ -37,6 +38,7 @@ final class Account {
     private final @Nullable Predicate<PeerKey> isObeyed;
 
     private final Runnable onChanged;
+private final Executor whenApplied;
     private final Renewal renewal;
     private final ExpirationHandlers handlers;
     private final TokenExchange exchange;
@@ -56,18 +58,22 @@ final class Account {
     /** The last failure that was reported to a dial. */
     private @Nullable ConnectionFailure reported;
 
-    /** @param onChanged must pass the present login to the database, and then call {@link #resume} */
+    /**
+     * @param onChanged must pass the present login to the database, and then call {@link #resume}
+     * @param whenApplied runs a task once the database has applied the present login, or has failed to
+     */
     Account(
             LoginContext context,
             KeptLogins kept,
             ServerAddress server,
             @Nullable Predicate<PeerKey> isObeyed,
-            Runnable onChanged) {
+            Runnable onChanged, Executor whenApplied) {
         this.context = context;
         this.kept = kept;
         this.server = server;
         this.isObeyed = isObeyed;
         this.onChanged = onChanged;
+this.whenApplied = whenApplied;
         this.renewal = new Renewal(context.timers(), this::current, this::renew);
         this.handlers =
                 new ExpirationHandlers(context.timers(), this::current, () -> !attempts.isEmpty(), renewal::endPause);
@@ -352,7 +358,8 @@ final class Account {
                 return;
             }
             if (phase == Phase.EXCHANGING) {
-                finish();
+// An earlier session could offer documents that the new login is about to evict.
+whenApplied.execute(this::finish);
             } else if (secret != null) {
                 phase = Phase.LOGGING_IN;
                 withSecret(this::logInIfNeeded, this::fail);

@@ -46,6 +46,9 @@ public record EncodedCredential(
      */
     public static final String RETIRED_KEY_OID = GRANT_HASH_OID + ".3";
 
+    /** The empty certificate extension of a login with sets. Its grant may be outdated, so the server rejects it. */
+    public static final String SETS_OID = GRANT_HASH_OID + ".4";
+
     /** These extensions are octet strings, whose content follows a tag and a length. */
     public static final int CONTENT_OFFSET = 2;
 

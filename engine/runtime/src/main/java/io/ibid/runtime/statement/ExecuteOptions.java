@@ -1,7 +1,9 @@
 package io.ibid.runtime.statement;
 
 import io.ibid.core.auth.Permissions;
+import io.ibid.core.store.read.Published;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param caller the party on whose behalf the statement runs
  * @param permissions the statement sees only the documents that they let it read, and fails on a write that they forbid
  * @param share the statement's share of the resources that other clients use too
+ * @param writeGuard sees the newest state under the write lock before the statement runs there, and rejects the
+ *     statement by throwing
  */
 public record ExecuteOptions(
         @Nullable Boolean strict,
@@ -20,7 +24,8 @@ public record ExecuteOptions(
         BooleanSupplier cancelled,
         Caller caller,
         Permissions permissions,
-        ResourceShare share) {
+        ResourceShare share,
+        Consumer<Published> writeGuard) {
 
     /** Follows the system parameters in everything. */
     public static final ExecuteOptions STANDARD = new ExecuteOptions(null, 0, () -> false, Caller.SDK);
@@ -30,7 +35,7 @@ public record ExecuteOptions(
 
     /** Creates options with all permissions. */
     public ExecuteOptions(@Nullable Boolean strict, long timeoutMs, BooleanSupplier cancelled, Caller caller) {
-        this(strict, timeoutMs, cancelled, caller, Permissions.ALL, ResourceShare.ALL);
+        this(strict, timeoutMs, cancelled, caller, Permissions.ALL, ResourceShare.ALL, newest -> {});
     }
 
     /** Creates options that cannot be cancelled. */
@@ -39,6 +44,6 @@ public record ExecuteOptions(
     }
 
     public ExecuteOptions withPermissions(Permissions permissions) {
-        return new ExecuteOptions(strict, timeoutMs, cancelled, caller, permissions, share);
+        return new ExecuteOptions(strict, timeoutMs, cancelled, caller, permissions, share, writeGuard);
     }
 }

@@ -106,6 +106,7 @@ public final class StatementRun {
 
     /** Runs the statement in a transaction. The caller holds the write lock. */
     public Result runIn(Transaction transaction) {
+        how.writeGuard().accept(transaction.base());
         transaction.setAuthor(how.permissions());
         if (!statement.isReadOnly() && statement.calls(PeerFunction.SUBSCRIBED)) {
             context().requireSubscriptions();

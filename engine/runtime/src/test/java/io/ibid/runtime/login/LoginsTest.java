@@ -318,7 +318,7 @@ class LoginsTest {
         dial(MAIN);
         host.advance(2_000);
         assertThat(host.exchangesAtMs).hasSize(1);
-        assertThat(events).containsExactly("ben", "jwt-2", "saved", "returned");
+        assertThat(events).containsExactly("ben", "saved", "returned", "jwt-2");
     }
 
     @Test

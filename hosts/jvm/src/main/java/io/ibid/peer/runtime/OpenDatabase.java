@@ -345,6 +345,20 @@ public final class OpenDatabase implements AutoCloseable {
         return database.published();
     }
 
+    /**
+     * Reads the newest published state, and keeps the database open meanwhile.
+     *
+     * @throws IbidException {@code store/closed} if it is closed already
+     */
+    public <T> T read(Function<Published, T> reader) {
+        enterCall();
+        try (Published newest = database.published()) {
+            return reader.apply(newest);
+        } finally {
+            exitCall();
+        }
+    }
+
     /** Returns the storage for temporary data. It is encrypted if the database is, and empty after each opening. */
     public Storage scratch() {
         return directory.scratch();

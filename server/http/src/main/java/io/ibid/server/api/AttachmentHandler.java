@@ -46,6 +46,7 @@ public final class AttachmentHandler {
     public void send(Exchange exchange) throws InterruptedException {
         try (Lease place = awaitPlace(exchange);
                 HeldBlob content = find(exchange)) {
+            exchange.principal().requireValid();
             // The id is a hash of the data, which makes it a strong validator.
             String etag = "\"" + content.id() + "\"";
             ByteRange range = requestedRange(exchange, etag, content.length());
@@ -75,7 +76,7 @@ public final class AttachmentHandler {
 
     /** Finds the requested blob. One that the key may not read is reported as not found. */
     private HeldBlob find(Exchange exchange) {
-        exchange.principal().requireValid(); // the request may have waited
+        exchange.refreshPrincipal().requireValid(); // the request may have waited
         String id = exchange.parameter("id");
         return Optional.ofNullable(AttachmentId.parse(id))
                 .flatMap(parsed -> databases.of(exchange.database()).download(parsed, exchange.principal()))
@@ -110,7 +111,7 @@ public final class AttachmentHandler {
             throws IOException {
         for (long offset = range.start(); offset < range.end(); offset += PIECE_BYTES) {
             if (!principal.isValid()) {
-                throw new IOException("the credential of " + principal.name() + " has expired or was revoked");
+                throw new IOException(principal.invalidated().description());
             }
             out.write(offset == range.start() ? first : piece(content, offset, range));
         }
@@ -128,6 +129,7 @@ public final class AttachmentHandler {
         boolean isForm = isForm(contentType);
         Limits limits = exchange.limits();
         Limit bodyLimit = isForm ? limits.formBytes() : limits.attachmentBytes();
+        exchange.authenticateAs(exchange.principal().withoutSets()); // an upload belongs to no document yet
         Value token;
         try (Lease place = awaitPlace(exchange)) {
             token = RequestBody.stream(exchange.request(), bodyLimit, limits::attachmentTooLarge, body -> {

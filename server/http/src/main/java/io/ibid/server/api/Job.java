@@ -58,6 +58,11 @@ record Job(
                 delegate);
     }
 
+    /** Returns this job for another principal. */
+    Job onBehalfOf(Principal other) {
+        return new Job(database, other, share, strict, bodyFormat, format, limits, deadline, cancelled, delegate);
+    }
+
     /** Returns a buffer for the rows of a response. The caller closes it. */
     Spool newSpool() {
         return database.newSpool();

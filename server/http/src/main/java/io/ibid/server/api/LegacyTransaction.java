@@ -61,7 +61,7 @@ record LegacyTransaction(TransactionScope scope, Job job) {
                     LegacyTransaction transaction = new LegacyTransaction(scope, scheduled);
                     List<Value.Struct> results =
                             commands.stream().map(transaction::run).toList();
-                    job.principal().requireValid();
+                    job.principal().withoutSets().requireValid(); // each statement has checked the sets
                     return results;
                 }
             });

@@ -2,6 +2,7 @@ package io.ibid.server.api;
 
 import static io.ibid.server.threshold.ServerThreshold.HTTP_OBSERVE_BODY_BYTES;
 
+import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Sha256;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
@@ -13,6 +14,7 @@ import io.ibid.server.http.Failure;
 import io.ibid.server.http.ParsedBody;
 import io.ibid.server.http.QueryType;
 import io.ibid.server.http.Warning;
+import io.ibid.server.routing.Principal;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.security.DigestOutputStream;
@@ -41,6 +43,15 @@ final class LiveResponses implements AutoCloseable {
 
     private @Nullable ParsedBody requestBody;
     private @Nullable Observer observer;
+
+    /** The listener of the present observer. Late calls of an earlier one are ignored. */
+    private @Nullable Encoder encoder;
+
+    /** The digests of the rows that were offered last and that were sent last. */
+    private byte[] offeredDigest = {};
+
+    private byte[] sentDigest = {};
+
     private volatile Runnable next = () -> {};
     private volatile boolean closed;
 
@@ -49,7 +60,7 @@ final class LiveResponses implements AutoCloseable {
         this.runner = runner;
     }
 
-    /** Starts the observer, and returns its first response or the failure. Runs on a thread of the pool. */
+    /** Starts the observer in place of any earlier one, and returns its first response or the failure. Runs on a thread of the pool. */
     ApiResponse start(byte[] body, Job job) {
         ExecuteRequest request = null;
         try {
@@ -62,17 +73,39 @@ final class LiveResponses implements AutoCloseable {
                         .rejection();
             }
             request = ExecuteRequest.of(adopt(job.parse(body)));
-            adopt(database.observe(
-                    request.statement(),
-                    request.arguments(),
-                    renewed(job).terms().options(),
-                    new Encoder(job, StatementRunner.warningsOf(body, job))));
+            observe(new Encoder(request, job, StatementRunner.warningsOf(body, job)));
             return awaitFirst(job);
         } catch (Throwable e) { // the pool's thread must survive
             QueryType type =
                     request == null ? QueryType.UNKNOWN : job.database().typeOf(request.statement());
             return ApiResponse.failed(type, Failure.of(e, job.deadline()));
         }
+    }
+
+    /** Continues with other permissions. Results of the former ones that were not sent are dropped. */
+    void restart(Principal principal) {
+        Encoder restarted;
+        synchronized (this) {
+            Encoder former = Objects.requireNonNull(encoder);
+            restarted = new Encoder(former.request, former.job.onBehalfOf(principal), former.ofBody);
+        }
+        try {
+            observe(restarted);
+        } catch (IbidException failure) {
+            fail(restarted, failure);
+        }
+    }
+
+    private void observe(Encoder listener) {
+        synchronized (this) {
+            stopObserver();
+            encoder = listener;
+        }
+        adopt(database.observe(
+                listener.request.statement(),
+                listener.request.arguments(),
+                renewed(listener.job).terms().options(),
+                listener));
     }
 
     /** Returns the request's job with a new deadline. The job is cancelled when the stream ends. */
@@ -92,6 +125,9 @@ final class LiveResponses implements AutoCloseable {
 
     /** Keeps the parsed body until the stream ends, because the observer keeps its arguments in memory. */
     private synchronized Value adopt(ParsedBody parsed) {
+        if (requestBody != null) {
+            requestBody.close();
+        }
         requestBody = parsed;
         if (closed) {
             parsed.close();
@@ -106,18 +142,24 @@ final class LiveResponses implements AutoCloseable {
         }
     }
 
-    private synchronized void offer(ApiResponse response) {
-        if (closed) {
-            response.close();
-        } else {
-            ready.add(Optional.of(response));
+    /** Queues a result unless it is needless, and returns whether it did. */
+    private synchronized boolean offer(Encoder from, ApiResponse response, byte[] digest, Runnable delivered) {
+        if (!isPresent(from) || Arrays.equals(digest, sentDigest)) {
+            return false;
         }
+        offeredDigest = digest;
+        next = delivered;
+        return ready.add(Optional.of(response));
+    }
+
+    private boolean isPresent(Encoder listener) {
+        return !closed && listener.equals(encoder) && !listener.hasFailed;
     }
 
     /** Ends the stream, with the failure as its last response. */
-    private synchronized void fail(Throwable cause) {
-        if (!closed) {
-            closed = true;
+    private synchronized void fail(Encoder from, Throwable cause) {
+        if (isPresent(from)) {
+            from.hasFailed = true;
             ready.add(Optional.of(ApiResponse.failed(QueryType.SELECT, Failure.of(cause, Deadline.ofRequest()))));
         }
     }
@@ -138,17 +180,25 @@ final class LiveResponses implements AutoCloseable {
 
     /** Lets the observer deliver its next result. Call it when a response has been sent. */
     void requestNext() {
+        synchronized (this) {
+            sentDigest = offeredDigest;
+        }
         next.run();
     }
 
     @Override
     public synchronized void close() {
         closed = true;
-        if (observer != null) {
-            observer.close();
-        }
+        stopObserver();
         if (requestBody != null) {
             requestBody.close();
+        }
+    }
+
+    private void stopObserver() {
+        if (observer != null) {
+            observer.close();
+            observer = null;
         }
         for (Optional<ApiResponse> unsent = ready.poll(); unsent != null; unsent = ready.poll()) {
             unsent.ifPresent(ApiResponse::close);
@@ -157,12 +207,14 @@ final class LiveResponses implements AutoCloseable {
 
     /** Encodes the observer's results. The observer makes one call at a time. */
     private final class Encoder implements Observer.Listener {
+        private final ExecuteRequest request;
         private final Job job;
         private final List<Warning> ofBody;
-        private byte[] lastDigest = {};
+        private boolean hasFailed;
 
-        Encoder(Job job, List<Warning> ofBody) {
-            this.job = job;
+        Encoder(ExecuteRequest request, Job job, List<Warning> ofBody) {
+            this.request = request;
+            this.job = job.onBehalfOf(job.principal().withoutSets()); // the stream checks them before each event
             this.ofBody = ofBody;
         }
 
@@ -175,26 +227,21 @@ final class LiveResponses implements AutoCloseable {
             ApiResponse response = null;
             try {
                 response = runner.response(ServedOpenDatabase.outcome(result), ofBody, renewed(job));
-                byte[] digest = digest(response);
-                if (Arrays.equals(digest, lastDigest)) {
+                if (!offer(this, response, digest(response), delivered)) {
                     response.close();
                     delivered.run();
-                } else {
-                    lastDigest = digest;
-                    next = delivered;
-                    offer(response);
                 }
             } catch (IOException | RuntimeException | Error e) { // ends the stream, which would otherwise miss a result
                 if (response != null) {
                     response.close();
                 }
-                fail(e);
+                fail(this, e);
             }
         }
 
         @Override
         public void failed(String statement, Throwable failure) {
-            fail(failure);
+            fail(this, failure);
         }
 
         private static byte[] digest(ApiResponse response) throws IOException {

@@ -15,7 +15,9 @@ import io.ibid.server.http.EventStream;
 import io.ibid.server.http.Failure;
 import io.ibid.server.http.Format;
 import io.ibid.server.http.QueryType;
+import io.ibid.server.http.Rejection;
 import io.ibid.server.routing.Exchange;
+import io.ibid.server.routing.Principal;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -75,7 +77,11 @@ public final class ObserveHandler implements AutoCloseable {
     private void watch(LiveResponses responses, Exchange exchange) {
         ClientWatch client = exchange.client();
         client.begin();
-        streams.put(responses, () -> client.isGone() || reasonToEnd(exchange) != null);
+        streams.put(
+                responses,
+                () -> client.isGone()
+                        || reasonToEnd(exchange) != null
+                        || exchange.principal().isOutdated());
         scheduleCheck();
     }
 
@@ -122,20 +128,32 @@ public final class ObserveHandler implements AutoCloseable {
                 events.sendHeartbeat();
             }
             ApiResponse apiResponse = responses.poll(HTTP_OBSERVE_HEARTBEAT_MS.value() - events.idleMs());
-            // Checked after the wait, so that a result of a commit after a revocation is never sent.
+            // Checked after the wait, so that a result of a commit after a revocation or a removal is never sent.
             Failure end = reasonToEnd(exchange);
-            if (end != null) {
+            if (end != null || exchange.principal().isOutdated()) {
                 if (apiResponse != null) {
                     apiResponse.close();
                 }
-                return ApiResponse.failed(QueryType.SELECT, end);
-            }
-            if (apiResponse != null) {
+                end = end != null ? end : restart(responses, exchange);
+                if (end != null) {
+                    return ApiResponse.failed(QueryType.SELECT, end);
+                }
+            } else if (apiResponse != null) {
                 return apiResponse;
             }
             if (exchange.client().isGone()) {
                 throw new ClientGoneException();
             }
+        }
+    }
+
+    /** Continues a stream with the present sets, and returns null or the reason why they are unknown. */
+    private static @Nullable Failure restart(LiveResponses responses, Exchange exchange) {
+        try {
+            responses.restart(exchange.refreshPrincipal());
+            return null;
+        } catch (Rejection unavailable) {
+            return unavailable.failure();
         }
     }
 
@@ -151,7 +169,8 @@ public final class ObserveHandler implements AutoCloseable {
                     "the database " + database.databaseId() + " was closed or dropped"
                             + (database.options().leadership() == null ? "" : ", or has a new leader"));
         }
-        return exchange.principal().isValid() ? null : exchange.principal().invalidated();
+        Principal credential = exchange.principal().withoutSets();
+        return credential.isValid() ? null : credential.invalidated();
     }
 
     /** Ends all streams, and gives them a moment to send their last event. */

@@ -96,10 +96,11 @@ public interface ServedDatabase {
             return new ExecuteOptions(
                     strict,
                     timeoutMs,
-                    () -> cancelled.getAsBoolean() || !principal.isValid(),
+                    () -> cancelled.getAsBoolean() || !principal.validity().getAsBoolean(),
                     principal.role().caller(),
                     principal.permissions(),
-                    share);
+                    share,
+                    principal::requireSetsAt);
         }
     }
 

@@ -31,6 +31,9 @@ import org.jspecify.annotations.Nullable;
  * pool. Thread-safe.
  */
 public final class StatementRequests {
+    /** How often a statement runs if a membership of its user ends each time. */
+    private static final int ATTEMPTS = 3;
+
     private final PerDatabase<ServedDatabase> databases;
     private final StatementPool pool;
     private final AuditLog audit;
@@ -153,7 +156,6 @@ public final class StatementRequests {
     private ApiResponse perform(Exchange exchange, boolean strict, Format format, Function<byte[], Work> workOfBody)
             throws InterruptedException {
         ServedDatabase database = databases.of(exchange.database());
-        Principal principal = exchange.principal();
         Format bodyFormat = exchange.bodyFormat();
         Limits limits = exchange.limits();
         Long atLeast = transactionId(exchange);
@@ -163,31 +165,46 @@ public final class StatementRequests {
             if (atLeast != null) {
                 awaitCommit(database, atLeast);
             }
-            principal.requireValid();
-            ApiResponse response;
-            try (Work work = workOfBody.apply(body)) {
-                response = pool.run(
-                        exchange,
-                        deadline,
-                        work.placement(),
-                        interest -> work.task()
-                                .apply(new Job(
-                                        database,
-                                        principal,
-                                        interest.share(),
-                                        strict,
-                                        bodyFormat,
-                                        format,
-                                        limits,
-                                        deadline,
-                                        interest::isGone,
-                                        interest.delegate())));
+            return withPresentSets(exchange, principal -> {
+                try (Work work = workOfBody.apply(body)) {
+                    return pool.run(
+                            exchange,
+                            deadline,
+                            work.placement(),
+                            interest -> work.task()
+                                    .apply(new Job(
+                                            database,
+                                            principal,
+                                            interest.share(),
+                                            strict,
+                                            bodyFormat,
+                                            format,
+                                            limits,
+                                            deadline,
+                                            interest::isGone,
+                                            interest.delegate())));
+                }
+            });
+        }
+    }
+
+    private interface Attempt {
+        ApiResponse run(Principal principal) throws InterruptedException;
+    }
+
+    /** Runs a statement, and runs it again if the end of a membership has made it fail without an effect. */
+    private static ApiResponse withPresentSets(Exchange exchange, Attempt attempt) throws InterruptedException {
+        for (int count = 1; ; count++) {
+            Principal principal = exchange.refreshPrincipal();
+            try {
+                principal.withoutSets().requireValid();
+                return unlessRevoked(attempt.run(principal), exchange);
+            } catch (Rejection rejection) {
+                if (count == ATTEMPTS
+                        || !principal.isFailureOfSets(rejection.failure().status())) {
+                    throw rejection;
+                }
             }
-            if (response instanceof StatementResponse statement
-                    && statement.summary().type() == QueryType.SELECT) {
-                exchange.reportNoEffect();
-            }
-            return unlessRevoked(response, exchange);
         }
     }
 
@@ -196,7 +213,13 @@ public final class StatementRequests {
      * may have happened, whose outcome the client must still learn.
      */
     private static ApiResponse unlessRevoked(ApiResponse response, Exchange exchange) {
-        boolean mayHaveWritten = !exchange.hasNoEffect() && (response.status() < 400 || response.status() >= 500);
+        if (response instanceof StatementResponse statement
+                && statement.summary().type() == QueryType.SELECT) {
+            exchange.reportNoEffect();
+        }
+        boolean mayHaveWritten = !exchange.hasNoEffect()
+                && (response.status() < 400 || response.status() >= 500)
+                && !exchange.principal().isFailureOfSets(response.status());
         if (mayHaveWritten || exchange.principal().isValid()) {
             return response;
         }

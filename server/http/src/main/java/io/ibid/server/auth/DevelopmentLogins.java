@@ -94,7 +94,7 @@ final class DevelopmentLogins {
             log.warn("any development token is accepted: serve was started without --dev-token");
         }
         Duration lifetime = Duration.ofMillis(LOGIN_LIFE_MS.value());
-        return new Identity(USER_ID, Permissions.ALL, lifetime, Value.Struct.EMPTY, Value.Struct.EMPTY, null);
+        return new Identity(USER_ID, Permissions.ALL, lifetime, Value.Struct.EMPTY, Value.Struct.EMPTY, null, null);
     }
 
     /** Returns why this request may neither make nor use a development login, or null if it may. */

@@ -1,16 +1,22 @@
 package io.ibid.server.auth;
 
 import static io.ibid.server.threshold.ServerThreshold.LOGIN_LIFE_MS;
+import static io.ibid.server.threshold.ServerThreshold.LOGIN_REQUEST_BYTES;
 
 import io.helidon.http.Headers;
 import io.ibid.core.auth.Grant;
+import io.ibid.core.auth.Permissions;
 import io.ibid.core.auth.Revocation;
 import io.ibid.core.env.ConnectionFailure;
 import io.ibid.core.env.ConnectionFailure.Kind;
 import io.ibid.core.env.CredentialRejectedException;
+import io.ibid.core.env.OutdatedTokenException;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.membership.Membership;
+import io.ibid.core.membership.PermissionsTemplate;
+import io.ibid.core.membership.SetsUnavailableException;
 import io.ibid.core.revocation.Revocations;
 import io.ibid.core.store.Checkpoint;
 import io.ibid.core.value.Value;
@@ -26,10 +32,12 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,6 +62,7 @@ public final class DeviceCredentials {
     private final KnownLogins known;
     private final InstantSource clock;
     private final DeviceTokens tokens;
+    private final Memberships memberships;
     /** Null unless the database is a server. */
     private final @Nullable KeyRotation rotation;
 
@@ -85,10 +94,12 @@ public final class DeviceCredentials {
         this.known = new KnownLogins(database);
         this.clock = clock;
         this.tokens = new DeviceTokens(database.databaseId(), database.deviceKeys());
+        this.memberships = new Memberships(database);
         this.configuration = Configuration.of(providers, database);
         this.rotation =
                 database.options().server() ? new KeyRotation(database, tokens, providers.requiresCredentials()) : null;
         if (rotation != null) {
+            database.loop().execute(() -> database.engine().database().sync().setMemberships(this::membershipOf));
             revokeOutdatedDevelopmentLogins();
         }
     }
@@ -181,30 +192,80 @@ public final class DeviceCredentials {
                 device,
                 identity.grant(identity.authenticatedAtMs(issuedAtMs), expiresAtMs)
                         .withProvider(grant.provider()));
-        Value.Struct.Builder response = Value.Struct.builder()
-                .put("caCertificates", Value.Array.EMPTY)
-                .put("userID", Value.of(grant.userId()))
+        Token unsigned = new Token(device.toString(), grant, isDevelopment ? used.developmentFingerprint() : null);
+        int generation = rotation == null ? 0 : rotation.authorities().generation();
+        Value.Struct response = issue(unsigned, identity.template(), generation, wanted)
                 .put("expirationSeconds", Value.of(identity.lifetime().toSeconds()))
-                .put("permissions", grant.permissions().toValue())
                 .put("clientInfo", identity.clientInfo())
-                .put("requiresCredentials", Value.of(used.providers().requiresCredentials()));
-        Token issued = new Token(device.toString(), grant, isDevelopment ? used.developmentFingerprint() : null);
-        if (rotation == null) {
-            response.put("jwt", Value.of(tokens.sign(issued)));
-        } else {
-            try {
-                rotation.issue(device, issued, response);
-            } catch (IbidException e) {
-                throw LoginException.unavailable(String.valueOf(e.getMessage()));
-            }
-            response.put("revocations", revocationsFor(wanted));
-            if (isDevelopment) {
-                recordDevelopmentLogin(used.developmentFingerprint());
-            }
+                .put("requiresCredentials", Value.of(used.providers().requiresCredentials()))
+                .build();
+        if (identity.template() != null) {
+            requireExchangeable(response);
+        }
+        if (isDevelopment && rotation != null) {
+            recordDevelopmentLogin(used.developmentFingerprint());
         }
 
         known.add(device, grant);
-        return response.build();
+        return response;
+    }
+
+    /** The request of an exchange must hold the token, beside a challenge and its signature. */
+    private static void requireExchangeable(Value.Struct response) throws LoginException {
+        long bytesMax = LOGIN_REQUEST_BYTES.value() * 3 / 4;
+        if (response.get("jwt") instanceof Value.Text(String token) && token.length() > bytesMax) {
+            throw LoginException.unavailable("a token with these sets, rules and metadata takes " + token.length()
+                    + " bytes, and at most " + bytesMax + " are allowed");
+        }
+    }
+
+    /**
+     * Returns the response to an exchange: the same login with its present sets. No provider is asked.
+     *
+     * @param device has proved that it holds its key
+     */
+    Value.Struct exchange(PeerKey device, String text, WantedRevocations wanted) throws LoginException {
+        Token token;
+        try {
+            token = requireValid(tokens.verifyCached(text), device);
+        } catch (IbidException invalid) {
+            throw LoginException.rejected(String.valueOf(invalid.getMessage()));
+        }
+        if (token.sets() == null) {
+            throw LoginException.rejected("the token has no sets, so it cannot be exchanged; log in again");
+        }
+        long leftMs = token.grant().expiresAtMs() - clock.millis();
+        return issue(token, token.template(), token.generation(), wanted)
+                .put("expirationSeconds", Value.of(TimeUnit.MILLISECONDS.toSeconds(leftMs)))
+                .build();
+    }
+
+    /** Fills in the sets, if there are any, and begins a response with the signed credentials. */
+    private Value.Struct.Builder issue(
+            Token login, @Nullable PermissionsTemplate template, int generation, WantedRevocations wanted)
+            throws LoginException {
+        try {
+            Grant grant = template == null
+                    ? login.grant()
+                    : login.grant()
+                            .withPermissions(memberships
+                                    .evaluate(template, login.grant())
+                                    .permissions());
+            Token token = template == null ? login : login.withSets(SetsClaim.of(template, grant.permissions()));
+            Value.Struct.Builder response = Value.Struct.builder()
+                    .put("caCertificates", Value.Array.EMPTY)
+                    .put("userID", Value.of(grant.userId()))
+                    .put("permissions", grant.permissions().toValue());
+            if (rotation == null) {
+                return response.put("jwt", Value.of(tokens.sign(token)));
+            }
+            rotation.issue(PeerKey.parse(token.peerKey()), token, grant, generation, response);
+            return response.put("revocations", revocationsFor(wanted));
+        } catch (SetsUnavailableException logged) {
+            throw LoginException.unavailable(Membership.UNAVAILABLE);
+        } catch (IbidException e) {
+            throw LoginException.unavailable(String.valueOf(e.getMessage()));
+        }
     }
 
     private void rejectIfRevoked(PeerKey device, Grant authenticated) throws LoginException {
@@ -236,7 +297,7 @@ public final class DeviceCredentials {
          */
         Grant verify(PeerKey device, byte[] credential);
 
-        /** Checks the signature ahead of {@link #verify}, which runs on the database's loop. */
+        /** Checks the signature and evaluates the sets ahead of {@link #verify}, which runs on the database's loop. */
         default void prepare(byte[] credential) {}
     }
 
@@ -253,12 +314,16 @@ public final class DeviceCredentials {
         private final @Nullable String developmentRejection;
         private final AtomicReference<@Nullable Signed> prepared = new AtomicReference<>();
 
+        /** The permissions with which the session was admitted. Loop only. */
+        private Permissions admitted = Permissions.NONE;
+
         /**
          * The result of checking a signature.
          *
          * @param token null if this database did not sign the text
+         * @param present returns the token's permissions with the present sets, or throws why they are unknown
          */
-        private record Signed(String text, @Nullable Token token) {}
+        private record Signed(String text, @Nullable Token token, Supplier<Permissions> present) {}
 
         TokenVerifier(@Nullable String developmentRejection) {
             this.developmentRejection = developmentRejection;
@@ -267,33 +332,84 @@ public final class DeviceCredentials {
         @Override
         public void prepare(byte[] credential) {
             String text = new String(credential, StandardCharsets.US_ASCII);
-            prepared.set(new Signed(text, tokens.verify(text)));
+            Token token = verifySignature(text);
+            prepared.set(new Signed(text, token, evaluate(token)));
+        }
+
+        /** A token with sets is cached, since the session asks for them next. */
+        private @Nullable Token verifySignature(String text) {
+            return DeviceTokens.hasSets(text) ? tokens.verifyCached(text) : tokens.verify(text);
+        }
+
+        private Supplier<Permissions> evaluate(@Nullable Token token) {
+            SetsClaim sets = token == null ? null : token.sets();
+            try {
+                Permissions present = token == null || sets == null || whyEnded(token) != null
+                        ? Permissions.NONE
+                        : memberships.evaluate(sets.template(), token.grant()).permissions();
+                return () -> present;
+            } catch (SetsUnavailableException failure) {
+                return () -> {
+                    throw failure;
+                };
+            }
         }
 
         @Override
         public Grant verify(PeerKey device, byte[] credential) {
             String text = new String(credential, StandardCharsets.US_ASCII);
             Signed signed = prepared.getAndSet(null);
-            Token token = signed != null && signed.text().equals(text) ? signed.token() : tokens.verify(text);
-            if (token == null || !token.peerKey().equals(device.toString())) {
-                throw new IbidException(
-                        ErrorCode.AUTHENTICATION_FAILED,
-                        "the login is missing, is signed with a retired key, or belongs to another device or database");
+            if (signed == null || !signed.text().equals(text)) {
+                // A RENEW must keep the session's permissions, and the session evaluates the new sets itself.
+                signed = new Signed(text, verifySignature(text), () -> admitted);
             }
+            Token token = requireValid(signed.token(), device);
             if (token.development() != null && developmentRejection != null) {
                 throw new IbidException(ErrorCode.AUTHENTICATION_FAILED, developmentRejection);
             }
-            ConnectionFailure ended = whyEnded(token);
-            if (ended != null) {
-                throw new CredentialRejectedException(ended.kind(), ended.text());
+            SetsClaim sets = token.sets();
+            admitted = sets == null
+                    ? token.grant().permissions()
+                    : signed.present().get();
+            if (sets != null && !sets.wasFilledAs(admitted)) {
+                throw new OutdatedTokenException(Membership.CHANGED);
             }
-            if (token.isOfOverlap() && !tokens.trusts(token.generation() - 1)) {
-                // This is how a device learns that it must stop trusting the previous CA.
-                throw new CredentialRejectedException(
-                        Kind.LOGIN_EXPIRED, "the server has retired the previous CA of this login");
-            }
-            return token.grant();
+            return token.grant().withPermissions(admitted);
         }
+    }
+
+    /**
+     * Returns a token that this device may still show.
+     *
+     * @param token null if its signature is wrong
+     * @throws IbidException with the reason that is sent to the device
+     */
+    private Token requireValid(@Nullable Token token, PeerKey device) {
+        if (token == null || !token.peerKey().equals(device.toString())) {
+            throw new IbidException(
+                    ErrorCode.AUTHENTICATION_FAILED,
+                    "the login is missing, is signed with a retired key, or belongs to another device or database");
+        }
+        ConnectionFailure ended = whyEnded(token);
+        if (ended != null) {
+            throw new CredentialRejectedException(ended.kind(), ended.text());
+        }
+        if (token.isOfOverlap() && !tokens.trusts(token.generation() - 1)) {
+            // This is how a device learns that it must stop trusting the previous CA.
+            throw new CredentialRejectedException(
+                    Kind.LOGIN_EXPIRED, "the server has retired the previous CA of this login");
+        }
+        return token;
+    }
+
+    /** See {@link Membership.Lookup}. Only a token has sets: the peer port rejects the certificate of such a login. */
+    private @Nullable Membership membershipOf(PeerKey device, Grant grant, byte[] credential) {
+        String text = new String(credential, StandardCharsets.US_ASCII);
+        if (!DeviceTokens.hasSets(text)) {
+            return null;
+        }
+        Token token = requireValid(tokens.verifyCached(text), device);
+        return memberships.of(Objects.requireNonNull(token.template()), grant);
     }
 
     /**
@@ -315,7 +431,10 @@ public final class DeviceCredentials {
             throw Failure.unauthorized(ended.text()).rejection();
         }
         Grant grant = token.grant();
-        return new Principal("user:" + grant.userId(), Role.WRITE, grant.permissions(), validity(token));
+        PermissionsTemplate template = token.template();
+        TokenSets sets = template == null ? null : new TokenSets(database, memberships, template, grant);
+        Permissions permissions = sets == null ? grant.permissions() : sets.permissions();
+        return new Principal("user:" + grant.userId(), Role.WRITE, permissions, validity(token), sets);
     }
 
     /**

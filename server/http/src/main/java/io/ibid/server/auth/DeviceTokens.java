@@ -14,6 +14,7 @@ import io.ibid.core.auth.Grant;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.membership.PermissionsTemplate;
 import io.ibid.core.value.Value;
 import io.ibid.peer.transport.tls.Authorities;
 import io.ibid.peer.transport.tls.PublicPoint;
@@ -39,6 +40,11 @@ import org.jspecify.annotations.Nullable;
 final class DeviceTokens {
     private static final String USE = "use";
     private static final String DEVICE = "device";
+
+    /** The use of a token with sets. Servers of earlier releases cannot evaluate sets, and reject this use. */
+    private static final String MEMBER = "member";
+
+    private static final String SETS = "sets";
     private static final String GRANT = "grant";
     private static final String DEVELOPMENT = "dev";
     private static final String OVERLAP = "overlap";
@@ -59,18 +65,35 @@ final class DeviceTokens {
     /**
      * The claims of a token.
      *
+     * @param grant it has no permissions if the token has sets
      * @param development for a development login, the {@link DevelopmentLogins#fingerprint} at that time; otherwise
      *     null
      * @param generation the generation of the key that signs the token
      * @param isOfOverlap whether the token came with a certificate of the previous generation's CA
      */
-    record Token(String peerKey, Grant grant, @Nullable String development, int generation, boolean isOfOverlap) {
+    record Token(
+            String peerKey,
+            Grant grant,
+            @Nullable String development,
+            @Nullable SetsClaim sets,
+            int generation,
+            boolean isOfOverlap) {
         Token(String peerKey, Grant grant, @Nullable String development) {
-            this(peerKey, grant, development, 0, false);
+            this(peerKey, grant, development, null, 0, false);
+        }
+
+        /** Returns null if the token has no sets. */
+        @Nullable
+        PermissionsTemplate template() {
+            return sets == null ? null : sets.template();
+        }
+
+        Token withSets(SetsClaim claim) {
+            return new Token(peerKey, grant.withoutPermissions(), development, claim, generation, isOfOverlap);
         }
 
         Token signedBy(int generation, boolean isOfOverlap) {
-            return new Token(peerKey, grant, development, generation, isOfOverlap);
+            return new Token(peerKey, grant, development, sets, generation, isOfOverlap);
         }
     }
 
@@ -126,6 +149,7 @@ final class DeviceTokens {
     /** Signs a token. The grant is compressed, so that a token with many rules still fits into an HTTP header. */
     String sign(Token token) {
         Grant grant = token.grant();
+        SetsClaim sets = token.sets();
         Key key = keys.get(token.generation());
         if (key == null) {
             throw new IbidException(
@@ -137,11 +161,9 @@ final class DeviceTokens {
                     .subject(token.peerKey())
                     .issueTime(Date.from(Instant.ofEpochMilli(grant.issuedAtMs())))
                     .expirationTime(Date.from(Instant.ofEpochMilli(grant.expiresAtMs())))
-                    .claim(USE, DEVICE)
-                    .claim(
-                            GRANT,
-                            Base64URL.encode(DeflateUtils.compress(grant.encode()))
-                                    .toString())
+                    .claim(USE, sets == null ? DEVICE : MEMBER)
+                    .claim(GRANT, compress(grant.encode()))
+                    .claim(SETS, sets == null ? null : compress(sets.encode()))
                     .claim(DEVELOPMENT, token.development())
                     .claim(OVERLAP, token.isOfOverlap() ? true : null)
                     .build();
@@ -153,6 +175,23 @@ final class DeviceTokens {
             return jwt.serialize();
         } catch (JOSEException | IOException e) {
             throw new IbidException(ErrorCode.AUTHENTICATION_FAILED, "cannot sign a token: " + e.getMessage(), e);
+        }
+    }
+
+    private static String compress(byte[] claim) throws IOException {
+        return Base64URL.encode(DeflateUtils.compress(claim)).toString();
+    }
+
+    private static byte[] decompress(String claim) throws IOException {
+        return DeflateUtils.decompress(new Base64URL(claim).decode());
+    }
+
+    /** Returns whether a credential is a token with sets. This verifies nothing. */
+    static boolean hasSets(String credential) {
+        try {
+            return Jwts.parse(credential).getJWTClaimsSet().getClaim(SETS) != null;
+        } catch (ParseException noToken) {
+            return false;
         }
     }
 
@@ -171,16 +210,19 @@ final class DeviceTokens {
                 return null;
             }
             JWTClaimsSet claims = jwt.getJWTClaimsSet();
-            if (!List.of(databaseId).equals(claims.getAudience()) || !DEVICE.equals(claims.getStringClaim(USE))) {
+            String sets = claims.getStringClaim(SETS);
+            String use = sets == null ? DEVICE : MEMBER;
+            if (!List.of(databaseId).equals(claims.getAudience()) || !use.equals(claims.getStringClaim(USE))) {
                 return null;
             }
             String grant = claims.getStringClaim(GRANT);
             Token token = grant == null
                     ? ofFirstRelease(claims)
                     : new Token(
-                            claims.getSubject(),
-                            Grant.decode(DeflateUtils.decompress(new Base64URL(grant).decode())),
-                            claims.getStringClaim(DEVELOPMENT));
+                            claims.getSubject(), Grant.decode(decompress(grant)), claims.getStringClaim(DEVELOPMENT));
+            if (sets != null) {
+                token = token.withSets(SetsClaim.decode(decompress(sets)));
+            }
             return token.signedBy(generation, claims.getClaim(OVERLAP) != null);
         } catch (ParseException | IOException notOurs) {
             return null;
@@ -226,7 +268,9 @@ final class DeviceTokens {
         }
         Token token = verify(text);
         if (token != null) {
-            remember(text, new Verified(token, text.length() + token.grant().encode().length));
+            SetsClaim sets = token.sets();
+            int setsBytes = sets == null ? 0 : sets.encode().length;
+            remember(text, new Verified(token, text.length() + token.grant().encode().length + setsBytes));
         }
         return token;
     }

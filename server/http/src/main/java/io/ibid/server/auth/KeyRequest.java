@@ -3,6 +3,7 @@ package io.ibid.server.auth;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.membership.PermissionsTemplate;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.server.routing.Role;
@@ -57,7 +58,7 @@ public record KeyRequest(
                 .findFirst()
                 .orElseThrow(() -> invalid("the role must be admin, write or read"));
         Permissions permissions = switch (fields.get("permissions")) {
-            case Value.Struct rules -> Permissions.parse(rules);
+            case Value.Struct rules -> parsePermissions(rules);
             case Value.Missing none -> null;
             case Value.Null none -> null;
             default -> throw invalid("the permissions must be an object");
@@ -65,6 +66,14 @@ public record KeyRequest(
         // A restricted key cannot be an administrator, which could give itself wider permissions with a new key.
         Role granted = role == Role.ADMIN && permissions != null ? Role.WRITE : role;
         return new KeyRequest(name, granted, permissions, expiry(fields.get("expires"), now));
+    }
+
+    /** Compiles the permissions of a key, as {@link Permissions#parse(Value.Struct)} does. */
+    public static Permissions parsePermissions(Value.Struct rules) {
+        if (PermissionsTemplate.namesSets(rules)) {
+            throw invalid("a key has no user, so its permissions cannot have sets; use the token of a login");
+        }
+        return Permissions.parse(rules);
     }
 
     private static @Nullable Instant expiry(Value expires, Instant now) {

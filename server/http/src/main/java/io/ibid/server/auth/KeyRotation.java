@@ -2,10 +2,13 @@ package io.ibid.server.auth;
 
 import io.ibid.core.auth.Grant;
 import io.ibid.core.env.PeerKey;
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.transport.tls.Authorities;
 import io.ibid.peer.transport.tls.CertificateAuthority;
+import io.ibid.peer.transport.tls.PeerCredential;
 import io.ibid.server.auth.DeviceTokens.Token;
 import io.ibid.server.http.Failure;
 import io.ibid.server.http.Rejection;
@@ -120,15 +123,23 @@ public final class KeyRotation {
      * Adds the certificate and the token to a login's response. A login during an overlap gets a second token, to which
      * the device switches when it learns of the retirement.
      *
-     * @throws io.ibid.core.error.IbidException see {@link CertificateAuthority#issue(PeerKey, Grant)}
+     * @param certified the grant with its sets filled in
+     * @param generation the generation that signs. An exchanged token keeps its own
+     * @throws IbidException see {@link CertificateAuthority#issue(PeerKey, Grant)}
      */
-    void issue(PeerKey device, Token token, Value.Struct.Builder response) {
+    void issue(PeerKey device, Token token, Grant certified, int generation, Value.Struct.Builder response) {
         Authorities issuer = authorities;
-        boolean isOverlap = issuer.previous() != null;
-        issuer.issue(device, token.grant()).addTo(response);
-        response.put("jwt", Value.of(tokens.sign(token.signedBy(issuer.generation(), isOverlap))));
+        if (generation < issuer.oldestGeneration() || (token.sets() == null && generation != issuer.generation())) {
+            throw new IbidException(ErrorCode.AUTHENTICATION_FAILED, "the server's keys have just changed");
+        }
+        boolean isOverlap = generation > issuer.oldestGeneration();
+        PeerCredential credential = token.sets() == null
+                ? issuer.issue(device, certified)
+                : issuer.issueWithSets(device, certified, generation);
+        credential.addTo(response);
+        response.put("jwt", Value.of(tokens.sign(token.signedBy(generation, isOverlap))));
         if (isOverlap) {
-            response.put("successorJwt", Value.of(tokens.sign(token.signedBy(issuer.generation(), false))));
+            response.put("successorJwt", Value.of(tokens.sign(token.signedBy(generation, false))));
         }
     }
 }

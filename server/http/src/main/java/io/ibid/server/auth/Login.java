@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The routes of a login: {@code GET /_ditto/auth/cert} returns a challenge, and {@code POST /_ditto/auth/login}
- * exchanges the signed challenge and the user's token for credentials. Status 401 means that the token is rejected, and
+ * exchanges the signed challenge and the user's token for credentials, or an earlier login's token for one with the present sets. Status 401 means that the token is rejected, and
  * 503 that the device should retry.
  */
 public final class Login {
@@ -112,6 +112,13 @@ public final class Login {
             }
             client = device + " at " + client;
             challenges.redeem(text(body, "challenge"), text(body, "signature"), device, termStartMs.of(database));
+            if (body.get("exchange") instanceof Value.Text(String token)) {
+                send(
+                        exchange,
+                        200,
+                        credentials.of(database).exchange(device, token, DeviceCredentials.WantedRevocations.of(body)));
+                return;
+            }
             Value.Struct response = credentials
                     .of(database)
                     .logIn(

@@ -1,12 +1,12 @@
 package io.ibid.server.auth;
 
-import io.ibid.core.membership.PermissionsTemplate;
 import com.nimbusds.jose.jwk.JWK;
 import com.nimbusds.jose.jwk.JWKMatcher;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.SignedJWT;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.membership.PermissionsTemplate;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.MalformedException;
 import io.ibid.core.value.Value;
@@ -127,15 +127,18 @@ public final class OidcProvider implements IdentityProvider {
             Instant now = Instant.now();
             verifyTimes(claims, now);
             Duration lifetime = options.lifetime();
+            String userId = userId(payload);
+            PermissionsTemplate ofUser = template.withClaims(payload);
             return new Identity(
-                    userId(payload),
-                    template.withClaims(payload).withEmptySets(),
+                    userId,
+                    ofUser.withEmptySets(),
                     lifetime != null
                             ? lifetime
                             : Duration.between(now, claims.getExpirationTime().toInstant()),
                     Value.Struct.builder().put("provider", Value.of(name)).build(),
                     Value.NULL,
-                    claims.getIssueTime().toInstant());
+                    claims.getIssueTime().toInstant(),
+                    ofUser.hasSets() ? ofUser : null);
         } catch (ParseException | MalformedException e) {
             throw rejected("the token is not a signed JSON web token");
         } catch (IbidException e) {

@@ -3,6 +3,7 @@ package io.ibid.server.auth;
 import io.helidon.http.Status;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.membership.PermissionsTemplate;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import java.net.URI;
@@ -93,7 +94,7 @@ public final class WebhookProvider implements IdentityProvider {
             throw invalid("authenticated", "true or false");
         }
         warnIfShared(databaseId);
-        return new Identity(userId(json), permissions(json), lifetime(json), metadata(json), clientInfo(json), null);
+        return identity(json);
     }
 
     /**
@@ -141,12 +142,23 @@ public final class WebhookProvider implements IdentityProvider {
         throw invalid("userID", "a string that is not empty");
     }
 
-    private Permissions permissions(Value.Struct json) throws LoginException {
+    private Identity identity(Value.Struct json) throws LoginException {
+        String userId = userId(json);
         if (!(json.get("permissions") instanceof Value.Struct permissions)) {
             throw invalid("permissions", "an object");
         }
         try {
-            return Permissions.parse(permissions);
+            PermissionsTemplate template = PermissionsTemplate.namesSets(permissions)
+                    ? PermissionsTemplate.parseWithoutClaims(permissions)
+                    : null;
+            return new Identity(
+                    userId,
+                    template == null ? Permissions.parse(permissions) : template.withEmptySets(),
+                    lifetime(json),
+                    metadata(json),
+                    clientInfo(json),
+                    null,
+                    template != null && template.hasSets() ? template : null);
         } catch (IbidException e) {
             throw client.failure("responded with unusable permissions: " + e.getMessage());
         }

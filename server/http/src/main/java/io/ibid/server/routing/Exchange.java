@@ -62,7 +62,7 @@ public final class Exchange {
     private boolean mayHaveCommitted;
     private boolean hasNoEffect;
     private Runnable noEffectListener = () -> {};
-    private Principal principal = Principal.ANONYMOUS;
+    private volatile Principal principal = Principal.ANONYMOUS;
     private InetAddress clientAddress;
     private Consumer<Failure> failureListener = failure -> {};
 
@@ -221,6 +221,12 @@ public final class Exchange {
 
     public void authenticateAs(Principal authenticated) {
         principal = authenticated;
+    }
+
+    /** Continues the request with the principal's present permissions; see {@link Principal#refreshed}. */
+    public Principal refreshPrincipal() {
+        principal = principal.refreshed();
+        return principal;
     }
 
     /** Returns whether the operator makes the request without naming a database. Reports then cover all databases. */

@@ -1,6 +1,7 @@
 package io.ibid.server.routing;
 
 import io.ibid.core.auth.Permissions;
+import io.ibid.core.store.read.Published;
 import io.ibid.runtime.statement.AccessRule;
 import io.ibid.server.http.Failure;
 import java.io.FilterInputStream;
@@ -9,15 +10,22 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The credential on whose behalf a request runs.
  *
  * @param name the name of the key or the user, for logs and limits; never a secret
  * @param permissions the documents to which the role applies
- * @param validity see {@link #isValid}
+ * @param validity false once the credential has expired or was revoked. It is cheap, and any thread may ask it
+ * @param sets the sets that were filled into the permissions; null if there are none
  */
-public record Principal(String name, Role role, Permissions permissions, BooleanSupplier validity) {
+public record Principal(
+        String name,
+        Role role,
+        Permissions permissions,
+        BooleanSupplier validity,
+        @Nullable RequestSets sets) {
     /** The principal of a request that is not authenticated. Its role allows nothing. */
     public static final Principal ANONYMOUS = new Principal("anonymous", Role.NONE, Permissions.ALL, () -> true);
 
@@ -26,18 +34,53 @@ public record Principal(String name, Role role, Permissions permissions, Boolean
     /** Another server of the cluster, in a request that it makes itself and does not forward. */
     public static final Principal SERVER = new Principal("server", Role.OPERATOR, Permissions.ALL, () -> true);
 
+    /** Creates a principal whose permissions never change. */
+    public Principal(String name, Role role, Permissions permissions, BooleanSupplier validity) {
+        this(name, role, permissions, validity, null);
+    }
+
     /**
-     * Returns false once the credential has expired or was revoked. The check is cheap: a long request repeats it, and
-     * ends when it fails.
+     * Returns false once the credential has expired or was revoked, or its sets have shrunk. A request checks this after
+     * it has read what it will send. A long one repeats the check, and ends when it fails.
      */
     public boolean isValid() {
-        return validity.getAsBoolean();
+        return validity.getAsBoolean() && (sets == null || sets.failure() == null);
+    }
+
+    /** Returns whether the sets have changed since the permissions were filled. */
+    public boolean isOutdated() {
+        return sets != null && sets.isOutdated();
+    }
+
+    /**
+     * Returns this principal with its present permissions.
+     *
+     * @throws Rejection 503 if a set cannot be evaluated
+     */
+    public Principal refreshed() {
+        if (sets == null || !sets.isOutdated()) {
+            return this;
+        }
+        RequestSets present = sets.refreshed();
+        return new Principal(name, role, present.permissions(), validity, present);
+    }
+
+    /** Returns this principal for work whose caller checks the sets itself. */
+    public Principal withoutSets() {
+        return new Principal(name, role, permissions, validity);
+    }
+
+    /** See {@link RequestSets#requireAt}. */
+    public void requireSetsAt(Published newest) {
+        if (sets != null) {
+            sets.requireAt(newest);
+        }
     }
 
     /**
      * Checks {@link #isValid}.
      *
-     * @throws Rejection 401 if the credential has expired or was revoked since the request began
+     * @throws Rejection 401 if the credential has expired or was revoked since the request began, and 503 if its sets have shrunk
      */
     public void requireValid() {
         if (!isValid()) {
@@ -47,7 +90,16 @@ public record Principal(String name, Role role, Permissions permissions, Boolean
 
     /** Returns the failure of a request for which {@link #isValid} has become false. */
     public Failure invalidated() {
-        return Failure.unauthorized("the credential of " + name + " has expired or was revoked");
+        Failure ofSets = sets != null && validity.getAsBoolean() ? sets.failure() : null;
+        return ofSets != null
+                ? ofSets
+                : Failure.unauthorized("the credential of " + name + " has expired or was revoked");
+    }
+
+    /** Returns whether the sets explain a failure with this status, so that {@link #refreshed} ones may succeed. */
+    public boolean isFailureOfSets(int status) {
+        Failure failure = sets == null ? null : sets.failure();
+        return failure != null && failure.status() == status;
     }
 
     /** Wraps a stream from the client, so that it throws the 401 once {@link #isValid} is false. */

@@ -1,5 +1,9 @@
 package io.ibid.server.auth;
 
+import java.util.List;
+import io.ibid.core.value.Json;
+import io.ibid.core.membership.FilledSets;
+import io.ibid.core.membership.PermissionsTemplate;
 import static io.ibid.core.threshold.TransportThreshold.LOGIN_USED_CHALLENGES;
 import static io.ibid.core.threshold.TransportThreshold.OIDC_KEYS_CACHE_MS;
 import static io.ibid.core.threshold.TransportThreshold.OIDC_KEYS_FETCH_INTERVAL_MS;
@@ -54,7 +58,22 @@ final class LoginThresholdTest {
         KeyLifeTest.usesAreStoredTogetherAndDelayNoStop(data.resolve("uses"), production);
         onlyRecentLoginsAreCounted();
         aDatabaseHasFewProviders();
+evaluatedSetsAreCachedWithinABound();
         assertThat(coverage.gaps(ThresholdGroup.LOGIN.members())).isEmpty();
+    }
+
+    private void evaluatedSetsAreCachedWithinABound() {
+        PermissionsTemplate template = PermissionsTemplate.parseWithoutClaims((Value.Struct) Json.parse(JobsWebhook.PERMISSIONS));
+        for (int bytes : List.of(1 << 20, 1)) {
+            try (Tuning.Scope scope = production.with(TransportThreshold.CACHED_SETS_BYTES, bytes).install();
+                    OpenDatabase database = OpenDatabase.open(DatabaseOptions.server(data.resolve("sets"), "demo"))) {
+                Memberships memberships = new Memberships(database);
+                FilledSets first = memberships.evaluate(template, Grant.UNRESTRICTED);
+                FilledSets second = memberships.evaluate(template, Grant.UNRESTRICTED);
+                assertThat(second.permissions()).isEqualTo(first.permissions());
+                assertThat(second.equals(first)).isEqualTo(bytes > 1);
+            }
+        }
     }
 
     private void aDatabaseHasFewProviders() {

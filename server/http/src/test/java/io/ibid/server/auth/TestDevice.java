@@ -54,6 +54,12 @@ public final class TestDevice {
                 (headers.length == 0 ? login : login.headers(headers)).build(), HttpResponse.BodyHandlers.ofString());
     }
 
+    /** Asks for the same login with its present sets. */
+    HttpResponse<String> exchange(RealServer server, String jwt) throws GeneralSecurityException {
+        Value.Struct request = (Value.Struct) Json.parse(request(server, "", ""));
+        return server.send("POST", "/_ditto/auth/login", null, Json.write(request.with("exchange", Value.of(jwt))));
+    }
+
     String jwt(RealServer server, String provider, String token) throws Exception {
         return field(logIn(server, provider, token), "jwt");
     }

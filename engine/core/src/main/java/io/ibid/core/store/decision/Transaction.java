@@ -34,6 +34,7 @@ import io.ibid.core.store.image.Stub;
 import io.ibid.core.store.image.Stubs;
 import io.ibid.core.store.image.Suspension;
 import io.ibid.core.store.image.UndeliveredBlobTable;
+import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.DocumentRow;
@@ -139,6 +140,11 @@ public final class Transaction implements Target {
      */
     public void setAuthor(Permissions permissions) {
         author = permissions;
+    }
+
+    /** Returns the state on which this transaction builds, without its own writes. The caller must not close it. */
+    public Published base() {
+        return head.newest();
     }
 
     /** Gives the writes the actors of a connector; see {@link Author}. It must precede the first write. */

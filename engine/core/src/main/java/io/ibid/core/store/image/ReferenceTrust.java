@@ -111,14 +111,18 @@ public final class ReferenceTrust {
         return new SidePut(markKey(reference.id, reference.document), null);
     }
 
-    /** Records that a holder of these permissions has supplied the blob. */
-    public static SidePut upload(AttachmentId id, Permissions uploader) {
-        return new SidePut(uploadKey(id, uploader), new byte[0]);
-    }
-
-    /** Records that this client has supplied the blob. Other clients may have equal permissions. */
-    public static SidePut upload(AttachmentId id, String client, Permissions uploader) {
-        return new SidePut(uploadKey(id, client, uploader), new byte[0]);
+    /**
+     * Records who has supplied the blob: this client, and the holder of these permissions. A session knows that holder
+     * only by its rules.
+     */
+    public static List<SidePut> upload(AttachmentId id, String client, Permissions uploader) {
+        List<SidePut> rows = new ArrayList<>();
+        rows.add(new SidePut(uploadKey(id, uploader), new byte[0]));
+        rows.add(new SidePut(uploadKey(id, client, uploader), new byte[0]));
+        if (!uploader.holder().equals(uploader.toValue())) {
+            rows.add(new SidePut(uploadKey(id, uploader.toValue()), new byte[0]));
+        }
+        return rows;
     }
 
     /** Returns the removals of the rows that record who has supplied the blob. */
@@ -195,11 +199,11 @@ public final class ReferenceTrust {
     }
 
     private static byte[] uploadKey(AttachmentId id, Permissions uploader) {
-        return uploadKey(id, uploader.toValue());
+        return uploadKey(id, uploader.holder());
     }
 
     private static byte[] uploadKey(AttachmentId id, String client, Permissions uploader) {
-        return uploadKey(id, new Value.Array(List.of(Value.of(client), uploader.toValue())));
+        return uploadKey(id, new Value.Array(List.of(Value.of(client), uploader.holder())));
     }
 
     private static byte[] uploadKey(AttachmentId id, Value uploader) {

@@ -6,8 +6,11 @@ import io.ibid.core.env.Clock;
 import io.ibid.core.env.CredentialRejectedException;
 import io.ibid.core.env.Link;
 import io.ibid.core.env.Logs;
+import io.ibid.core.env.OutdatedTokenException;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.membership.Membership;
+import io.ibid.core.membership.SetsUnavailableException;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.sync.context.SessionKey;
 import io.ibid.core.sync.context.SyncConfig;
@@ -137,7 +140,7 @@ final class Handshake {
         return new RemotePeer(
                 PeerKey.of(hello.peerKey()),
                 hello.storeId(),
-                authenticate(hello.peerKey(), hello.isServer(), hello.credential()),
+                authenticate(hello.peerKey(), hello.isServer(), hello.credential(), hello.capabilities()),
                 hello.isServer(),
                 hello.tombstoneTtlHours(),
                 hello.capabilities(),
@@ -154,7 +157,8 @@ final class Handshake {
     @Nullable
     RemotePeer validate(Message.Renew renew, RemotePeer remote) {
         Grant before = remote.grant();
-        Grant grant = authenticate(remote.peerKey().bytes(), remote.claimsServer(), renew.credential());
+        Grant grant = authenticate(
+                remote.peerKey().bytes(), remote.claimsServer(), renew.credential(), remote.capabilities());
         boolean isRenewal = grant.issuedAtMs() > before.issuedAtMs()
                 && before.issuedAtMs() > 0
                 && grant.userId().equals(before.userId())
@@ -165,9 +169,13 @@ final class Handshake {
         return isRenewal ? remote.with(grant) : null;
     }
 
-    private Grant authenticate(byte[] peerKey, boolean claimsServer, byte[] credential) {
+    private Grant authenticate(byte[] peerKey, boolean claimsServer, byte[] credential, long capabilities) {
         try {
             return Grant.decode(link.authenticate(peerKey, claimsServer, credential));
+        } catch (OutdatedTokenException outdated) {
+            throw new ProtocolException(FaultCode.ofChangedRights(capabilities), String.valueOf(outdated.getMessage()));
+        } catch (SetsUnavailableException unknown) {
+            throw new ProtocolException(FaultCode.BUSY, Membership.UNAVAILABLE);
         } catch (CredentialRejectedException rejected) {
             throw new ProtocolException(FaultCode.AUTH, rejected.failure());
         } catch (IbidException rejected) {

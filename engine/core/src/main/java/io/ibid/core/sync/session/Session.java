@@ -1,10 +1,5 @@
 package io.ibid.core.sync.session;
 
-import java.util.function.Consumer;
-import io.ibid.core.store.Decided;
-import io.ibid.core.store.decision.Decision;
-import io.ibid.core.membership.Membership;
-import io.ibid.core.store.Writer;
 import io.ibid.core.auth.Grant;
 import io.ibid.core.env.CheckedPhase;
 import io.ibid.core.env.ConnectionFailure;
@@ -15,8 +10,12 @@ import io.ibid.core.env.Logs;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.env.Timers;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.membership.Membership;
 import io.ibid.core.memory.MemoryUse;
 import io.ibid.core.store.Commit;
+import io.ibid.core.store.Decided;
+import io.ibid.core.store.Writer;
+import io.ibid.core.store.decision.Decision;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.sync.context.SessionContext;
@@ -39,6 +38,7 @@ import io.ibid.core.value.ParseBudget;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -173,7 +173,9 @@ public final class Session implements Link.Handler, SessionContext {
             flush();
         } catch (ProtocolException e) {
 
-            failing(e.failure());
+            if (!e.fault().isRoutine()) {
+                failing(e.failure());
+            }
             fail(e.fault(), String.valueOf(e.getMessage()));
             if (e.fault().isViolation()) {
                 owner.onViolation(this, String.valueOf(e.getMessage()));
@@ -380,14 +382,15 @@ public final class Session implements Link.Handler, SessionContext {
         RemotePeer peer = handshake.validate(hello);
         remote = peer;
         requireUnexpiredGrant();
-Membership membership = membershipOf(peer, hello.credential());
+        Membership membership = membershipOf(peer, hello.credential());
         owner.onHello(this, peer, hello.nonce());
         if (isEnded()) {
             return;
         }
-if (membership != null) {
-gate = new SetGate(this, owner.setWatcher(), membership, peer.grant().permissions());
-}
+        if (membership != null) {
+            gate = new SetGate(
+                    this, owner.setWatcher(), membership, peer.grant().permissions());
+        }
         handshake.compareClocks(hello, peer);
         if (owner.hasWorseLink(this, peer)) {
             phase = phase.transitionTo(new Phase.Probation(peer), this);
@@ -513,13 +516,13 @@ gate = new SetGate(this, owner.setWatcher(), membership, peer.grant().permission
     }
 
     void onSetsChanged() {
-        fail(FaultCode.AUTH, Membership.CHANGED);
+        fail(FaultCode.ofChangedRights(Objects.requireNonNull(remote).capabilities()), Membership.CHANGED);
     }
 
     /** The cause may quote a document, so only the log names it. */
     void onSetsFailed(Throwable cause) {
         log.warn("Remote peer {} cannot be served: {}", name(), cause.getMessage());
-        fail(FaultCode.BUSY, "the server cannot evaluate the sets of the permissions; see its log", SETS_RETRY_MS);
+        fail(FaultCode.BUSY, Membership.UNAVAILABLE, SETS_RETRY_MS);
     }
 
     // ---- calls from one direction to the other
@@ -632,7 +635,7 @@ gate = new SetGate(this, owner.setWatcher(), membership, peer.grant().permission
     @Override
     public long queuedBytes() {
         long heldBytes = gate == null ? 0 : gate.queuedBytes();
-if (heldBytes + link.queuedBytes() == 0) {
+        if (heldBytes + link.queuedBytes() == 0) {
             return 0;
         }
         awaitsDrain = true;
@@ -745,9 +748,9 @@ if (heldBytes + link.queuedBytes() == 0) {
         Message.Fault fault = new Message.Fault(code, text, retryAfterMs);
         String reason = code.label() + ": " + text;
         end(reason, fault);
-if (gate != null && !gate.isOpen()) {
-out.take(); // the queued messages are dropped with the held frames
-}
+        if (gate != null && !gate.isOpen()) {
+            out.take(); // the queued messages are dropped with the held frames
+        }
         out.add(fault);
         link.send(out.take(), mayCompress());
         closeLink(reason);
@@ -820,9 +823,9 @@ out.take(); // the queued messages are dropped with the held frames
             sender().close();
             receiver().close();
         }
-if (gate != null) {
-gate.close();
-}
+        if (gate != null) {
+            gate.close();
+        }
         sideChannels.close();
     }
 

@@ -126,9 +126,21 @@ public record Authorities(
         return issue(peer, grant, null);
     }
 
+    /**
+     * Issues the certificate of a login with sets.
+     *
+     * @param loginGeneration the generation at the time of the login. A later authority does not certify it, since a
+     *     forged login would then outlast the retirement of a stolen key
+     */
+    public PeerCredential issueWithSets(PeerKey peer, Grant grant, int loginGeneration) {
+        boolean isOfOverlap = previous != null && loginGeneration == generation;
+        PeerCredential successor = isOfOverlap ? current.issue(peer, grant, true, null, null) : null;
+        return oldest().issue(peer, grant, true, null, successor);
+    }
+
     private PeerCredential issue(PeerKey peer, Grant grant, @Nullable PeerKey linkKey) {
-        PeerCredential credential = current.issue(peer, grant, linkKey, null);
-        return previous == null ? credential : previous.issue(peer, grant, linkKey, credential);
+        PeerCredential credential = current.issue(peer, grant, false, linkKey, null);
+        return previous == null ? credential : previous.issue(peer, grant, false, linkKey, credential);
     }
 
     /**

@@ -198,14 +198,16 @@ public final class CertificateAuthority {
      *     point of P-256
      */
     public PeerCredential issue(PeerKey peer, Grant grant) {
-        return issue(peer, grant, null, null);
+        return issue(peer, grant, false, null, null);
     }
 
     /**
+     * @param hasSets whether sets were filled into the grant
      * @param linkKey the key to certify for a server whose peer key no longer proves anything; null for any other peer
      * @param successor the same grant from the next authority, whose certificate this one then encloses
      */
-    PeerCredential issue(PeerKey peer, Grant grant, @Nullable PeerKey linkKey, @Nullable PeerCredential successor) {
+    PeerCredential issue(
+            PeerKey peer, Grant grant, boolean hasSets, @Nullable PeerKey linkKey, @Nullable PeerCredential successor) {
         byte[] encoded = grant.encode();
         if (encoded.length > Limits.CREDENTIAL_BYTES_MAX) {
             throw new IbidException(
@@ -226,6 +228,9 @@ public final class CertificateAuthority {
                             EncodedCredential.GRANT_HASH_OID,
                             Der.element(Der.OCTET_STRING, Sha256.digest().digest(encoded)))
                     .extension(EncodedCredential.ATTESTATION_OID, Der.element(Der.OCTET_STRING, attestation));
+            if (hasSets) {
+                builder.extension(EncodedCredential.SETS_OID, Der.element(Der.OCTET_STRING, new byte[0]));
+            }
             if (linkKey != null) {
                 builder.extension(EncodedCredential.RETIRED_KEY_OID, Der.element(Der.OCTET_STRING, peer.bytes()));
             }

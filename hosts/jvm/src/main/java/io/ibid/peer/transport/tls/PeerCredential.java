@@ -109,6 +109,10 @@ public record PeerCredential(
         return extensionOf(certificate, EncodedCredential.GRANT_HASH_OID) != null;
     }
 
+    static boolean hasSets(X509Certificate certificate) {
+        return extensionOf(certificate, EncodedCredential.SETS_OID) != null;
+    }
+
     /** Whether a certificate was issued for this grant. */
     static boolean certifies(X509Certificate certificate, byte[] encodedGrant) {
         return EncodedCredential.isHashOf(extensionOf(certificate, EncodedCredential.GRANT_HASH_OID), encodedGrant);

@@ -120,6 +120,10 @@ public sealed interface Proof {
             if (!PeerCredential.certifies(certificate, credential)) {
                 throw rejected("the permissions in HELLO are not those of the certificate of the connection");
             }
+            if (own.grant().isServer() && PeerCredential.hasSets(certificate)) {
+                throw rejected(
+                        "a login whose permissions have sets cannot use the server's peer port; connect to the server's URL");
+            }
             if (!local.isValid()) {
                 throw new CredentialRejectedException(
                         Kind.LOGIN_EXPIRED,

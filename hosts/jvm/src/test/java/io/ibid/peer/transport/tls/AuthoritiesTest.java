@@ -69,11 +69,11 @@ class AuthoritiesTest {
         PeerCredential genuine = after.issue(device, Grant.UNRESTRICTED);
         PeerCredential verifier = login(after);
 
-        PeerCredential widened = before.current().issue(device, Grant.SERVER, null, genuine);
+        PeerCredential widened = before.current().issue(device, Grant.SERVER, false, null, genuine);
         assertThat(PeerCredential.certifies(verifier.verify(widened.certificate()), Grant.SERVER.encode()))
                 .isFalse();
 
-        PeerCredential borrowed = before.current().issue(newDevice(), Grant.UNRESTRICTED, null, genuine);
+        PeerCredential borrowed = before.current().issue(newDevice(), Grant.UNRESTRICTED, false, null, genuine);
         assertThatThrownBy(() -> verifier.verify(borrowed.certificate())).hasMessageContaining("another peer");
     }
 

@@ -1,0 +1,83 @@
+package io.ibid.server.auth;
+
+import io.ibid.Ditto;
+import io.ibid.core.value.Json;
+import io.ibid.core.value.Value;
+import io.ibid.server.ServerOptions;
+import io.ibid.testkit.Wait;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** A webhook that takes each token as the name of a user, who gets the jobs of which {@code members} lists that user. */
+public final class JobsWebhook implements AutoCloseable {
+    static final String PERMISSIONS = """
+            {"sets": [
+              {"name": "mine", "query": "SELECT _id.job FROM members WHERE _id.who = :user AND ended IS MISSING"},
+              {"name": "lately", "query": "SELECT _id.job FROM members WHERE _id.who = :user"}],
+             "read": {"queriesByCollection": {"jobs": ["_id IN {{mine}}"], "members": ["_id.job IN {{mine}}"]}},
+             "write": {"queriesByCollection": {"jobs": ["_id IN {{lately}}"], "members": ["_id.job IN {{mine}}"]}}}
+            """;
+
+    /** The set {@code mine} fails while {@code faults} gives the user a pattern that is invalid. */
+    static final String FRAGILE = """
+            {"sets": [
+              {"name": "faults", "query": "SELECT pattern FROM faults WHERE _id = :user"},
+              {"name": "mine", "query": "SELECT _id.job FROM members WHERE _id.who = :user AND regexp_like('a', coalesce(:faults[0], 'a'))"}],
+             "read": {"queriesByCollection": {"jobs": ["_id IN {{mine}}"]}}}
+            """;
+
+    static final String BREAK_ANN = "INSERT INTO faults DOCUMENTS ({'_id': 'ann', 'pattern': '(secret'})";
+
+    private final FakeProvider service = new FakeProvider();
+    volatile String permissions = PERMISSIONS;
+
+    public JobsWebhook() throws IOException {
+        service.script = request -> new FakeProvider.Reply(200, """
+                {"authenticated": true, "userID": %s, "expirationSeconds": 3600, "permissions": %s}
+                """.formatted(
+                        Json.write(((Value.Struct) Json.parse(request.body())).get("token")), permissions));
+    }
+
+    public void configure(ServerOptions options) {
+        options.providers(List.of(service.webhook(FakeProvider.TIMEOUT)));
+    }
+
+    public int logins() {
+        return service.requests.size();
+    }
+
+    public static String share(String job, String user) {
+        return "INSERT INTO members DOCUMENTS ({'_id': {'job': '%s', 'who': '%s'}})".formatted(job, user);
+    }
+
+    public static String remove(String job, String user) {
+        return "DELETE FROM members WHERE _id.job = '%s' AND _id.who = '%s'".formatted(job, user);
+    }
+
+    /** Starts an app that subscribes to all jobs, and has no code for sharing. */
+    public static Ditto device(Path folder, String url, String user) {
+        Ditto device = ShopFixture.till(folder, url);
+        device.getAuth()
+                .setExpirationHandler(
+                        (ditto, left) -> ditto.getAuth().login(user, "shops").thenAccept(result -> {}));
+        device.sync.registerSubscription("SELECT * FROM jobs");
+        device.sync.start();
+        return device;
+    }
+
+    public static void awaitJobs(Ditto device, String... ids) {
+        List<String> expected =
+                Stream.of(ids).map("{\"_id\":\"%s\"}"::formatted).toList();
+        Wait.until(
+                "the jobs " + expected,
+                () -> ShopFixture.rows(device, "SELECT _id FROM jobs ORDER BY _id")
+                        .equals(expected));
+    }
+
+    @Override
+    public void close() {
+        service.close();
+    }
+}

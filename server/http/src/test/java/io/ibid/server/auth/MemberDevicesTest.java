@@ -1,0 +1,156 @@
+package io.ibid.server.auth;
+
+import static io.ibid.server.auth.JobsWebhook.awaitJobs;
+import static io.ibid.server.auth.JobsWebhook.remove;
+import static io.ibid.server.auth.JobsWebhook.share;
+import static io.ibid.server.auth.ShopFixture.rows;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ibid.Ditto;
+import io.ibid.server.RealServer;
+import io.ibid.testkit.Wait;
+import java.nio.file.Path;
+import java.util.Set;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** An app of the Java SDK follows the memberships at a real server. */
+@Tag("slow")
+final class MemberDevicesTest {
+    private Ditto device;
+
+    @TempDir
+    private Path folder;
+
+    private JobsWebhook webhook;
+    private RealServer server;
+
+    @BeforeEach
+    void start() throws Exception {
+        webhook = new JobsWebhook();
+        server = new RealServer(folder.resolve("server"), webhook::configure);
+        rows(server, "INSERT INTO jobs DOCUMENTS ({'_id': 'a'}), ({'_id': 'b'}), ({'_id': 'c'})");
+        rows(server, share("a", "ann"));
+        openDevice();
+        awaitJobs(device, "a");
+    }
+
+    @AfterEach
+    void stop() {
+        device.close();
+        server.close();
+        webhook.close();
+    }
+
+    private void openDevice() {
+        device = JobsWebhook.device(folder, ShopFixture.url(server), "ann");
+    }
+
+    private void awaitNotes(int count) {
+        Wait.until(
+                () -> rows(server, "SELECT _id FROM jobs WHERE note = 'done'").size() == count);
+    }
+
+    @Test
+    void a_share_and_its_end_take_effect_without_a_login_but_a_revocation_needs_one() {
+        rows(server, share("b", "ann"));
+        awaitJobs(device, "a", "b");
+        rows(device, "UPDATE jobs SET note = 'done' WHERE _id = 'b'");
+        awaitNotes(1);
+        rows(server, remove("a", "ann"));
+        awaitJobs(device, "b");
+        assertThat(webhook.logins()).isOne();
+
+        server.send(
+                "POST",
+                "/api/v5/auth/revocations",
+                RealServer.KEY,
+                "{\"filter\": \"userID = 'ann'\", \"reason\": \"lost\"}");
+        rows(server, share("c", "ann"));
+        awaitJobs(device, "b", "c");
+        assertThat(webhook.logins()).isEqualTo(2);
+    }
+
+    @Test
+    void after_a_restart_of_both_sides_the_device_follows_and_delivers_its_offline_work() {
+        device.sync.stop();
+        rows(device, "UPDATE jobs SET note = 'done'");
+        device.close();
+        rows(server, "UPDATE members SET ended = 1");
+        rows(server, share("b", "ann"));
+        int port = server.http.port();
+        server.close();
+        server = new RealServer(folder.resolve("server"), port, webhook::configure);
+
+        openDevice();
+        awaitJobs(device, "b");
+        awaitNotes(1);
+        assertThat(webhook.logins()).isOne();
+    }
+
+    @Test
+    void a_session_follows_the_sets_of_a_renewed_login() {
+        webhook.permissions = JobsWebhook.PERMISSIONS.replace("ended IS MISSING", "paused IS MISSING");
+        logIn("ann");
+        rows(device, "UPDATE jobs SET note = 'done'");
+        awaitNotes(1);
+        rows(server, "UPDATE members SET paused = true");
+        awaitJobs(device);
+        assertThat(webhook.logins()).isEqualTo(2);
+    }
+
+    @Test
+    void the_work_of_an_earlier_user_is_delivered_once_the_present_one_becomes_a_member() {
+        device.sync.stop();
+        rows(device, "UPDATE jobs SET note = 'done'");
+        rows(server, share("b", "ben"));
+        logIn("ben");
+        device.sync.start();
+        awaitJobs(device, "b");
+        assertThat(rows(device, "SELECT reason FROM system:undelivered")).containsExactly("{\"reason\":\"otherUser\"}");
+
+        rows(server, share("a", "ben"));
+        awaitNotes(1);
+        assertThat(webhook.logins()).isEqualTo(2);
+    }
+
+    @Test
+    void a_set_that_fails_evicts_nothing_and_ends_no_login() {
+        device.sync.stop();
+        webhook.permissions = JobsWebhook.FRAGILE;
+        logIn("ann");
+        rows(server, JobsWebhook.BREAK_ANN);
+        rows(server, share("b", "ann"));
+        device.sync.start();
+        Wait.until(() -> rows(device, "SELECT * FROM system:sync_diagnosis").toString().contains("cannot evaluate the sets"));
+        awaitJobs(device, "a");
+
+        rows(server, "DELETE FROM faults WHERE true");
+        awaitJobs(device, "a", "b");
+        assertThat(webhook.logins()).isEqualTo(2);
+    }
+
+    private void logIn(String user) {
+        assertThat(device.getAuth()
+                        .login(user, "shops")
+                        .toCompletableFuture()
+                        .join()
+                        .exception())
+                .isNull();
+    }
+
+    @Test
+    void the_peer_port_rejects_the_certificate_and_sync_continues_at_the_url() {
+        String peerPort = server.database.sync().listening().getFirst();
+        device.updateTransportConfig(config -> config.connect().addTcpServers(peerPort));
+        Wait.until(() -> rows(device, "SELECT * FROM system:sync_diagnosis")
+                .toString()
+                .contains("cannot use the server's peer port"));
+        rows(server, remove("a", "ann"));
+        awaitJobs(device);
+        assertThat(webhook.logins()).isOne();
+    }
+}
