@@ -81,9 +81,15 @@ public final class LocalCluster implements AutoCloseable {
 
     /** Starts a device, or a server that is not in the cluster. It ends with the cluster. */
     public IbidProcess startOutsider(String name, String... arguments) {
+        IbidProcess outsider = addOutsider(name, arguments);
+        outsider.start();
+        return outsider;
+    }
+
+    /** Works like {@link #startOutsider}, but leaves the start to the caller. */
+    public IbidProcess addOutsider(String name, String... arguments) {
         IbidProcess outsider = new IbidProcess(name, folder, apiKey, javaOptions, List.of(arguments));
         outsiders.add(outsider);
-        outsider.start();
         return outsider;
     }
 

@@ -77,12 +77,14 @@ import io.ibid.server.transfer.TransferHandler;
 import io.ibid.server.undo.UndoHandler;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Wires the features of a server together: every route, filter and kind of credential is added here. */
@@ -247,8 +249,9 @@ final class Features {
                 options.providers(), options.developmentToken(), !TlsChoice.isExposed(options.host()));
         PerDatabase<DatabaseProviders> providers = databases.attach(database -> new DatabaseProviders(
                 database, ofServer, database.id().equals(databases.mainId()), options.providerTimeout()));
+        Supplier<Collection<String>> releases = cluster == null ? List::of : cluster.cluster()::releases;
         PerDatabase<DeviceCredentials> credentials = databases.attach(database ->
-                new DeviceCredentials(database.open(), providers.of(database).current(), options.clock()));
+                new DeviceCredentials(database.open(), providers.of(database).current(), options.clock(), releases));
         verifiers.add((database, credential) -> credentials.of(database).principal(credential));
         Login login = new Login(
                 databases,
@@ -264,12 +267,8 @@ final class Features {
             new SyncEndpoint(databases, credentials, admission, cluster.forwardedDevices()).addTo(internalSockets);
         }
 
-        AuthorityHandler authority = new AuthorityHandler(
-                credentials,
-                audit,
-                options.clock(),
-                cluster == null ? List::of : cluster.cluster()::releases,
-                listenerAuthority::refresh);
+        AuthorityHandler authority =
+                new AuthorityHandler(credentials, audit, options.clock(), releases, listenerAuthority::refresh);
         routes.add(Route.database(GET, "/api/v5/auth/authority", authority::show));
         routes.add(Route.database(POST, "/api/v5/auth/authority/rotate", authority::rotate));
         routes.add(Route.database(POST, "/api/v5/auth/authority/retire", authority::retire));

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param caller the party on whose behalf the statement runs
  * @param permissions the statement sees only the documents that they let it read, and fails on a write that they forbid
  * @param share the statement's share of the resources that other clients use too
- * @param writeGuard sees the newest state under the write lock before the statement runs there, and rejects the
- *     statement by throwing
+ * @param guard sees the state on which the statement is about to run, and rejects the statement by throwing. For a
+ *     write, that is the newest state under the write lock
  */
 public record ExecuteOptions(
         @Nullable Boolean strict,
@@ -25,7 +25,7 @@ public record ExecuteOptions(
         Caller caller,
         Permissions permissions,
         ResourceShare share,
-        Consumer<Published> writeGuard) {
+        Consumer<Published> guard) {
 
     /** Follows the system parameters in everything. */
     public static final ExecuteOptions STANDARD = new ExecuteOptions(null, 0, () -> false, Caller.SDK);
@@ -44,6 +44,6 @@ public record ExecuteOptions(
     }
 
     public ExecuteOptions withPermissions(Permissions permissions) {
-        return new ExecuteOptions(strict, timeoutMs, cancelled, caller, permissions, share, writeGuard);
+        return new ExecuteOptions(strict, timeoutMs, cancelled, caller, permissions, share, guard);
     }
 }

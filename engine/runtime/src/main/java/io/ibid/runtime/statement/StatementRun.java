@@ -86,6 +86,7 @@ public final class StatementRun {
     private Execution readPublished(Runnable onClosed) {
         Published snapshot = runner.database().published();
         try {
+            how.guard().accept(snapshot);
             return new Execution(readFrom(sourceOf(snapshot)), snapshot.commitId(), request, () -> {
                 snapshot.close();
                 onClosed.run();
@@ -106,7 +107,7 @@ public final class StatementRun {
 
     /** Runs the statement in a transaction. The caller holds the write lock. */
     public Result runIn(Transaction transaction) {
-        how.writeGuard().accept(transaction.base());
+        how.guard().accept(transaction.base());
         transaction.setAuthor(how.permissions());
         if (!statement.isReadOnly() && statement.calls(PeerFunction.SUBSCRIBED)) {
             context().requireSubscriptions();

@@ -26,6 +26,11 @@ public final class Release {
         return isBefore030(reported) || reported.startsWith("0.3.");
     }
 
+    /** Returns whether a remote peer or server reports a version before 0.5.0. */
+    public static boolean isBefore050(String reported) {
+        return isBefore040(reported) || reported.startsWith("0.4.");
+    }
+
     /**
      * Returns the commit of this build as 40 hexadecimal digits, or {@code unknown} if it was not built from a checkout
      * of the repository.

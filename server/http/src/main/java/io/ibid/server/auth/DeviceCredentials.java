@@ -22,6 +22,7 @@ import io.ibid.core.store.Checkpoint;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.runtime.login.Logins;
+import io.ibid.runtime.version.Release;
 import io.ibid.server.auth.DeviceTokens.Token;
 import io.ibid.server.http.Failure;
 import io.ibid.server.routing.Principal;
@@ -29,6 +30,7 @@ import io.ibid.server.routing.Role;
 import java.nio.charset.StandardCharsets;
 import java.time.InstantSource;
 import java.util.Base64;
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -61,6 +63,7 @@ public final class DeviceCredentials {
     private final OpenDatabase database;
     private final KnownLogins known;
     private final InstantSource clock;
+    private final Supplier<Collection<String>> releases;
     private final DeviceTokens tokens;
     private final Memberships memberships;
     /** Null unless the database is a server. */
@@ -88,18 +91,25 @@ public final class DeviceCredentials {
     /**
      * Sets whether the database's peer port requires credentials, and revokes the development logins of an earlier
      * configuration.
+     *
+     * @param releases supplies the releases that the cluster's servers run
      */
-    public DeviceCredentials(OpenDatabase database, IdentityProviders providers, InstantSource clock) {
+    public DeviceCredentials(
+            OpenDatabase database,
+            IdentityProviders providers,
+            InstantSource clock,
+            Supplier<Collection<String>> releases) {
         this.database = database;
         this.known = new KnownLogins(database);
         this.clock = clock;
+        this.releases = releases;
         this.tokens = new DeviceTokens(database.databaseId(), database.deviceKeys());
         this.memberships = new Memberships(database);
         this.configuration = Configuration.of(providers, database);
         this.rotation =
                 database.options().server() ? new KeyRotation(database, tokens, providers.requiresCredentials()) : null;
+        database.loop().execute(() -> database.engine().database().sync().setMemberships(this::membershipOf));
         if (rotation != null) {
-            database.loop().execute(() -> database.engine().database().sync().setMemberships(this::membershipOf));
             revokeOutdatedDevelopmentLogins();
         }
     }
@@ -185,6 +195,11 @@ public final class DeviceCredentials {
         long issuedAtMs = clock.millis();
         Configuration used = configuration;
         Identity identity = used.providers().authenticate(provider, database.databaseId(), token, request);
+        if (identity.template() != null && releases.get().stream().anyMatch(Release::isBefore050)) {
+            // As the leader, such a server would accept the certificate at its peer port.
+            throw LoginException.unavailable(
+                    "the permissions have sets, which a server before 0.5.0 cannot enforce; upgrade every server first");
+        }
         long expiresAtMs = clock.millis() + identity.lifetime().toMillis();
         boolean isDevelopment = provider.equals(Logins.DEVELOPMENT);
         Grant grant = identity.grant(issuedAtMs, expiresAtMs).withProvider(isDevelopment ? "" : provider);
@@ -237,6 +252,7 @@ public final class DeviceCredentials {
         long leftMs = token.grant().expiresAtMs() - clock.millis();
         return issue(token, token.template(), token.generation(), wanted)
                 .put("expirationSeconds", Value.of(TimeUnit.MILLISECONDS.toSeconds(leftMs)))
+                .put("requiresCredentials", Value.TRUE)
                 .build();
     }
 

@@ -72,8 +72,8 @@ final class TokenSets implements RequestSets {
     }
 
     @Override
-    public void requireAt(Published head) {
-        Failure failure = failureAt(head);
+    public void requireAt(Published state) {
+        Failure failure = failureAt(state);
         if (failure != null) {
             throw failure.rejection();
         }

@@ -71,9 +71,9 @@ public record Principal(
     }
 
     /** See {@link RequestSets#requireAt}. */
-    public void requireSetsAt(Published newest) {
+    public void requireSetsAt(Published state) {
         if (sets != null) {
-            sets.requireAt(newest);
+            sets.requireAt(state);
         }
     }
 

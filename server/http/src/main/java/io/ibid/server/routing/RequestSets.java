@@ -19,11 +19,11 @@ public interface RequestSets {
     Failure failure();
 
     /**
-     * Checks the state under the write lock, which may have a removal that is not published yet.
+     * Checks the state on which a statement runs. That of a write may have a removal that is not published yet.
      *
      * @throws Rejection the {@link #failure}
      */
-    void requireAt(Published newest);
+    void requireAt(Published state);
 
     /** Returns whether {@link #refreshed} would give other permissions, or would fail. */
     boolean isOutdated();

@@ -406,7 +406,7 @@ paths:
         '400': {description: 'The body is not a JSON object, or too long.', content: *loginFailure}
         '401': {description: 'The token, the challenge or the signature is rejected, or there is no such database.', content: *loginFailure}
         '404': {description: The URL names another database than the body., content: *loginFailure}
-        '503': {description: The provider could not decide. Try again., content: *loginFailure}
+        '503': {description: 'The provider could not decide, or a set could not be evaluated. Try again.', content: *loginFailure}
         default: *loginFailed
 
   /_ditto:
@@ -1445,12 +1445,13 @@ components:
       properties: {challenge: {type: string, description: Valid for one login within a minute.}}
     LoginRequest:
       type: object
-      required: [provider, token, challenge, signature, peerKey]
+      required: [challenge, signature, peerKey]
       properties:
         databaseID: {type: string, description: Required unless `appID` is given.}
         appID: {type: string, description: An older name of `databaseID`.}
         provider: {type: string}
         token: {type: string, description: What the provider verifies.}
+        exchange: {type: string, description: 'In place of `provider` and `token`: a `jwt` with sets, which is exchanged for one with their present values.'}
         challenge: {type: string}
         signature: {type: string, description: "The challenge, signed with the device's key: ECDSA over SHA-256, DER, base64url without padding."}
         peerKey: {type: string}

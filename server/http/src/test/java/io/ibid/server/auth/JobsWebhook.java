@@ -1,8 +1,12 @@
 package io.ibid.server.auth;
 
 import io.ibid.Ditto;
+import io.ibid.core.auth.Grant;
+import io.ibid.core.auth.Permissions;
+import io.ibid.core.membership.PermissionsTemplate;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
+import io.ibid.server.RealServer;
 import io.ibid.server.ServerOptions;
 import io.ibid.testkit.Wait;
 import java.io.IOException;
@@ -20,15 +24,8 @@ public final class JobsWebhook implements AutoCloseable {
              "write": {"queriesByCollection": {"jobs": ["_id IN {{lately}}"], "members": ["_id.job IN {{mine}}"]}}}
             """;
 
-    /** The set {@code mine} fails while {@code faults} gives the user a pattern that is invalid. */
-    static final String FRAGILE = """
-            {"sets": [
-              {"name": "faults", "query": "SELECT pattern FROM faults WHERE _id = :user"},
-              {"name": "mine", "query": "SELECT _id.job FROM members WHERE _id.who = :user AND regexp_like('a', coalesce(:faults[0], 'a'))"}],
-             "read": {"queriesByCollection": {"jobs": ["_id IN {{mine}}"]}}}
-            """;
-
-    static final String BREAK_ANN = "INSERT INTO faults DOCUMENTS ({'_id': 'ann', 'pattern': '(secret'})";
+    /** The sets fail for a user whose name is no valid pattern. */
+    static final String FRAGILE = PERMISSIONS.replace("_id.who = :user", "regexp_like(_id.who, :user)");
 
     private final FakeProvider service = new FakeProvider();
     volatile String permissions = PERMISSIONS;
@@ -40,7 +37,11 @@ public final class JobsWebhook implements AutoCloseable {
                         Json.write(((Value.Struct) Json.parse(request.body())).get("token")), permissions));
     }
 
-    public void configure(ServerOptions options) {
+    public String url() {
+        return service.url();
+    }
+
+    void configure(ServerOptions options) {
         options.providers(List.of(service.webhook(FakeProvider.TIMEOUT)));
     }
 
@@ -54,6 +55,22 @@ public final class JobsWebhook implements AutoCloseable {
 
     public static String remove(String job, String user) {
         return "DELETE FROM members WHERE _id.job = '%s' AND _id.who = '%s'".formatted(job, user);
+    }
+
+    /** Returns a token whose sets have begun to fail since its login, as they do when the store cannot be read. */
+    static String failingToken(RealServer server, String genuine) {
+        DeviceTokens tokens = new DeviceTokens("demo", server.database.deviceKeys());
+        DeviceTokens.Token token = tokens.verify(genuine);
+        Grant grant = new Grant(
+                "(secret",
+                Permissions.NONE,
+                Value.Struct.EMPTY,
+                false,
+                token.grant().issuedAtMs(),
+                token.grant().expiresAtMs());
+        PermissionsTemplate template = PermissionsTemplate.parseWithoutClaims((Value.Struct) Json.parse(FRAGILE));
+        return tokens.sign(new DeviceTokens.Token(token.peerKey(), grant, null)
+                .withSets(SetsClaim.of(template, Permissions.NONE)));
     }
 
     /** Starts an app that subscribes to all jobs, and has no code for sharing. */

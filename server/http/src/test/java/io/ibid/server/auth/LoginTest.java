@@ -78,7 +78,8 @@ final class LoginTest {
     }
 
     private DeviceCredentials credentials(OpenDatabase database, String developmentToken, boolean isLoopback) {
-        return new DeviceCredentials(database, new IdentityProviders(List.of(), developmentToken, isLoopback), clock);
+        return new DeviceCredentials(
+                database, new IdentityProviders(List.of(), developmentToken, isLoopback), clock, List::of);
     }
 
     private static Grant hello(DeviceCredentials credentials, Headers upgrade, PeerKey sender, String jwt) {

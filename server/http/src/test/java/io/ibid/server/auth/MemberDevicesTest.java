@@ -8,9 +8,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.Ditto;
 import io.ibid.server.RealServer;
+import io.ibid.testkit.LogLines;
 import io.ibid.testkit.Wait;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -20,6 +23,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** An app of the Java SDK follows the memberships at a real server. */
 @Tag("slow")
 final class MemberDevicesTest {
+    private static final String DIALER = "io.ibid.core.sync.connection.Dialer";
+
     private Ditto device;
 
     @TempDir
@@ -118,19 +123,25 @@ final class MemberDevicesTest {
     }
 
     @Test
-    void a_set_that_fails_evicts_nothing_and_ends_no_login() {
-        device.sync.stop();
-        webhook.permissions = JobsWebhook.FRAGILE;
-        logIn("ann");
-        rows(server, JobsWebhook.BREAK_ANN);
-        rows(server, share("b", "ann"));
-        device.sync.start();
-        Wait.until(() -> rows(device, "SELECT * FROM system:sync_diagnosis").toString().contains("cannot evaluate the sets"));
-        awaitJobs(device, "a");
-
-        rows(server, "DELETE FROM faults WHERE true");
-        awaitJobs(device, "a", "b");
-        assertThat(webhook.logins()).isEqualTo(2);
+    void a_set_that_fails_evicts_nothing_and_ends_no_login() throws Exception {
+        device.close();
+        try (Stream<Path> files = Files.walk(folder.resolve(ShopFixture.TILL))) {
+            Path kept = files.filter(file -> file.getFileName().toString().startsWith("login"))
+                    .findFirst()
+                    .orElseThrow();
+            Files.writeString(
+                    kept,
+                    Pattern.compile("(?<=credential\":\")[^\"]+")
+                            .matcher(Files.readString(kept))
+                            .replaceFirst(token -> JobsWebhook.failingToken(server, token.group())));
+        }
+        try (LogLines log = new LogLines(DIALER)) {
+            openDevice();
+            log.await("cannot evaluate the sets", 1);
+        }
+        assertThat(rows(device, "SELECT * FROM jobs")).hasSize(1);
+        assertThat(device.getAuth().getStatus().isAuthenticated()).isTrue();
+        assertThat(webhook.logins()).isOne();
     }
 
     private void logIn(String user) {
@@ -145,10 +156,10 @@ final class MemberDevicesTest {
     @Test
     void the_peer_port_rejects_the_certificate_and_sync_continues_at_the_url() {
         String peerPort = server.database.sync().listening().getFirst();
-        device.updateTransportConfig(config -> config.connect().addTcpServers(peerPort));
-        Wait.until(() -> rows(device, "SELECT * FROM system:sync_diagnosis")
-                .toString()
-                .contains("cannot use the server's peer port"));
+        try (LogLines log = new LogLines(DIALER)) {
+            device.updateTransportConfig(config -> config.connect().addTcpServers(peerPort));
+            log.await("cannot use the server's peer port", 1);
+        }
         rows(server, remove("a", "ann"));
         awaitJobs(device);
         assertThat(webhook.logins()).isOne();

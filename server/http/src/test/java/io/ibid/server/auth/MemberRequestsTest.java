@@ -1,14 +1,12 @@
 package io.ibid.server.auth;
 
-import java.util.Base64;
-import io.ibid.core.auth.Grant;
-import java.util.List;
 import static io.ibid.server.auth.JobsWebhook.remove;
 import static io.ibid.server.auth.JobsWebhook.share;
 import static io.ibid.server.auth.ShopFixture.rows;
 import static io.ibid.server.auth.TestDevice.field;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.core.auth.Grant;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.runtime.statement.ExecuteOptions;
@@ -19,6 +17,8 @@ import io.ibid.testkit.Wait;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.util.Base64;
+import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
@@ -210,13 +210,9 @@ final class MemberRequestsTest {
     @Test
     void a_set_that_fails_gives_its_user_503_without_the_cause_and_stops_nobody_else() throws Exception {
         webhook.permissions = JobsWebhook.FRAGILE;
-        String token = device.jwt(server, "shops", "ann");
-        try (Events events = new Events(server, token, JOBS)) {
-            assertThat(events.next("items")).isEqualTo("[{'_id':'a'}]");
-            rows(server, JobsWebhook.BREAK_ANN);
-            assertThat(events.next("error")).contains("cannot evaluate the sets");
-        }
-        for (HttpResponse<String> response : List.of(execute(token, JOBS), device.exchange(server, token), device.logIn(server, "shops", "ann"))) {
+        String token = JobsWebhook.failingToken(server, ann);
+        for (HttpResponse<String> response : List.of(
+                execute(token, JOBS), device.exchange(server, token), device.logIn(server, "shops", "(secret"))) {
             assertFails(response, 503, "cannot evaluate the sets");
             assertThat(response.body()).doesNotContain("secret");
         }

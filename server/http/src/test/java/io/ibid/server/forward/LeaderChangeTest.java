@@ -1,6 +1,9 @@
 package io.ibid.server.forward;
 
 import static io.ibid.server.RealServer.KEY;
+import static io.ibid.server.auth.JobsWebhook.awaitJobs;
+import static io.ibid.server.auth.JobsWebhook.remove;
+import static io.ibid.server.auth.JobsWebhook.share;
 import static io.ibid.server.forward.FakeCluster.count;
 import static io.ibid.server.forward.FakeCluster.field;
 import static io.ibid.server.threshold.ForwardingThreshold.FORMER_LEADER_SILENCE_MS;
@@ -16,6 +19,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.helidon.http.Method;
 import io.helidon.http.WritableHeaders;
+import io.ibid.Ditto;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.threshold.Threshold;
@@ -33,6 +37,7 @@ import io.ibid.runtime.login.Logins;
 import io.ibid.runtime.statement.ExecuteOptions;
 import io.ibid.server.RawConnection;
 import io.ibid.server.RealServer;
+import io.ibid.server.auth.JobsWebhook;
 import io.ibid.server.auth.TestDevice;
 import io.ibid.server.forward.FakeCluster.Node;
 import io.ibid.server.routing.Role;
@@ -129,6 +134,35 @@ class LeaderChangeTest {
         Wait.until(
                 "the connection's return to the pool",
                 () -> front.get("/metrics").body().contains("ibid_cluster_forwarded_connections 0"));
+    }
+
+    @Test
+    void a_device_follows_its_memberships_across_leaders_but_an_older_server_prevents_new_logins() throws IOException {
+        try (JobsWebhook webhook = new JobsWebhook()) {
+            front.call(
+                    "POST",
+                    "/api/v5/auth/providers",
+                    "{'type': 'webhook', 'name': 'shops', 'url': '" + webhook.url() + "'}");
+            front.execute("INSERT INTO jobs DOCUMENTS ({'_id': 'a'}), ({'_id': 'b'})");
+            front.execute(share("a", "ann"));
+            try (Ditto device = JobsWebhook.device(data, front.member.url(), "ann")) {
+                awaitJobs(device, "a");
+                front.execute(share("b", "ann"));
+                awaitJobs(device, "a", "b");
+                cluster.lead("demo", front);
+                leader.execute(remove("a", "ann"));
+                awaitJobs(device, "b");
+                assertThat(webhook.logins()).isOne();
+
+                leader.release = "0.4.0";
+                assertThat(device.getAuth()
+                                .login("ann", "shops")
+                                .toCompletableFuture()
+                                .join()
+                                .exception())
+                        .hasMessageContaining("upgrade every server first");
+            }
+        }
     }
 
     @Test
