@@ -9,6 +9,7 @@ import io.ibid.cli.admin.DoctorCommand;
 import io.ibid.cli.admin.FeedsCommand;
 import io.ibid.cli.admin.KeysCommand;
 import io.ibid.cli.admin.LimitsCommand;
+import io.ibid.cli.admin.PermissionsCommand;
 import io.ibid.cli.admin.ProvidersCommand;
 import io.ibid.cli.admin.RevocationsCommand;
 import io.ibid.cli.admin.StatusCommand;
@@ -79,6 +80,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
             DoctorCommand.class,
             SubscriptionsCommand.class,
             KeysCommand.class,
+            PermissionsCommand.class,
             RevocationsCommand.class,
             ProvidersCommand.class,
             AuthorityCommand.class,

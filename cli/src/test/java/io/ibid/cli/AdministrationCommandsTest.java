@@ -89,6 +89,64 @@ final class AdministrationCommandsTest {
     }
 
     @Test
+    void a_users_permissions_are_explained_without_control_characters(@TempDir Path files) throws IOException {
+        String user = "a+b \u001b[2J";
+        run(KEY, "databases", "create", "teams");
+        Result unknown = run(KEY, "permissions", user, "--database=teams");
+        assertThat(unknown.code()).isEqualTo(1);
+        assertThat(unknown.out()).isEmpty();
+        assertThat(unknown.err()).contains("connect or log in").doesNotContain("\u001b");
+
+        // Nobody logs in, so the issuer is never called.
+        Path template = Files.writeString(files.resolve("permissions.json"), """
+                {"sets": [{"name": "mine", "query": "SELECT job FROM members WHERE who = :user"}],
+                 "read": {"queriesByCollection": {"jobs": ["_id IN {{mine}}"]}}}
+                """);
+        run(
+                KEY,
+                "providers",
+                "set",
+                "sso",
+                "--database=teams",
+                "--oidc-issuer=http://127.0.0.1:" + server.port(),
+                "--oidc-audience=a",
+                "--oidc-permissions=" + template);
+        run(
+                KEY,
+                "dql",
+                "--database=teams",
+                "INSERT INTO members DOCUMENTS ({'who': :user, 'job': :job}), ({'who': :user})",
+                "--args",
+                "{\"user\": \"a+b \\u001b[2J\", \"job\": \"j\\u009b\"}");
+
+        Result checked = run(KEY, "permissions", user, "--database=teams", "--collection=jobs", "--id=j\u009b");
+        assertThat(checked.out()).isEqualToNormalizingNewlines("""
+                User "a+b \\u001b[2J"
+                Document "j\\u009b" in jobs, which the server does not have
+
+                Login by sso: possible
+                  A new login would get this, if the issuer gives the user a token.
+
+                  Read:  yes. The rule _id IN {{mine}} holds.
+                  Write: no. The login has no write rule for this collection.
+
+                  Set mine: SELECT job FROM members WHERE who = :user
+                    1 value: ["j\\u009b"]
+                    Skipped: 1 value that no id can hold.
+
+                  Reads jobs: _id IN {{mine}}
+                    _id IN ["j\\u009b"]
+                """);
+        assertThat(checked.code()).isZero();
+        assertThat(run(KEY, "permissions", user, "--database=teams", "--format=json")
+                        .out())
+                .hasLineCount(1)
+                .contains("\"values\":[\"j\\u009b\"]");
+        assertThat(run(KEY, "permissions", user, "--id=j").code()).isEqualTo(2);
+        run(KEY, "databases", "drop", "teams");
+    }
+
+    @Test
     void a_feed_is_created_listed_updated_and_deleted() {
         // Nothing is written to the collection, so the webhook is never called.
         Result created = run(

@@ -63,6 +63,7 @@ class MainTest {
                         "peer",
                         "providers",
                         "restore",
+                        "permissions",
                         "revocations",
                         "serve",
                         "shell",

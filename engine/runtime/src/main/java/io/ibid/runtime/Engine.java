@@ -71,6 +71,7 @@ public final class Engine {
     private final AttachmentDriver attachments;
     private final LogUploads logUploads;
     private final SystemInfo systemInfo;
+    private final SyncDiagnosis diagnosis;
     private final RefusedSubscriptions refusedSubscriptions = new RefusedSubscriptions();
 
     /** Run whenever a timer fires, as one soon does after the machine's sleep. Loop only. */
@@ -113,6 +114,7 @@ public final class Engine {
         database.whenDeliveryChanged(deliveries::mayHaveChanged);
         this.attachments = new AttachmentDriver(database, loop, env);
         this.logUploads = new LogUploads(runner, env, attachments, host::logArchive);
+        this.diagnosis = new SyncDiagnosis(database, host::syncState, refusedSubscriptions, isServer, host.remedies());
         this.systemInfo = registerSystemCollections(isServer);
     }
 
@@ -120,12 +122,7 @@ public final class Engine {
         Machine machine = host.machine();
         SystemInfo info =
                 new SystemInfo(database, machine, () -> host.syncState().listening());
-        List.of(
-                        info,
-                        host.logs(),
-                        new ReachablePeers(database),
-                        new CollectionSizes(database),
-                        new SyncDiagnosis(database, host::syncState, refusedSubscriptions, isServer, host.remedies()))
+        List.of(info, host.logs(), new ReachablePeers(database), new CollectionSizes(database), diagnosis)
                 .forEach(database.store()::register);
         new ProcessInfo(database, machine, env.durable()::syncs, runner::memoryBytes, host::syncState).register();
         return info;
@@ -144,6 +141,10 @@ public final class Engine {
     /** Returns the core, whose methods name the threads that may use them. */
     public Database database() {
         return database;
+    }
+
+    public SyncDiagnosis diagnosis() {
+        return diagnosis;
     }
 
     public EngineHost host() {

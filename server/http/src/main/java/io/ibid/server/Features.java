@@ -44,6 +44,7 @@ import io.ibid.server.auth.DatabaseProviders;
 import io.ibid.server.auth.DeviceCredentials;
 import io.ibid.server.auth.IdentityProviders;
 import io.ibid.server.auth.Login;
+import io.ibid.server.auth.PermissionsReport;
 import io.ibid.server.auth.WhoAmI;
 import io.ibid.server.console.ConsoleFiles;
 import io.ibid.server.database.Archive;
@@ -276,6 +277,8 @@ final class Features {
         RevocationsHandler revocations = new RevocationsHandler(credentials, audit);
         routes.add(Route.database(GET, "/api/v4|v5/auth/revocations", revocations::list));
         routes.add(Route.database(POST, "/api/v4|v5/auth/revocations", revocations::create));
+        routes.add(Route.database(
+                GET, "/api/v5/auth/permissions", PermissionsReport.handler(credentials, options.clock())));
         ProvidersHandler handler = new ProvidersHandler(providers, credentials, audit);
         routes.add(Route.database(GET, "/api/v5/auth/providers", handler::list));
         routes.add(Route.database(POST, "/api/v5/auth/providers", handler::set));

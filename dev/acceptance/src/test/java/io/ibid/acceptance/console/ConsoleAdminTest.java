@@ -103,6 +103,38 @@ class ConsoleAdminTest {
 
     @Test
     @Tag("long")
+    void a_users_sets_and_the_rule_for_a_document_are_shown(ConsoleBrowser browser, Site shared) {
+        Site site = shared.createDatabase("teams");
+        // Nobody logs in, so the issuer is never called.
+        site.call("POST", "api/v5/auth/providers", """
+                {"name": "sso", "type": "oidc", "issuer": "%s", "audience": "a", "permissions": {
+                  "sets": [{"name": "mine", "query": "SELECT job FROM members WHERE who = :user"}],
+                  "read": {"queriesByCollection": {"jobs": ["_id == 'public'", "_id IN {{mine}}"]}}}}
+                """.formatted(site.url()));
+        site.execute(
+                "INSERT INTO members DOCUMENTS ({'who': :text, 'job': :text}), ({'who': :text})",
+                "{\"text\":" + Site.json(HOSTILE) + "}");
+        browser.open(site, "/admin/permissions");
+        browser.fill("User id", HOSTILE);
+        browser.fill("Collection", "jobs");
+        browser.fill("Document id", "{job");
+        browser.press("Check");
+        browser.awaitText("the parameter id is invalid");
+        browser.fill("Document id", HOSTILE);
+        browser.press("Check");
+
+        browser.awaitText("The rule _id IN {{mine}} holds.");
+        assertThat(browser.text()).contains("May read", "May not write", "1 skipped", Site.json(HOSTILE));
+        browser.assertAccessible();
+        browser.screenshot("permissions");
+
+        site.execute("DELETE FROM members WHERE true");
+        browser.press("Check");
+        browser.awaitText("May not read");
+    }
+
+    @Test
+    @Tag("long")
     void an_index_with_hostile_names_is_created_and_dropped(ConsoleBrowser browser, Site site) {
         browser.open(site, "/admin/indexes");
         browser.press("New index");
@@ -273,7 +305,8 @@ class ConsoleAdminTest {
         browser.awaitText("by_color");
         assertThat(browser.text()).contains("Read-only");
         assertThat(browser.findAll("main button")).isEmpty();
-        for (String page : List.of("Audit log", "Backup", "Databases", "Settings", "API keys", "Revocations")) {
+        for (String page :
+                List.of("Audit log", "Backup", "Databases", "Settings", "API keys", "Permissions", "Revocations")) {
             browser.press(page);
             browser.awaitText("This key has no access");
             assertThat(browser.findAll("main button")).isEmpty();

@@ -110,7 +110,7 @@ public final class Rules {
     }
 
     /** Returns the collections that have rules, in ascending order. */
-    Set<String> collections() {
+    public Set<String> collections() {
         return byCollection.keySet();
     }
 
@@ -170,6 +170,11 @@ public final class Rules {
     /** Returns the rules of the collection as queries, for their criteria. The queries name no real collection. */
     public List<SubscriptionQuery> queries(String collection) {
         return conditions(collection).stream().map(Condition::query).toList();
+    }
+
+    /** Returns whether the collection's rule at this index, in the order of the JSON, holds for the id. */
+    public boolean holds(String collection, int index, DocumentId id) {
+        return conditions(collection).get(index).holdsFor(Value.Struct.EMPTY.with("_id", id.value()));
     }
 
     public boolean coversAll(String collection) {

@@ -1,13 +1,14 @@
 package io.ibid.core.membership;
 
-import java.util.function.Function;
-import java.util.List;
-import io.ibid.core.error.NearestName;
-import org.jspecify.annotations.Nullable;
+import static io.ibid.core.membership.Placeholders.invalid;
+
 import io.ibid.core.auth.Permissions;
+import io.ibid.core.error.NearestName;
 import io.ibid.core.threshold.TransportThreshold;
 import io.ibid.core.value.Value;
-import static io.ibid.core.membership.Placeholders.invalid;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Permissions whose rules contain placeholders: {@code _id.shop == {{shop}}} for a claim of an issuer's token, or
@@ -22,7 +23,8 @@ public final class PermissionsTemplate {
     private final TemplateCheck check;
     private final ClaimValues claims;
 
-    private PermissionsTemplate(Value.Struct source, List<SetDefinition> sets, TemplateCheck check, Value.Struct claims) {
+    private PermissionsTemplate(
+            Value.Struct source, List<SetDefinition> sets, TemplateCheck check, Value.Struct claims) {
         this.source = source;
         this.sets = sets;
         this.check = check;
@@ -51,7 +53,8 @@ public final class PermissionsTemplate {
         PermissionsTemplate template = parse(permissions);
         TemplateCheck check = template.check;
         if (!check.claims().isEmpty()) {
-            throw invalid("invalid permissions: " + NearestName.unknown("set", check.claims().iterator().next(), check.setNames()));
+            throw invalid("invalid permissions: "
+                    + NearestName.unknown("set", check.claims().iterator().next(), check.setNames()));
         }
         return template;
     }
@@ -78,8 +81,9 @@ public final class PermissionsTemplate {
     private PermissionsTemplate requireFitsToken() {
         int bytes = hasSets() ? Placeholders.jsonBytes(toValue()) : 0;
         if (TransportThreshold.PERMISSIONS_BYTES.isExceededBy(bytes)) {
-            throw invalid("invalid permissions: their sets, rules and claims have " + bytes + " bytes, and the limit is "
-                    + TransportThreshold.PERMISSIONS_BYTES.value() + "; use fewer or shorter ones");
+            throw invalid(
+                    "invalid permissions: their sets, rules and claims have " + bytes + " bytes, and the limit is "
+                            + TransportThreshold.PERMISSIONS_BYTES.value() + "; use fewer or shorter ones");
         }
         return this;
     }
@@ -98,6 +102,11 @@ public final class PermissionsTemplate {
         return new PermissionsTemplate(source, sets, check, used.build()).requireFitsToken();
     }
 
+    /** Returns the names of the claims that the sets and rules use. */
+    public List<String> claimNames() {
+        return List.copyOf(check.claims());
+    }
+
     public boolean hasSets() {
         return !sets.isEmpty();
     }
@@ -114,7 +123,10 @@ public final class PermissionsTemplate {
 
     /** Returns the form that a token carries. */
     public Value.Struct toValue() {
-        return Value.Struct.builder().put("source", source).put("claims", claims.claims()).build();
+        return Value.Struct.builder()
+                .put("source", source)
+                .put("claims", claims.claims())
+                .build();
     }
 
     List<SetDefinition> sets() {
@@ -132,7 +144,8 @@ public final class PermissionsTemplate {
 
     /** Returns the rules with the claims and the values of each set. */
     Value.Struct fill(Function<String, List<Value>> valuesOfSet) {
-        Placeholders.Values values = (name, isList) -> check.setNames().contains(name) ? new Value.Array(valuesOfSet.apply(name)) : claims.get(name, isList);
+        Placeholders.Values values = (name, isList) ->
+                check.setNames().contains(name) ? new Value.Array(valuesOfSet.apply(name)) : claims.get(name, isList);
         return Placeholders.mapRules(rulesOf(source), rule -> Placeholders.fill(rule, values));
     }
 

@@ -84,10 +84,11 @@ public enum TransportThreshold implements Threshold {
     /** Used challenges that are remembered until they expire; beyond it the oldest is dropped. */
     LOGIN_USED_CHALLENGES(Range.limit(100_000)),
     /**
-     * Devices whose latest login a server remembers, to count those that a revocation matches although they have never
-     * synced.
+     * The logins that a server remembers, to show their permissions, and to count the devices that a revocation matches.
      */
     RECENT_LOGINS(Range.limit(10_000)),
+    /** The compressed rules of those logins together. */
+    RECENT_LOGINS_BYTES(Range.limit(8 << 20)),
     /** Time from the use of an API key until it is stored, together with all other uses. */
     KEY_USE_SAVE_MS(Range.limit(60_000)),
     /** Time for which a stopping server waits until the last uses of keys are stored. */

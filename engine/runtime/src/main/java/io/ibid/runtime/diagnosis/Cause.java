@@ -68,6 +68,11 @@ public enum Cause {
     SYNC_SCOPE(
             "If the collection should sync, remove it from user_collection_sync_scopes on the peer that withholds it."),
     PERMISSION_DENIED("Grant the permission at the identity provider, and let the device log in again."),
+    SET_FAILING(
+            "Correct the set's query at the login provider, and let the user log in again. If the store is damaged, repair that."),
+    SET_TRUNCATED(
+            "Remove memberships, or share folders instead of single documents. ibid permissions USER lists the values that remain."),
+    MISSING_INDEX("Create the index."),
     UNDELIVERED_WORK(
             "Log in as its author with the permission to write it, or give it up with DELETE FROM system:undelivered."),
     CONNECTOR_HALTED("Run ibid connectors show for the cause, and then ibid connectors resync."),

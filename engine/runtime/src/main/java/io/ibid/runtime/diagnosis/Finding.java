@@ -62,8 +62,11 @@ public record Finding(
      * ones.
      */
     String id() {
-        // Refused subscriptions, and a driver's problems of one kind, differ only in their messages.
-        boolean differsByMessage = ownRemedy != null || cause == Cause.SUBSCRIPTION_REFUSED;
+        // Refused subscriptions, the sets of users, and a driver's problems of one kind, differ only in their messages.
+        boolean differsByMessage = ownRemedy != null
+                || cause == Cause.SUBSCRIPTION_REFUSED
+                || cause == Cause.SET_FAILING
+                || cause == Cause.SET_TRUNCATED;
         String variant = differsByMessage ? Integer.toHexString(message.hashCode()) : null;
         return Stream.of(cause.code(), peer, address, collection, variant)
                 .filter(Objects::nonNull)

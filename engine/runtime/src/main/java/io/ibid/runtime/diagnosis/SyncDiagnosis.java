@@ -37,6 +37,7 @@ public final class SyncDiagnosis implements SystemCollection {
     private final RefusedSubscriptions refusedSubscriptions;
     private final boolean isServer;
     private final Map<Cause, String> remedies;
+    private volatile Supplier<List<Finding>> serverCheck = List::of;
 
     /** @param remedies replace those that do not apply to this platform */
     public SyncDiagnosis(
@@ -50,6 +51,11 @@ public final class SyncDiagnosis implements SystemCollection {
         this.refusedSubscriptions = refusedSubscriptions;
         this.isServer = isServer;
         this.remedies = remedies;
+    }
+
+    /** Sets the source of the findings that only the HTTP server knows, such as those on its users' permissions. */
+    public void setServerCheck(Supplier<List<Finding>> check) {
+        serverCheck = check;
     }
 
     @Override
@@ -93,6 +99,7 @@ public final class SyncDiagnosis implements SystemCollection {
         List<Finding> findings = new ArrayList<>(refusedSubscriptions.findings());
         try {
             findings.addAll(syncFindings());
+            findings.addAll(serverCheck.get());
             findings.addAll(LossCheck.findings(database));
         } catch (IbidException failure) {
             // The damage that stops a check is itself the finding.

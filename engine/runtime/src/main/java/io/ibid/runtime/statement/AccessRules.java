@@ -83,6 +83,7 @@ public final class AccessRules {
         route(ADMIN, "DELETE /api/v5/unreferenced-attachments");
         route(ADMIN, "GET /api/v4|v5/auth/revocations");
         route(ADMIN, "POST /api/v4|v5/auth/revocations");
+        route(ADMIN, "GET /api/v5/auth/permissions");
         route(ADMIN, "GET /api/v5/auth/providers");
         route(ADMIN, "GET /api/v5/auth/authority");
         route(ADMIN, "POST /api/v5/feeds");

@@ -24,6 +24,7 @@ import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.runtime.login.Logins;
 import io.ibid.runtime.version.Release;
 import io.ibid.server.auth.DeviceTokens.Token;
+import io.ibid.server.auth.KnownLogin.Origin;
 import io.ibid.server.http.Failure;
 import io.ibid.server.routing.Principal;
 import io.ibid.server.routing.Role;
@@ -110,6 +111,10 @@ public final class DeviceCredentials {
                 database.options().server() ? new KeyRotation(database, tokens, providers.requiresCredentials()) : null;
         database.loop().execute(() -> database.engine().database().sync().setMemberships(this::membershipOf));
         if (rotation != null) {
+            database.engine()
+                    .diagnosis()
+                    .setServerCheck(
+                            new PermissionsDiagnosis(database, known, token -> whyEnded(token) == null)::findings);
             revokeOutdatedDevelopmentLogins();
         }
     }
@@ -221,7 +226,7 @@ public final class DeviceCredentials {
             recordDevelopmentLogin(used.developmentFingerprint());
         }
 
-        known.add(device, grant);
+        known.addNew(Origin.TOKEN, unsigned.signedBy(generation, false), identity.template());
         return response;
     }
 
@@ -278,6 +283,9 @@ public final class DeviceCredentials {
             rotation.issue(PeerKey.parse(token.peerKey()), token, grant, generation, response);
             return response.put("revocations", revocationsFor(wanted));
         } catch (SetsUnavailableException logged) {
+            if (login.sets() == null) { // the token of an exchange is known already
+                known.addNew(Origin.ATTEMPT, login.signedBy(generation, false), template);
+            }
             throw LoginException.unavailable(Membership.UNAVAILABLE);
         } catch (IbidException e) {
             throw LoginException.unavailable(String.valueOf(e.getMessage()));
@@ -406,6 +414,7 @@ public final class DeviceCredentials {
                     ErrorCode.AUTHENTICATION_FAILED,
                     "the login is missing, is signed with a retired key, or belongs to another device or database");
         }
+        known.addShown(token);
         ConnectionFailure ended = whyEnded(token);
         if (ended != null) {
             throw new CredentialRejectedException(ended.kind(), ended.text());
@@ -425,7 +434,9 @@ public final class DeviceCredentials {
             return null;
         }
         Token token = requireValid(tokens.verifyCached(text), device);
-        return memberships.of(Objects.requireNonNull(token.template()), grant);
+        Membership membership = memberships.of(Objects.requireNonNull(token.template()), grant);
+        known.setSessionSets(token, membership);
+        return membership;
     }
 
     /**
@@ -437,6 +448,7 @@ public final class DeviceCredentials {
         if (token == null) {
             return null;
         }
+        known.addShown(token);
         if (DevelopmentLogins.ANY_TOKEN.equals(token.development())) {
             throw Failure.unauthorized(
                             "a development login opens the HTTP API only if the server has a --dev-token; use an API key")
@@ -478,7 +490,8 @@ public final class DeviceCredentials {
                 : outdated;
     }
 
-    private @Nullable ConnectionFailure whyOutdated(Token token) {
+    @Nullable
+    ConnectionFailure whyOutdated(Token token) {
         if (!tokens.trusts(token.generation())) {
             return new ConnectionFailure(Kind.LOGIN_EXPIRED, "the key that signed the login was retired; log in again");
         }
@@ -522,6 +535,14 @@ public final class DeviceCredentials {
             throw new IbidException(ErrorCode.SDK_UNSUPPORTED, "only a server issues certificates, and this is a peer");
         }
         return rotation;
+    }
+
+    KnownLogins known() {
+        return known;
+    }
+
+    IdentityProviders providers() {
+        return configuration.providers();
     }
 
     public List<Revocation> revocations() {

@@ -93,6 +93,14 @@ public final class IdentityProviders {
         return provider.authenticate(databaseId, token);
     }
 
+    /** Returns the providers of OpenID Connect that serve the database. */
+    List<OidcProvider> issuersOf(String databaseId) {
+        return byName.values().stream()
+                .filter(provider -> provider instanceof OidcProvider && provider.serves(databaseId))
+                .map(OidcProvider.class::cast)
+                .toList();
+    }
+
     /** Describes the providers that serve the database, without secrets. */
     List<Value.Struct> describe(String databaseId) {
         List<Value.Struct> rows = new ArrayList<>();

@@ -146,6 +146,23 @@ public final class OidcProvider implements IdentityProvider {
         }
     }
 
+    /** Returns the claims on which the permissions depend, except the one that is the user id. */
+    List<String> claimsBesideUser() {
+        return template.claimNames().stream()
+                .filter(claim -> !claim.equals(options.userClaim()))
+                .toList();
+    }
+
+    /**
+     * Returns the permissions of a token of the user that has these claims too.
+     *
+     * @throws IbidException if they would fail a login
+     */
+    PermissionsTemplate templateFor(String userId, Value.Struct claims) {
+        boolean namesUser = !(claims.get(options.userClaim()) instanceof Value.Missing);
+        return template.withClaims(namesUser ? claims : claims.with(options.userClaim(), Value.of(userId)));
+    }
+
     private void verifySignature(SignedJWT jwt) throws LoginException {
         if (!Jwts.isAsymmetric(jwt)) {
             throw rejected("the token is not signed with RSA, ECDSA or EdDSA");

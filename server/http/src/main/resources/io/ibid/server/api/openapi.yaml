@@ -558,6 +558,27 @@ paths:
         '409': {$ref: '#/components/responses/Failed'}
         <<: *errors
 
+  /api/v5/auth/permissions:
+    get:
+      operationId: getUserPermissions
+      tags: [devices]
+      summary: Show a user's sets and rules, and whether they cover a document
+      x-role: admin
+      x-server-only: true
+      parameters:
+        - {name: user, in: query, required: true, schema: {type: string}, example: development}
+        - {name: collection, in: query, description: Only the rules of this collection., schema: {type: string}, example: cars}
+        - {name: id, in: query, description: 'With `collection`: the `_id` to check, as JSON or as a plain string.', schema: {type: string}, example: a}
+        - {name: provider, in: query, description: Only the logins by this provider., schema: {type: string}}
+        - {name: peerKey, in: query, description: Only the login of this device., schema: {type: string}}
+        - {name: claims, in: query, description: A JSON object. Shows what a new login by OpenID Connect would get with these claims., schema: {type: string}}
+      responses:
+        '200':
+          description: If the server cannot know the permissions, `logins` is empty, and `warnings` says why.
+          content: {application/json: {schema: {$ref: '#/components/schemas/UserPermissions'}}}
+        '400': {$ref: '#/components/responses/Invalid'}
+        <<: *errors
+
   /api/v5/auth/revocations:
     post: &revokeLogins
       operationId: revokeLogins
@@ -1808,6 +1829,54 @@ components:
       properties: {findings: {type: array, items: *object, description: In the form of the rows of `system:sync_diagnosis`.}}
 
     # ---- keys and databases
+
+    UserPermissions:
+      type: object
+      required: [userID, logins, warnings]
+      properties:
+        userID: {type: string}
+        document:
+          type: object
+          required: [collection, id, exists]
+          properties: {collection: {type: string}, id: {}, exists: {type: boolean}}
+        logins: {type: array, items: {$ref: '#/components/schemas/UserLogin'}}
+        warnings: {type: array, items: {type: string}}
+    UserLogin:
+      type: object
+      required: [provider, state, devices, sets, rules]
+      properties:
+        provider: {type: string}
+        state: {type: string, enum: [valid, possible, failing, expired, revoked]}
+        note: {type: string}
+        devices:
+          type: array
+          items:
+            type: object
+            required: [peerKey, isConnected, issuedAt, expiresAt]
+            properties: {peerKey: {type: string}, isConnected: {type: boolean}, issuedAt: *time, expiresAt: *time}
+        sets:
+          type: array
+          items:
+            type: object
+            required: [name, query]
+            properties: {name: {type: string}, query: {type: string}, values: {type: array, items: {}}, isTruncated: {type: boolean}, skipped: *int64}
+        rules:
+          type: array
+          items:
+            type: object
+            required: [access, rule]
+            properties:
+              access: {type: string, enum: [read, write]}
+              collection: {type: string, description: The rule `everything` has none.}
+              rule: {type: string}
+              filled: {type: string}
+              holds: {type: boolean}
+        read: {$ref: '#/components/schemas/Verdict'}
+        write: {$ref: '#/components/schemas/Verdict'}
+    Verdict:
+      type: object
+      required: [isAllowed, reason]
+      properties: {isAllowed: {type: boolean}, rule: {type: string, description: The first rule that holds.}, reason: {type: string}}
 
     KeyRole: {type: string, enum: [read, write, admin]}
     KeyRequest:

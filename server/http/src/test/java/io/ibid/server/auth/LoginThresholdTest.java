@@ -1,9 +1,5 @@
 package io.ibid.server.auth;
 
-import java.util.List;
-import io.ibid.core.value.Json;
-import io.ibid.core.membership.FilledSets;
-import io.ibid.core.membership.PermissionsTemplate;
 import static io.ibid.core.threshold.TransportThreshold.LOGIN_USED_CHALLENGES;
 import static io.ibid.core.threshold.TransportThreshold.OIDC_KEYS_CACHE_MS;
 import static io.ibid.core.threshold.TransportThreshold.OIDC_KEYS_FETCH_INTERVAL_MS;
@@ -17,10 +13,13 @@ import io.ibid.core.auth.Grant;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.auth.Revocation;
 import io.ibid.core.env.Signatures;
+import io.ibid.core.membership.FilledSets;
+import io.ibid.core.membership.PermissionsTemplate;
 import io.ibid.core.threshold.ThresholdCoverage;
 import io.ibid.core.threshold.ThresholdGroup;
 import io.ibid.core.threshold.TransportThreshold;
 import io.ibid.core.threshold.Tuning;
+import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
@@ -29,6 +28,7 @@ import io.ibid.testkit.Wait;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -58,14 +58,17 @@ final class LoginThresholdTest {
         KeyLifeTest.usesAreStoredTogetherAndDelayNoStop(data.resolve("uses"), production);
         onlyRecentLoginsAreCounted();
         aDatabaseHasFewProviders();
-evaluatedSetsAreCachedWithinABound();
+        evaluatedSetsAreCachedWithinABound();
         assertThat(coverage.gaps(ThresholdGroup.LOGIN.members())).isEmpty();
     }
 
     private void evaluatedSetsAreCachedWithinABound() {
-        PermissionsTemplate template = PermissionsTemplate.parseWithoutClaims((Value.Struct) Json.parse(JobsWebhook.PERMISSIONS));
+        PermissionsTemplate template =
+                PermissionsTemplate.parseWithoutClaims((Value.Struct) Json.parse(JobsWebhook.PERMISSIONS));
         for (int bytes : List.of(1 << 20, 1)) {
-            try (Tuning.Scope scope = production.with(TransportThreshold.CACHED_SETS_BYTES, bytes).install();
+            try (Tuning.Scope scope = production
+                            .with(TransportThreshold.CACHED_SETS_BYTES, bytes)
+                            .install();
                     OpenDatabase database = OpenDatabase.open(DatabaseOptions.server(data.resolve("sets"), "demo"))) {
                 Memberships memberships = new Memberships(database);
                 FilledSets first = memberships.evaluate(template, Grant.UNRESTRICTED);
@@ -95,10 +98,17 @@ evaluatedSetsAreCachedWithinABound();
                 OpenDatabase database = OpenDatabase.open(DatabaseOptions.server(data.resolve("logins"), "demo"))) {
             KnownLogins known = new KnownLogins(database);
             for (int i = 0; i < 3; i++) {
-                known.add(new TestDevice().peerKey, Grant.UNRESTRICTED);
+                known.addShown(new DeviceTokens.Token(new TestDevice().peerKey.toString(), Grant.UNRESTRICTED, null));
             }
             assertThat(known.effectOf(revocationWithReason("")).matchedDevices())
                     .isEqualTo(2);
+            int bytes = known.newestFirst().getFirst().bytes();
+            try (Tuning.Scope small = production
+                    .with(TransportThreshold.RECENT_LOGINS_BYTES, bytes)
+                    .install()) {
+                known.addShown(new DeviceTokens.Token(new TestDevice().peerKey.toString(), Grant.UNRESTRICTED, null));
+                assertThat(known.newestFirst()).hasSize(1);
+            }
         }
     }
 

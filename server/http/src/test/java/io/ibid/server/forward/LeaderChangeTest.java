@@ -547,6 +547,20 @@ class LeaderChangeTest {
         }
     }
 
+    @Test
+    void a_new_leader_learns_the_permissions_of_a_user_whose_device_reconnects() {
+        String path = "/api/v5/auth/permissions?user=development&collection=orders&id=a%2Bb%20%26%2541";
+        try (OpenDatabase device = OpenDatabase.open(DatabaseOptions.peer(null, "demo"))) {
+            connect(device, front.member.url());
+            Wait.until(() -> front.get(path).body().contains("\"isConnected\":true"));
+            String before = front.get(path).body();
+            assertThat(before).contains("\"isAllowed\":true", "a+b &%41");
+
+            cluster.lead("demo", front);
+            Wait.until("the same answer", () -> leader.get(path).body().equals(before));
+        }
+    }
+
     private static void connect(OpenDatabase device, String address) {
         if (ServerAddress.isUrl(address)) {
             device.sync().logins().use(ServerAddress.parse(address), Logins.DEVELOPMENT, "any");

@@ -11,6 +11,7 @@ import { Feeds } from './feeds.js';
 import { Indexes } from './indexes.js';
 import { Keys } from './keys.js';
 import { Monitoring } from './monitoring.js';
+import { Permissions } from './permissions.js';
 import { Providers } from './providers.js';
 import { Revocations } from './revocations.js';
 import { Settings } from './settings.js';
@@ -33,6 +34,7 @@ const GROUPS = {
   Access: [
     { id: 'keys', title: 'API keys', icon: 'key', role: 'admin', component: Keys },
     { id: 'providers', title: 'Login providers', icon: 'user', role: 'admin', component: Providers },
+    { id: 'permissions', title: 'Permissions', icon: 'check', role: 'admin', component: Permissions },
     { id: 'revocations', title: 'Revocations', icon: 'shield', role: 'admin', component: Revocations },
   ],
 };

@@ -1,7 +1,9 @@
 // The first tab of a device's page.
 import { formatBytes, formatCount, formatTime, plural } from '../../format.js';
 import { html } from '../../html.js';
-import { Card, JsonTree, JsonValue, Properties, Stat } from '../../ui/index.js';
+import { href } from '../../router.js';
+import { can, identity } from '../../session.js';
+import { Button, Card, JsonTree, JsonValue, Properties, Stat } from '../../ui/index.js';
 import { describeLag } from '../labels.js';
 import { LinkTable } from '../list.js';
 import { asList, asObject, asText, describeSample } from './facts.js';
@@ -62,6 +64,11 @@ function Permissions({ node, facts: { permissions, expiresAt } }) {
   return html`<${Properties} entries=${entries} />`;
 }
 
+function PermissionsLink({ user }) {
+  if (!user || !can('admin') || identity().kind !== 'server') return null;
+  return html`<${Button} small href=${href(['admin', 'permissions'], { user })}>Check a document<//>`;
+}
+
 function Disk({ disk }) {
   if (!disk) return html`<${Unknown} />`;
   const sizes = disk.folders.map(([title, size]) => [title, bytes(size)]);
@@ -100,7 +107,7 @@ export function Summary({ mesh, node, facts }) {
     </div>
     <div class="device-grid">
       <${Card} title="Subscriptions"><${Subscriptions} node=${node} subscriptions=${facts.subscriptions} /><//>
-      <${Card} title="Permissions"><${Permissions} node=${node} facts=${facts} /><//>
+      <${Card} title="Permissions" actions=${html`<${PermissionsLink} user=${node.userID} />`}><${Permissions} node=${node} facts=${facts} /><//>
       <${Card} title="Collections" description=${describeSample(facts.collections)}><${Collections} collections=${facts.collections} /><//>
       <${Card} title="Disk" description=${describeSample(facts.disk)}><${Disk} disk=${facts.disk} /><//>
     </div>
