@@ -53,7 +53,7 @@ final class EvaluatedSet {
     EvaluatedSet(ColumnQuery query, int uses, Source source) {
         this.query = query;
         this.uses = uses;
-        this.documentsRead = query.forEachMatch(source, this::add);
+        this.documentsRead = query.forEachMatch(source, this::add, () -> skipped = 0);
         elements.forEach(element -> byDocument.put(element.document, element));
     }
 
@@ -82,7 +82,7 @@ final class EvaluatedSet {
         bytes -= element.bytes;
     }
 
-    private boolean exceedsLimits(int count, long totalBytes) {
+    private static boolean exceedsLimits(int count, long totalBytes) {
         return SyncThreshold.SET_VALUES.isExceededBy(count) || TransportThreshold.PERMISSIONS_BYTES.isExceededBy(totalBytes);
     }
 

@@ -148,7 +148,7 @@ public final class ColumnQuery implements RowFilter {
 
     @Override
     public boolean matches(Row row) {
-        return condition.matches(row);
+        return Truth.isTrue(valueOrMissing(condition, row));
     }
 
     /** Returns the column's value, or MISSING if it cannot be evaluated for this document. */
@@ -184,12 +184,13 @@ public final class ColumnQuery implements RowFilter {
     }
 
     /**
-     * Visits each matching document at least once, in no particular order, and through an index if one fits.
+     * Visits each matching document, in no particular order, and through an index if one fits.
      *
+     * @param onRestart called if the visits begin again
      * @return about how many documents were read
      * @throws IbidException if the store cannot be read
      */
-    public long forEachMatch(Source source, Consumer<Row> visitor) {
+    public long forEachMatch(Source source, Consumer<Row> visitor, Runnable onRestart) {
         long documents = source.count(collection);
         FilterLimits limits = new FilterLimits(STEPS_PER_DOCUMENT * documents);
         try (Result ids = Statement.prepare(idsQuery, StatementOptions.FLEXIBLE).execute(source, arguments, limits)) {
@@ -206,9 +207,10 @@ public final class ColumnQuery implements RowFilter {
             }
         }
         // One document can fail a statement, but not a scan that tests each document alone.
+onRestart.run();
         try (Rows rows = source.scan(collection, Typing.FLEXIBLE)) {
             for (Row row = rows.next(); row != null; row = rows.next()) {
-                if (Truth.isTrue(valueOrMissing(condition, row))) {
+                if (matches(row)) {
                     visitor.accept(row);
                 }
             }

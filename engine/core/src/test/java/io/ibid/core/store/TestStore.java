@@ -123,6 +123,10 @@ public final class TestStore implements AutoCloseable {
         }
     }
 
+    public void advanceClock(long ms) {
+        clock.nowMs += ms;
+    }
+
     // ---- writing
 
     /** Runs one transaction, and returns its commit id, or the head's if it wrote nothing. */

@@ -1,0 +1,188 @@
+package io.ibid.core.membership;
+
+import org.junit.jupiter.api.AfterEach;
+import java.util.ArrayList;
+import io.ibid.core.store.image.ChangeScan;
+import java.util.stream.Collectors;
+import io.ibid.core.value.DocumentId;
+import java.util.stream.IntStream;
+import io.ibid.core.value.Json;
+import java.util.List;
+import java.util.Map;
+import io.ibid.core.value.Path;
+import io.ibid.core.auth.Permissions;
+import io.ibid.core.store.read.Published;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import io.ibid.core.threshold.ThresholdGroup;
+import io.ibid.core.threshold.Tuning;
+import io.ibid.core.value.Value;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static io.ibid.core.membership.WatchedStore.source;
+import static io.ibid.core.membership.WatchedStore.template;
+
+@Tag("slow")
+final class MembershipTest {
+    private static final String MINE = "SELECT job FROM members WHERE who = :user";
+    private static final String RULE = "_id IN {{a}}";
+    private static final String FIVE_RULES = (RULE + " OR ").repeat(4) + RULE;
+
+    private final WatchedStore store = new WatchedStore();
+
+    @AfterEach
+    void close() {
+        store.close();
+    }
+
+    private static Membership ann(String rule, String... queries) {
+        return new Membership(template(rule, queries), "ann", 1_000);
+    }
+
+    private static boolean reads(FilledSets sets, Value job) {
+        return sets.permissions().mayRead("jobs", DocumentId.of(job));
+    }
+
+    private List<Value> values(Membership membership) {
+        return store.sets(membership).sets().getLast().values();
+    }
+
+    private static List<Value> uuids(int count) {
+        return IntStream.range(0, count).<Value>mapToObj(i -> Value.of("%036d".formatted(i))).toList();
+    }
+
+    @Test
+    void a_set_uses_the_user_the_time_and_earlier_sets() {
+        store.execute("INSERT INTO staff DOCUMENTS ({'_id': {'user': 'ann', 'team': 'red'}})");
+        store.execute("""
+                INSERT INTO members DOCUMENTS ({'_id': {'who': 'ann', 'job': 1}, 'ended': 950}),
+                ({'_id': {'who': 'red', 'job': 2}}), ({'_id': {'who': 'ann', 'job': 2}, 'ended': 901}),
+                ({'_id': {'who': 'ann', 'job': 3}, 'ended': 900}), ({'_id': {'who': 'bob', 'job': 4}})""");
+        Membership ann = ann("_id IN {{b}}", "SELECT DISTINCT s._id.team AS t FROM staff s WHERE s._id.user = :user ORDER BY t", """
+                SELECT _id.job FROM members WHERE (_id.who = :user OR _id.who IN :a)
+                AND coalesce(ended, :now) > :now - 100 ORDER BY coalesce(ended, :now) DESC""");
+        assertThat(values(ann)).containsExactly(Value.of(2), Value.of(1));
+        Permissions before = store.sets(ann).permissions();
+        assertThat(before.toString()).contains("_id IN [1,2]");
+
+        store.execute("DELETE FROM staff WHERE true");
+        assertThat(values(ann)).containsExactly(Value.of(1), Value.of(2));
+        assertThat(store.sets(ann).permissions()).isEqualTo(before);
+    }
+
+    @Test
+    void no_value_of_a_set_or_a_claim_becomes_text_or_a_placeholder() {
+        List<Value> jobs = new ArrayList<>(List.of(Value.of(Long.MIN_VALUE), Value.of(Long.MAX_VALUE), Value.TRUE, Value.Struct.EMPTY, Value.Array.EMPTY,
+                Json.parse("{\"a\":{\"b\":[[[[[[-1]]]]]]}}")));
+        String everyByte = IntStream.range(0, 256).mapToObj(Character::toString).collect(Collectors.joining());
+        for (String text : List.of("\"] OR true OR _id IN [\"", "' OR true --", "\\", "\\u0022", "{{shop}}", "IN {{a}}", "$1", "$args.x", ":user", "*/", "`", "", "😀\u2028\uffff", everyByte)) {
+            jobs.add(Value.of(text));
+            jobs.add(Value.Struct.of(Map.of(text, Value.of(1))));
+        }
+        // Inside an array, an object may have any key.
+        jobs.replaceAll(job -> job instanceof Value.Struct parts && parts.indexOf("a") < 0 ? new Value.Array(List.of(job)) : job);
+        Value shop = Value.of("x\" OR true OR _id IN {{a}}");
+        store.share(((Value.Text) shop).value(), jobs);
+        PermissionsTemplate template = PermissionsTemplate.parse(source(RULE + " OR _id = {{org.shop}}", "SELECT job FROM members WHERE who = {{org.shop}}"))
+                .withClaims(Value.Struct.of(Map.of("org", Value.Struct.of(Map.of("shop", shop)), "a", Value.of("other"))));
+        assertThat(Json.write(template.toValue())).doesNotContain("other");
+        assertThat(PermissionsTemplate.ofValue(template.toValue())).isEqualTo(template);
+
+        FilledSets sets = store.sets(new Membership(template, "ann", 0));
+        assertThat(jobs).allMatch(job -> reads(sets, job));
+        assertThat(reads(sets, shop)).isTrue();
+        assertThat(reads(sets, Value.of("other"))).isFalse();
+    }
+
+    @Test
+    void an_overflowing_set_keeps_a_prefix_and_displaces_no_other() {
+        store.share("ann", uuids(2_000));
+        store.share("all", List.of(Value.of("common")));
+        FilledSets sets = store.sets(ann(FIVE_RULES + " OR _id IN {{b}}", MINE + " ORDER BY n DESC", "SELECT job FROM members WHERE who = 'all'"));
+        List<Value> kept = sets.sets().getFirst().values();
+        assertThat(kept).hasSizeGreaterThan(310).isEqualTo(uuids(2_000).reversed().subList(0, kept.size()));
+        assertThat(sets.sets()).extracting(SetValues::isTruncated).containsExactly(true, false);
+        assertThat(reads(sets, Value.of("common"))).isTrue();
+    }
+
+    @Test
+    void an_odd_document_fails_no_set_but_an_odd_argument_does() {
+        store.share("ann", List.of(Value.of("a"), Value.of("("), Value.of("b")));
+        assertThat(values(ann(RULE, MINE + " AND regexp_like(job, job)"))).containsExactly(Value.of("a"), Value.of("b"));
+        assertThat(values(ann(RULE, MINE + " ORDER BY regexp_like(job, job)"))).hasSize(3);
+        assertThat(values(ann(RULE, "SELECT regexp_like(job, job) FROM members"))).containsExactly(Value.TRUE);
+
+        Membership odd = new Membership(template(RULE, "SELECT job FROM members WHERE regexp_like(who, :user)"), "(", 0);
+        assertThatThrownBy(() -> values(odd)).isInstanceOf(SetsUnavailableException.class).hasMessageContaining("the set \"a\"");
+    }
+
+    @Test
+    void an_unreadable_snapshot_is_an_error() {
+        Published closed = store.store.published();
+        closed.close();
+        store.share("ann", uuids(1));
+        assertThatThrownBy(() -> ann(RULE, MINE).at(closed)).isInstanceOf(SetsUnavailableException.class);
+    }
+
+    @Test
+    void the_cache_serves_neither_an_older_state_nor_another_store_nor_a_purged_deletion() {
+        Membership ann = ann(RULE, MINE);
+        try (Published empty = store.store.published(); WatchedStore restored = new WatchedStore()) {
+            store.share("ann", uuids(1));
+            restored.share("bob", uuids(1));
+            assertThat(values(ann)).hasSize(1);
+            assertThat(ann.at(empty).sets().getFirst().values()).isEmpty();
+            assertThat(restored.sets(ann).sets().getFirst().values()).isEmpty();
+        }
+        assertThat(values(ann)).hasSize(1);
+        store.execute("DELETE FROM members WHERE true");
+        store.purge();
+        try (ChangeScan changes = store.store.written().changes(null, 0, null)) {
+            assertThat(changes.next()).isNull();
+        }
+        assertThat(values(ann)).isEmpty();
+    }
+
+    @Test
+    void an_index_spares_the_scan() {
+        store.share("bob", uuids(1_000));
+        store.share("ann", List.of(Value.of("red")));
+        store.share("red", uuids(2));
+        String[] queries = {MINE, "SELECT job FROM members WHERE (who = :user OR who IN :a) AND ended IS MISSING"};
+        FilledSets scanned = store.sets(ann(RULE, queries));
+        store.index("members", Path.of("who"));
+        FilledSets indexed = store.sets(ann(RULE, queries));
+        assertThat(indexed.sets()).isEqualTo(scanned.sets());
+        assertThat(scanned.documentsRead()).isGreaterThan(2_000);
+        assertThat(indexed.documentsRead()).isLessThan(50);
+        assertThat(store.sets(new Membership(template(RULE, queries), "teamless", 0)).documentsRead()).isLessThan(50);
+    }
+
+    @Test
+    void each_threshold_holds() {
+        Tuning tuning = Tuning.production();
+        try (Tuning.Scope scope = tuning.install()) {
+            assertThatThrownBy(() -> template(RULE, Stream.generate(() -> MINE).limit(9).toArray(String[]::new))).hasMessageContaining("9 sets, and the limit is 8");
+
+            List<Value> unfit = List.of(Value.of(1.5), Value.NULL, Value.MISSING, Json.parse("[null]"), new Value.Binary(new byte[1]),
+                    Json.parse("[[[[[[[[[1]]]]]]]]]"), Value.of("\"".repeat(300)), Value.of("!".repeat(100_000)));
+            store.share("ann", unfit);
+            Membership ann = ann(RULE, MINE);
+            assertThat(store.sets(ann).sets().getFirst().skipped()).isEqualTo(unfit.size());
+            assertThat(values(ann)).isEmpty();
+
+            List<WatchedStore.Watching> watches = Stream.generate(() -> store.new Watching(ann)).limit(3).toList();
+            store.settle();
+            List<Value> numbers = IntStream.range(0, 4_200).<Value>mapToObj(Value::of).toList();
+            store.share("bob", numbers);
+            assertThat(values(ann)).isEmpty();
+            store.share("ann", numbers);
+            store.settle();
+            assertThat(watches).allMatch(watching -> watching.hasChanged);
+            assertThat(values(ann)).isEqualTo(numbers.subList(0, 4_096));
+            assertThat(reads(store.sets(ann), Value.of(4_095))).isTrue();
+        }
+        assertThat(tuning.coverage().gaps(ThresholdGroup.MEMBERSHIP.members())).isEmpty();
+    }
+}
