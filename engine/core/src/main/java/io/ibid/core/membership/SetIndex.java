@@ -1,5 +1,7 @@
 package io.ibid.core.membership;
 
+import io.ibid.core.query.access.FieldUse;
+import io.ibid.core.value.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.function.Consumer;
@@ -21,7 +23,7 @@ import io.ibid.core.query.function.Truth;
 import io.ibid.core.value.Value;
 /**
  * Finds the watches whose sets a changed document may affect: those to which it has given a value, and those whose
- * criteria it meets now. So it needs no earlier version of the document. Loop only.
+ * criteria it meets now. Loop only.
  */
 final class SetIndex {
     private final TreeMap<String, OfCollection> byCollection = new TreeMap<>();
@@ -32,7 +34,37 @@ final class SetIndex {
     private static final class OfCollection {
         private final PredicateIndex<Indexed> byCriteria = new PredicateIndex<>();
         private final Map<DocumentId, List<Indexed>> byDocument = new LinkedHashMap<>();
+
+        /** How many sets read each field, other than the id. */
+        private final Map<Path, Integer> fieldReaders = new TreeMap<>();
+
+        private int wholeReaders;
         private int sets;
+
+        /** @param change 1 for an added set, and -1 for a removed one */
+        void count(EvaluatedSet set, int change) {
+            FieldUse read = set.query().read();
+            sets += change;
+            wholeReaders += read.whole() ? change : 0;
+            for (Path path : read.paths()) {
+                if (!FieldUse.isOfId(path) && fieldReaders.merge(path, change, Integer::sum) == 0) {
+                    fieldReaders.remove(path);
+                }
+            }
+        }
+
+        /** Returns whether no set can tell the two versions apart. */
+        boolean areAlike(@Nullable Row before, @Nullable Row after) {
+            if (before == null || after == null || wholeReaders > 0) {
+                return false;
+            }
+            for (Path path : fieldReaders.keySet()) {
+                if (!before.field(path).equals(after.field(path))) {
+                    return false;
+                }
+            }
+            return true;
+        }
     }
 
     void add(SetWatch watch, FilledSets sets) {
@@ -40,7 +72,7 @@ final class SetIndex {
         for (EvaluatedSet set : sets.evaluated()) {
             OfCollection index = byCollection.computeIfAbsent(set.query().collection(), name -> new OfCollection());
             Indexed indexed = new Indexed(watch, set, selective(set.query().criteria(), index.byCriteria));
-            index.sets++;
+            index.count(set, 1);
             index.byCriteria.add(indexed, indexed.criteria);
             for (DocumentId document : set.documents()) {
                 index.byDocument.computeIfAbsent(document, id -> new ArrayList<>(1)).add(indexed);
@@ -71,7 +103,8 @@ final class SetIndex {
                     return sets.isEmpty() ? null : sets;
                 });
             }
-            if (--index.sets == 0) {
+            index.count(indexed.set, -1);
+if (index.sets == 0) {
                 byCollection.remove(collection);
             }
         }
@@ -94,21 +127,26 @@ final class SetIndex {
     /**
      * Adds the watches that the document affects in this state.
      *
+     * @param before a state at which all indexed sets hold; null if none is at hand
      * @return the number of sets that were tested
      */
-    int findAffected(Published state, DocumentKey key, Collection<SetWatch> affected) {
+    int findAffected(@Nullable Published before, Published state, DocumentKey key, Collection<SetWatch> affected) {
         OfCollection index = byCollection.get(key.collection());
         if (index == null) {
             return 0;
         }
         Row row = FilledSets.rowOf(state, key);
-        Consumer<Indexed> test = indexed -> {
+        List<Indexed> candidates = new ArrayList<>(index.byDocument.getOrDefault(key.id(), List.of()));
+        boolean isHeld = !candidates.isEmpty();
+        if (isHeld && before != null && index.areAlike(FilledSets.rowOf(before, key), row)) {
+            return 0; // so the edit of a job costs the same, however many users have it
+        }
+        index.byCriteria.find(null, row, candidates::add);
+        for (Indexed indexed : candidates) {
             if (indexed.set.isAffectedBy(key.id(), row)) {
                 affected.add(indexed.watch);
             }
-        };
-        List<Indexed> holders = index.byDocument.getOrDefault(key.id(), List.of());
-        holders.forEach(test);
-        return holders.size() + index.byCriteria.find(null, row, test);
+}
+return candidates.size();
     }
 }

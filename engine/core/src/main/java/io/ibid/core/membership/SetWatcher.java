@@ -113,7 +113,12 @@ public final class SetWatcher {
     }
 
     private boolean isWatched(Commit commit) {
-        return !watches.isEmpty() && commit.collections().stream().anyMatch(index::covers);
+        for (String collection : commit.collections()) {
+if (index.covers(collection)) {
+return true;
+}
+}
+return false;
     }
 
     private boolean tryExamine(Commit commit) {
@@ -122,15 +127,15 @@ public final class SetWatcher {
             if (SyncThreshold.SET_TURN_TESTS.isReachedBy(tests)) {
                 return false;
             }
-            tests += examine(commit.after(), touch.key());
+            tests += examine(commit.before(), commit.after(), touch.key());
         }
         return true;
     }
 
     /** Wakes the watches that the document affects, and returns the cost of that in tests. */
-    private int examine(Published state, DocumentKey key) {
+    private int examine(@Nullable Published before, Published state, DocumentKey key) {
         List<SetWatch> affected = new ArrayList<>();
-        int tests = index.findAffected(state, key, affected);
+        int tests = index.findAffected(before, state, key, affected);
         for (SetWatch watch : affected) {
             if (watch.isIndexed() && watch.seenCommit() < state.commitId()) {
                 watch.onLeftIndex();
@@ -164,7 +169,7 @@ public final class SetWatcher {
         try (ChangeScan changes = snapshot.changes(index.collections(), slice.commit, slice.document)) {
             long tests = 0;
             for (ChangeEntry change = changes.next(); change != null; change = changes.next()) {
-                tests += examine(snapshot, change.key());
+                tests += examine(null, snapshot, change.key());
                 if (SyncThreshold.SET_TURN_TESTS.isReachedBy(tests)) {
                     continueLater(new Backlog(snapshot, change.commit(), change.key()));
                     return;

@@ -1,5 +1,6 @@
 package io.ibid.core.query;
 
+import io.ibid.core.query.access.FieldUse;
 import java.util.ArrayList;
 import io.ibid.core.query.preparation.Binder;
 import io.ibid.core.value.ByteWriter;
@@ -43,6 +44,7 @@ public final class ColumnQuery implements RowFilter {
     private final List<List<Criterion>> criteria;
     private final ConditionFilter column;
     private final List<SortKey> order = new ArrayList<>();
+private final FieldUse read;
 
     private record SortKey(ConditionFilter key, boolean isDescending) {}
 
@@ -70,6 +72,7 @@ public final class ColumnQuery implements RowFilter {
             order.add(new SortKey(compile(binder.bind(key, "a set"), text, arguments), sorted.descending()));
             all.add(key);
         }
+this.read = FieldUse.of(0, List.of(binder.bind(new Expression.And(0, all), "a set")));
         // A subscription rejects the functions whose results can change without a change of the document.
         SubscriptionQuery.prepare(
                 "SELECT *" + fromWhere(term, new Expression.And(0, all)), StatementOptions.FLEXIBLE, arguments);
@@ -139,6 +142,11 @@ public final class ColumnQuery implements RowFilter {
 
     public String collection() {
         return collection;
+    }
+
+    /** Returns the parts of a document that the query reads. */
+    public FieldUse read() {
+        return read;
     }
 
     /** See {@link SubscriptionQuery#criteria}. */
