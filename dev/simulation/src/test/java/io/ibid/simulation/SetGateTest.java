@@ -1,32 +1,33 @@
 package io.ibid.simulation;
 
-import io.ibid.core.threshold.Ablation;
-import java.util.ArrayList;
-import java.util.Arrays;
-import org.junit.jupiter.api.BeforeEach;
-import io.ibid.core.attachment.store.Blob;
-import io.ibid.core.store.change.Change;
-import io.ibid.core.database.Database;
-import io.ibid.core.value.DocumentId;
-import io.ibid.core.store.record.DocumentKey;
-import io.ibid.core.auth.Grant;
-import java.util.stream.IntStream;
-import io.ibid.core.value.Json;
-import java.util.List;
-import io.ibid.core.membership.Membership;
-import org.junit.jupiter.params.ParameterizedTest;
-import io.ibid.core.auth.Permissions;
-import io.ibid.core.membership.PermissionsTemplate;
-import io.ibid.core.store.read.Published;
-import io.ibid.simulation.machine.SimulatedPeer;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import io.ibid.core.threshold.Tuning;
-import io.ibid.core.value.Value;
-import org.junit.jupiter.params.provider.ValueSource;
-import static org.assertj.core.api.Assertions.assertThat;
 import static io.ibid.simulation.AttachmentLab.ALL_PHOTOS;
 import static io.ibid.simulation.AttachmentLab.PHOTOS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ibid.core.attachment.store.Blob;
+import io.ibid.core.auth.Grant;
+import io.ibid.core.auth.Permissions;
+import io.ibid.core.database.Database;
+import io.ibid.core.membership.Membership;
+import io.ibid.core.membership.PermissionsTemplate;
+import io.ibid.core.store.change.Change;
+import io.ibid.core.store.read.Published;
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.threshold.Ablation;
+import io.ibid.core.threshold.Tuning;
+import io.ibid.core.value.DocumentId;
+import io.ibid.core.value.Json;
+import io.ibid.core.value.Value;
+import io.ibid.simulation.machine.SimulatedPeer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** After the commit that removes a member, the server neither sends that member anything nor accepts anything. */
 @Tag("slow")
@@ -34,7 +35,8 @@ class SetGateTest {
     private static final String MEMBERS = "members";
     private static final String RULES = """
             {"queriesByCollection": {"photos": ["'a' IN {{shops}}"], "members": ["'a' IN {{shops}}"]}}""";
-    private static final String SHOPS = "SELECT shop FROM members WHERE _id = :user AND coalesce(until, :now) >= :now ORDER BY n";
+    private static final String SHOPS =
+            "SELECT shop FROM members WHERE _id = :user AND coalesce(until, :now) >= :now ORDER BY n";
 
     private final Shops shops = new Shops(Lab.slow(1_000_000));
     private final Lab lab = shops.lab;
@@ -42,17 +44,19 @@ class SetGateTest {
     private final Database database = Lab.process(server).database();
 
     @BeforeEach
-void start() {
-lab.recordFrames();
-useSets();
-}
+    void start() {
+        lab.recordFrames();
+        useSets();
+    }
 
-private void useSets() {
-        database.sync().setMemberships((device, grant, credential) -> membership(SHOPS, grant.userId(), grant.issuedAtMs()));
+    private void useSets() {
+        database.sync()
+                .setMemberships((device, grant, credential) -> membership(SHOPS, grant.userId(), grant.issuedAtMs()));
     }
 
     private static Membership membership(String query, String user, long nowMs) {
-        String json = "{\"sets\": [{\"name\": \"shops\", \"query\": \"%s\"}], \"read\": %s, \"write\": %s}".formatted(query, RULES, RULES);
+        String json = "{\"sets\": [{\"name\": \"shops\", \"query\": \"%s\"}], \"read\": %s, \"write\": %s}"
+                .formatted(query, RULES, RULES);
         return new Membership(PermissionsTemplate.parseWithoutClaims((Value.Struct) Json.parse(json)), user, nowMs);
     }
 
@@ -129,16 +133,19 @@ private void useSets() {
     void an_attachment_and_a_backfill_stop_with_the_commit() {
         SimulatedPeer device = member();
         byte[] bytes = AttachmentLab.bytes(4_000_000);
-Blob photo = shops.attachments.share(server, "big", bytes);
+        Blob photo = shops.attachments.share(server, "big", bytes);
         lab.run(1_000);
         lab.unsubscribe(device, ALL_PHOTOS);
         lab.run(100);
-        lab.write(server, t -> IntStream.range(0, 300).forEach(i -> Lab.insert(t, PHOTOS, "p" + i, "text", "x".repeat(5_000))));
+        lab.write(
+                server,
+                t -> IntStream.range(0, 300).forEach(i -> Lab.insert(t, PHOTOS, "p" + i, "text", "x".repeat(5_000))));
         AttachmentLab.Watched fetch = shops.attachments.fetch(device, photo);
         lab.run(200);
         lab.subscribe(device, ALL_PHOTOS);
         lab.run(200);
-        assertThat(shops.wasSent(device, Shops.chars(Arrays.copyOf(bytes, 100)))).isTrue();
+        assertThat(shops.wasSent(device, Shops.chars(Arrays.copyOf(bytes, 100))))
+                .isTrue();
 
         long before = Lab.head(server);
         List<String> later = new ArrayList<>();
@@ -164,7 +171,8 @@ Blob photo = shops.attachments.share(server, "big", bytes);
             lab.write(server, t -> Lab.set(t, MEMBERS, device.address(), "n", n));
         }
         assertThat(database.setWatcher().evaluations() - evaluations).isGreaterThan(50);
-        assertThat(List.of(Shops.text(device, "down"), Shops.text(server, "up"))).containsOnly("sent");
+        assertThat(List.of(Shops.text(device, "down"), Shops.text(server, "up")))
+                .containsOnly("sent");
         assertThat(lab.errors()).isEmpty();
     }
 
@@ -181,7 +189,8 @@ Blob photo = shops.attachments.share(server, "big", bytes);
         assertThat(Shops.text(server, "last")).isEqualTo("done");
         assertThat(Shops.notSynced(device)).isEmpty();
         try (Published now = Lab.process(device).database().published()) {
-            assertThat(now.recordOrRetained(new DocumentKey(PHOTOS, DocumentId.of(Value.of("last"))))).isNull();
+            assertThat(now.recordOrRetained(new DocumentKey(PHOTOS, DocumentId.of(Value.of("last")))))
+                    .isNull();
         }
     }
 
@@ -201,11 +210,15 @@ Blob photo = shops.attachments.share(server, "big", bytes);
     @Test
     void a_failing_set_ends_the_session_as_busy_and_evicts_nothing() {
         SimulatedPeer device = member();
-        database.sync().setMemberships((peer, grant, credential) -> membership("SELECT shop FROM members WHERE regexp_like(_id, :user)", "(", 0));
+        database.sync()
+                .setMemberships((peer, grant, credential) ->
+                        membership("SELECT shop FROM members WHERE regexp_like(_id, :user)", "(", 0));
         shops.logIn(device, rights(device));
         shops.put(server, "1", "waits");
         lab.run(1_000);
-        assertThat(lab.errors()).anyMatch(error -> error.startsWith("BUSY")).noneMatch(error -> error.endsWith(Membership.CHANGED));
+        assertThat(lab.errors())
+                .anyMatch(error -> error.startsWith("BUSY"))
+                .noneMatch(error -> error.endsWith(Membership.CHANGED));
         assertThat(Lab.knows(device, MEMBERS, device.address())).isTrue();
         assertThat(Lab.knows(device, PHOTOS, "1")).isFalse();
 

@@ -21,10 +21,15 @@ sealed class CommitPublisher implements CommitPipeline.Publisher permits Prematu
     private final List<Runnable> stateListeners = new ArrayList<>();
     private final Consumer<Commit> sessions;
 
-    CommitPublisher(Store store, ReadFailures readFailures, Consumer<Commit> sets, Consumer<Commit> observers, Consumer<Commit> sessions) {
+    CommitPublisher(
+            Store store,
+            ReadFailures readFailures,
+            Consumer<Commit> sets,
+            Consumer<Commit> observers,
+            Consumer<Commit> sessions) {
         this.store = store;
         this.readFailures = readFailures;
-this.sets = sets;
+        this.sets = sets;
         this.observers = observers;
         this.sessions = sessions;
     }
@@ -41,7 +46,7 @@ this.sets = sets;
     @Override
     public void publish(Commit commit) {
         store.publish(commit);
-notifyListener(sets, commit);
+        notifyListener(sets, commit);
         try {
             readFailures.guard(observers, commit);
         } catch (OutOfMemoryError full) {

@@ -24,10 +24,16 @@ final class PrematurePublisher extends CommitPublisher {
         return OBSEARLY.isOn() || EARLYSEND.isOn();
     }
 
-    PrematurePublisher(Store store, ReadFailures readFailures, Consumer<Commit> sets, Consumer<Commit> observers, Consumer<Commit> sessions) {
+    PrematurePublisher(
+            Store store,
+            ReadFailures readFailures,
+            Consumer<Commit> sets,
+            Consumer<Commit> observers,
+            Consumer<Commit> sessions) {
         super(
                 store,
-                readFailures, sets,
+                readFailures,
+                sets,
                 OBSEARLY.isOn() ? commit -> {} : observers,
                 EARLYSEND.isOn() ? commit -> {} : sessions);
         this.earlyObservers = OBSEARLY.isOn() ? observers : commit -> {};

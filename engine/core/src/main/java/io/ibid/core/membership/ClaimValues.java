@@ -1,9 +1,10 @@
 package io.ibid.core.membership;
 
+import static io.ibid.core.membership.Placeholders.invalid;
+
+import io.ibid.core.value.Value;
 import java.util.List;
 import java.util.Set;
-import io.ibid.core.value.Value;
-import static io.ibid.core.membership.Placeholders.invalid;
 
 /**
  * The claims of an issuer's token, as values for placeholders. Issuers omit a list that is empty. So after IN a missing

@@ -1,23 +1,24 @@
 package io.ibid.core.membership;
 
-import java.util.Arrays;
 import io.ibid.core.query.ColumnQuery;
-import java.util.Comparator;
-import io.ibid.core.value.DocumentId;
-import java.util.stream.IntStream;
-import io.ibid.core.value.Json;
-import java.util.List;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import io.ibid.core.query.data.Row;
-import java.util.Set;
 import io.ibid.core.query.data.Source;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.threshold.TransportThreshold;
-import java.util.TreeMap;
-import java.util.TreeSet;
+import io.ibid.core.value.DocumentId;
+import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.core.value.ValueOrder;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
 /**
  * The first values of one set on one snapshot, each with the document that gives it its place. So one changed document
  * suffices to tell whether the set may have changed. Immutable.
@@ -83,7 +84,8 @@ final class EvaluatedSet {
     }
 
     private static boolean exceedsLimits(int count, long totalBytes) {
-        return SyncThreshold.SET_VALUES.isExceededBy(count) || TransportThreshold.PERMISSIONS_BYTES.isExceededBy(totalBytes);
+        return SyncThreshold.SET_VALUES.isExceededBy(count)
+                || TransportThreshold.PERMISSIONS_BYTES.isExceededBy(totalBytes);
     }
 
     private boolean isImprovedBy(Element element) {
@@ -102,7 +104,8 @@ final class EvaluatedSet {
         }
         // The rule is a string itself, so the literal is escaped twice. A comma takes the place of the two quotes.
         int size = Placeholders.jsonBytes(Value.of(Json.write(value))) - 1;
-        boolean crowdsOut = size > ORDINARY_VALUE_BYTES && (long) size * uses > TransportThreshold.PERMISSIONS_BYTES.value() / LARGEST_VALUE_SHARE;
+        boolean crowdsOut = size > ORDINARY_VALUE_BYTES
+                && (long) size * uses > TransportThreshold.PERMISSIONS_BYTES.value() / LARGEST_VALUE_SHARE;
         return SyncThreshold.SET_VALUE_BYTES.isExceededBy(size) || crowdsOut
                 ? null
                 : new Element(value, size, new Value.Binary(query.sortKey(row, SORT_KEY_BYTES)), row.documentId());
@@ -111,8 +114,10 @@ final class EvaluatedSet {
     /** Returns whether an id can hold the value, and a literal can state it. */
     private static boolean fitsRule(Value value, int level) {
         return switch (value) {
-            case Value.Array(List<Value> parts) -> mayNest(level) && parts.stream().allMatch(part -> fitsRule(part, level + 1));
-            case Value.Struct parts -> mayNest(level) && IntStream.range(0, parts.size()).allMatch(i -> fitsRule(parts.value(i), level + 1));
+            case Value.Array(List<Value> parts) ->
+                mayNest(level) && parts.stream().allMatch(part -> fitsRule(part, level + 1));
+            case Value.Struct parts ->
+                mayNest(level) && IntStream.range(0, parts.size()).allMatch(i -> fitsRule(parts.value(i), level + 1));
             case Value.Text text -> DocumentId.isShortText(text);
             default -> value instanceof Value.Int || value instanceof Value.Bool;
         };

@@ -1,28 +1,29 @@
 package io.ibid.core.membership;
 
-import java.util.ArrayList;
+import io.ibid.core.auth.Permissions;
+import io.ibid.core.error.IbidException;
+import io.ibid.core.query.ColumnQuery;
+import io.ibid.core.query.data.Row;
+import io.ibid.core.query.data.Typing;
 import io.ibid.core.store.image.ChangeEntry;
 import io.ibid.core.store.image.ChangeScan;
-import io.ibid.core.query.ColumnQuery;
-import io.ibid.core.store.record.DocumentKey;
-import io.ibid.core.error.IbidException;
-import java.util.List;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
-import io.ibid.core.auth.Permissions;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.read.ReadSettings;
+import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
-import io.ibid.core.query.data.Row;
-import java.util.SortedSet;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.threshold.TransportThreshold;
-import java.util.TreeMap;
-import java.util.TreeSet;
-import io.ibid.core.query.data.Typing;
 import io.ibid.core.value.Value;
 import io.ibid.core.value.ValueOrder;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
 /** The sets of one login on one snapshot, and the permissions that they give. It holds no snapshot. Immutable. */
 public final class FilledSets {
     /** A concurrent edit of a deleted membership leaves a husk, which must not bring the access back. */
@@ -41,23 +42,37 @@ public final class FilledSets {
             EvaluatedSet set = evaluate(template, definition, arguments, snapshot);
             evaluated.add(set);
             collections.add(set.query().collection());
-            arguments = arguments.with(definition.name(), new Value.Array(set.elements().stream().map(EvaluatedSet.Element::value).toList()));
+            arguments = arguments.with(
+                    definition.name(),
+                    new Value.Array(set.elements().stream()
+                            .map(EvaluatedSet.Element::value)
+                            .toList()));
         }
-        long freeBytes = TransportThreshold.PERMISSIONS_BYTES.value() - Placeholders.jsonBytes(template.fill(name -> List.of()));
+        long freeBytes =
+                TransportThreshold.PERMISSIONS_BYTES.value() - Placeholders.jsonBytes(template.fill(name -> List.of()));
         List<List<Value>> kept = Truncation.fit(evaluated, freeBytes);
         Map<String, List<Value>> sorted = new TreeMap<>();
         for (int i = 0; i < kept.size(); i++) {
             SetDefinition definition = template.sets().get(i);
             EvaluatedSet set = evaluated.get(i);
             List<Value> values = kept.get(i);
-            boolean isTruncated = set.overflows() || values.size() < set.elements().size();
-            sets.add(new SetValues(definition.name(), template.queryOf(definition), set.query().collection(), values, isTruncated, set.skipped()));
-            sorted.put(definition.name(), values.stream().sorted(ValueOrder.TOTAL).toList());
+            boolean isTruncated =
+                    set.overflows() || values.size() < set.elements().size();
+            sets.add(new SetValues(
+                    definition.name(),
+                    template.queryOf(definition),
+                    set.query().collection(),
+                    values,
+                    isTruncated,
+                    set.skipped()));
+            sorted.put(
+                    definition.name(), values.stream().sorted(ValueOrder.TOTAL).toList());
         }
         this.permissions = Permissions.parse(template.fill(name -> Objects.requireNonNull(sorted.get(name))));
     }
 
-    private static EvaluatedSet evaluate(PermissionsTemplate template, SetDefinition set, Value.Struct arguments, Published snapshot) {
+    private static EvaluatedSet evaluate(
+            PermissionsTemplate template, SetDefinition set, Value.Struct arguments, Published snapshot) {
         try {
             ColumnQuery query = new ColumnQuery(template.queryOf(set), arguments);
             return new EvaluatedSet(query, template.uses(set), snapshot.source(WITHOUT_HUSKS));
@@ -109,7 +124,8 @@ public final class FilledSets {
         try (ChangeScan changes = snapshot.changes(collections, known.commit(), null)) {
             long read = 0;
             for (ChangeEntry change = changes.next(); change != null; change = changes.next()) {
-                if (SyncThreshold.SET_CHECKED_CHANGES.isExceededBy(++read - extraChanges) || areAffectedBy(change.key(), rowOf(snapshot, change.key()))) {
+                if (SyncThreshold.SET_CHECKED_CHANGES.isExceededBy(++read - extraChanges)
+                        || areAffectedBy(change.key(), rowOf(snapshot, change.key()))) {
                     return false;
                 }
             }

@@ -1,10 +1,10 @@
 package io.ibid.core.membership;
 
 import io.ibid.core.query.syntax.Command;
-import java.util.LinkedHashSet;
 import io.ibid.core.query.syntax.Expression;
 import io.ibid.core.query.syntax.Trees;
 import io.ibid.core.value.Value;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
@@ -51,7 +51,10 @@ final class NegatedLists {
             case Expression.Quantified quantified -> {
                 // More elements make ANY true more often, and EVERY less often. They also shift the indexes.
                 Expression source = quantified.loop().source();
-                if (isNegated || quantified.quantifier() != Expression.Quantifier.ANY || quantified.loop().index() != null || !isList(source)) {
+                if (isNegated
+                        || quantified.quantifier() != Expression.Quantifier.ANY
+                        || quantified.loop().index() != null
+                        || !isList(source)) {
                     addAll(source);
                 }
                 visit(quantified.condition(), isNegated);
@@ -61,16 +64,17 @@ final class NegatedLists {
     }
 
     private static boolean isList(Expression node) {
-        return node instanceof Expression.Parameter || (node instanceof Expression.ArrayLiteral(int at, List<Expression> elements)
-                && elements.stream().allMatch(Expression.Literal.class::isInstance));
+        return node instanceof Expression.Parameter
+                || (node instanceof Expression.ArrayLiteral(int at, List<Expression> elements)
+                        && elements.stream().allMatch(Expression.Literal.class::isInstance));
     }
 
     private void addAll(Expression node) {
         if (node instanceof Expression.Literal literal) {
             literals.add(literal.value());
         } else if (node instanceof Expression.Parameter parameter) {
-parameters.add(parameter.name());
-}
+            parameters.add(parameter.name());
+        }
         Trees.forEachChild(node, this::addAll);
     }
 }

@@ -3,12 +3,13 @@ package io.ibid.core.membership;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Json;
+import io.ibid.core.value.Value;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.nio.charset.StandardCharsets;
-import java.util.function.UnaryOperator;
-import io.ibid.core.value.Value;
+
 /**
  * Replaces the placeholders of a rule or a query by literals. It reads the text once, so a literal never becomes a
  * further placeholder. A placeholder may not stand inside quotes or a comment, which a literal could end.
@@ -76,7 +77,8 @@ final class Placeholders {
         return switch (value) {
             case Value.Struct object -> mapRules(object, change);
             case Value.Array(List<Value> rules) ->
-                new Value.Array(rules.stream().map(rule -> mapRulesIn(rule, change)).toList());
+                new Value.Array(
+                        rules.stream().map(rule -> mapRulesIn(rule, change)).toList());
             case Value.Text(String rule) -> Value.of(change.apply(rule));
             default -> value;
         };

@@ -1,13 +1,14 @@
 package io.ibid.core.membership;
 
+import static io.ibid.core.membership.Placeholders.invalid;
+
 import io.ibid.core.error.IbidException;
+import io.ibid.core.query.function.Truth;
+import io.ibid.core.threshold.SyncThreshold;
+import io.ibid.core.value.Value;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import io.ibid.core.threshold.SyncThreshold;
-import io.ibid.core.query.function.Truth;
-import io.ibid.core.value.Value;
-import static io.ibid.core.membership.Placeholders.invalid;
 
 /**
  * One element of a template's {@code sets}.
@@ -27,7 +28,8 @@ record SetDefinition(String name, String query) {
             throw invalid("invalid permissions: sets must be an array of objects with a name and a query");
         }
         if (SyncThreshold.PERMISSION_SETS.isExceededBy(elements.size())) {
-            throw invalid("invalid permissions: they have " + elements.size() + " sets, and the limit is " + SyncThreshold.PERMISSION_SETS.value());
+            throw invalid("invalid permissions: they have " + elements.size() + " sets, and the limit is "
+                    + SyncThreshold.PERMISSION_SETS.value());
         }
         Map<String, SetDefinition> byName = new LinkedHashMap<>();
         for (Value element : elements) {
@@ -35,11 +37,13 @@ record SetDefinition(String name, String query) {
                     && fields.size() == 2
                     && fields.get("name") instanceof Value.Text(String name)
                     && fields.get("query") instanceof Value.Text(String query))) {
-                throw invalid("invalid permissions: sets[" + byName.size() + "] must have the strings name and query, and no other field");
+                throw invalid("invalid permissions: sets[" + byName.size()
+                        + "] must have the strings name and query, and no other field");
             }
             SetDefinition set = new SetDefinition(name, query);
             if (!name.matches("[A-Za-z_][A-Za-z0-9_]*") || name.equals(USER) || name.equals(NOW)) {
-                throw set.rejected("its name must consist of letters, digits and _, and may not begin with a digit, or be user or now");
+                throw set.rejected(
+                        "its name must consist of letters, digits and _, and may not begin with a digit, or be user or now");
             }
             if (byName.put(name, set) != null) {
                 throw set.rejected("an earlier set has the same name");
@@ -50,7 +54,10 @@ record SetDefinition(String name, String query) {
 
     /** Returns the arguments of the first set. Each set adds its own values for the later ones. */
     static Value.Struct arguments(String user, long nowMs) {
-        return Value.Struct.builder().put(USER, Value.of(user)).put(NOW, Value.of(nowMs)).build();
+        return Value.Struct.builder()
+                .put(USER, Value.of(user))
+                .put(NOW, Value.of(nowMs))
+                .build();
     }
 
     IbidException rejected(String cause) {

@@ -1,26 +1,26 @@
 package io.ibid.core.membership;
 
+import io.ibid.core.query.Criterion;
+import io.ibid.core.query.PredicateIndex;
 import io.ibid.core.query.access.FieldUse;
+import io.ibid.core.query.data.Row;
+import io.ibid.core.query.function.Truth;
+import io.ibid.core.store.read.Published;
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Path;
+import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.function.Consumer;
-import io.ibid.core.query.Criterion;
-import io.ibid.core.value.DocumentId;
-import io.ibid.core.store.record.DocumentKey;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import java.util.Objects;
-import io.ibid.core.query.PredicateIndex;
-import io.ibid.core.store.read.Published;
-import io.ibid.core.query.data.Row;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import io.ibid.core.query.function.Truth;
-import io.ibid.core.value.Value;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Finds the watches whose sets a changed document may affect: those to which it has given a value, and those whose
  * criteria it meets now. Loop only.
@@ -29,7 +29,8 @@ final class SetIndex {
     private final TreeMap<String, OfCollection> byCollection = new TreeMap<>();
     private final Map<SetWatch, List<Indexed>> byWatch = new LinkedHashMap<>();
 
-    private record Indexed(SetWatch watch, EvaluatedSet set, @Nullable List<Criterion> criteria) {}
+    private record Indexed(
+            SetWatch watch, EvaluatedSet set, @Nullable List<Criterion> criteria) {}
 
     private static final class OfCollection {
         private final PredicateIndex<Indexed> byCriteria = new PredicateIndex<>();
@@ -75,7 +76,9 @@ final class SetIndex {
             index.count(set, 1);
             index.byCriteria.add(indexed, indexed.criteria);
             for (DocumentId document : set.documents()) {
-                index.byDocument.computeIfAbsent(document, id -> new ArrayList<>(1)).add(indexed);
+                index.byDocument
+                        .computeIfAbsent(document, id -> new ArrayList<>(1))
+                        .add(indexed);
             }
             all.add(indexed);
         }
@@ -84,12 +87,15 @@ final class SetIndex {
 
     /** Avoids a test such as {@code ended IS MISSING}, which few sets may share but most documents meet. */
     private static @Nullable List<Criterion> selective(List<List<Criterion>> alternatives, PredicateIndex<?> index) {
-        List<List<Criterion>> narrow = alternatives.stream().filter(criteria -> criteria.stream().noneMatch(SetIndex::isBroad)).toList();
+        List<List<Criterion>> narrow = alternatives.stream()
+                .filter(criteria -> criteria.stream().noneMatch(SetIndex::isBroad))
+                .toList();
         return index.leastShared(narrow.isEmpty() ? alternatives : narrow);
     }
 
     private static boolean isBroad(Criterion criterion) {
-        return !(criterion instanceof Criterion.OneOf oneOf) || oneOf.values().stream().anyMatch(value -> Truth.isAbsent(value) || value instanceof Value.Bool);
+        return !(criterion instanceof Criterion.OneOf oneOf)
+                || oneOf.values().stream().anyMatch(value -> Truth.isAbsent(value) || value instanceof Value.Bool);
     }
 
     void remove(SetWatch watch) {
@@ -104,7 +110,7 @@ final class SetIndex {
                 });
             }
             index.count(indexed.set, -1);
-if (index.sets == 0) {
+            if (index.sets == 0) {
                 byCollection.remove(collection);
             }
         }
@@ -146,7 +152,7 @@ if (index.sets == 0) {
             if (indexed.set.isAffectedBy(key.id(), row)) {
                 affected.add(indexed.watch);
             }
-}
-return candidates.size();
+        }
+        return candidates.size();
     }
 }

@@ -1,7 +1,8 @@
 package io.ibid.core.membership;
 
-import java.util.List;
 import io.ibid.core.value.Value;
+import java.util.List;
+
 /**
  * One set of one login, as an operator sees it.
  *
@@ -10,4 +11,5 @@ import io.ibid.core.value.Value;
  * @param isTruncated whether further values did not fit
  * @param skipped the documents whose value no rule can hold, at the time of the evaluation
  */
-public record SetValues(String name, String query, String collection, List<Value> values, boolean isTruncated, long skipped) {}
+public record SetValues(
+        String name, String query, String collection, List<Value> values, boolean isTruncated, long skipped) {}

@@ -1,8 +1,9 @@
 package io.ibid.core.membership;
 
-import org.jspecify.annotations.Nullable;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.store.read.Published;
+import org.jspecify.annotations.Nullable;
+
 /** Follows one login's sets through the commits, for as long as they give the same permissions. Loop only. */
 public final class SetWatch {
 

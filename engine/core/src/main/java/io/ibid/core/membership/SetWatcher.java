@@ -1,25 +1,26 @@
 package io.ibid.core.membership;
 
-import java.util.ArrayList;
+import io.ibid.core.auth.Permissions;
+import io.ibid.core.env.Logs;
+import io.ibid.core.env.Offload;
+import io.ibid.core.env.Timers;
+import io.ibid.core.error.IbidException;
+import io.ibid.core.store.Commit;
+import io.ibid.core.store.change.Touch;
 import io.ibid.core.store.image.ChangeEntry;
 import io.ibid.core.store.image.ChangeScan;
-import io.ibid.core.store.Commit;
+import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
-import io.ibid.core.error.IbidException;
+import io.ibid.core.threshold.SyncThreshold;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
-import org.slf4j.Logger;
-import io.ibid.core.env.Logs;
-import org.jspecify.annotations.Nullable;
 import java.util.Objects;
-import io.ibid.core.env.Offload;
-import io.ibid.core.auth.Permissions;
-import io.ibid.core.store.read.Published;
 import java.util.Set;
 import java.util.function.Supplier;
-import io.ibid.core.threshold.SyncThreshold;
-import io.ibid.core.env.Timers;
-import io.ibid.core.store.change.Touch;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
 /**
  * Examines each commit once for all watches, and evaluates only the sets that it affects. A watch is in the
  * {@link SetIndex}, or waits for its evaluation, or is being evaluated off the loop. Each evaluation advances its watch,
@@ -50,7 +51,8 @@ public final class SetWatcher {
      *
      * @param commit with {@code document}, the last entry that was examined
      */
-    private record Backlog(Published snapshot, long commit, @Nullable DocumentKey document) {}
+    private record Backlog(
+            Published snapshot, long commit, @Nullable DocumentKey document) {}
 
     /** @param published opens the newest durable state, which the caller closes */
     public SetWatcher(Timers timers, Offload offload, Supplier<Published> published) {
@@ -114,11 +116,11 @@ public final class SetWatcher {
 
     private boolean isWatched(Commit commit) {
         for (String collection : commit.collections()) {
-if (index.covers(collection)) {
-return true;
-}
-}
-return false;
+            if (index.covers(collection)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private boolean tryExamine(Commit commit) {
@@ -189,7 +191,10 @@ return false;
     }
 
     private void restartAfter(IbidException failure) {
-        log.debug("Cannot examine the changes up to commit {}, so each watch reads them and reports its own failure", head, failure);
+        log.debug(
+                "Cannot examine the changes up to commit {}, so each watch reads them and reports its own failure",
+                head,
+                failure);
         restart();
     }
 

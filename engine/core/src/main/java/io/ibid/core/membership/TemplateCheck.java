@@ -1,25 +1,27 @@
 package io.ibid.core.membership;
 
-import java.util.ArrayList;
-import io.ibid.core.query.ColumnQuery;
+import static io.ibid.core.membership.Placeholders.invalid;
+
+import io.ibid.core.auth.Permissions;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.query.ColumnQuery;
+import io.ibid.core.query.syntax.Parser;
+import io.ibid.core.query.syntax.QueryException;
+import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.Json;
+import io.ibid.core.value.Value;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import io.ibid.core.query.syntax.Parser;
-import io.ibid.core.auth.Permissions;
-import io.ibid.core.query.syntax.QueryException;
 import java.util.Set;
-import io.ibid.core.threshold.SyncThreshold;
 import java.util.TreeSet;
-import io.ibid.core.value.Value;
-import static io.ibid.core.membership.Placeholders.invalid;
 
 /** Validates a template by filling it with samples, and records how it uses its placeholders. Immutable. */
 final class TemplateCheck {
-    private static final String POSITIVE = "may stand only after an IN that is not negated, so that a value which the set lacks never grants more";
+    private static final String POSITIVE =
+            "may stand only after an IN that is not negated, so that a value which the set lacks never grants more";
 
     /** How often the rules name each set. */
     private final Map<String, Integer> uses = new LinkedHashMap<>();
@@ -35,14 +37,18 @@ final class TemplateCheck {
                 checkQuery(set.query(), arguments);
             } catch (IbidException e) {
                 String cause = e instanceof QueryException query ? query.bareText() : String.valueOf(e.getMessage());
-                throw set.rejected(e.code() == ErrorCode.QUERY_PARAMETER ? cause + "; a set can use :user, :now and the sets before it" : cause);
+                throw set.rejected(
+                        e.code() == ErrorCode.QUERY_PARAMETER
+                                ? cause + "; a set can use :user, :now and the sets before it"
+                                : cause);
             }
             arguments = arguments.with(set.name(), Value.Array.EMPTY);
         }
         Permissions.parse(Placeholders.mapRules(rules, rule -> Placeholders.fill(rule, this::sample)));
         Value.Struct deepest = Placeholders.mapRules(rules, rule -> {
             checkRule(rule);
-            return Placeholders.fill(rule, (name, isList) -> uses.containsKey(name) ? deepestList() : sample(name, isList));
+            return Placeholders.fill(
+                    rule, (name, isList) -> uses.containsKey(name) ? deepestList() : sample(name, isList));
         });
         if (!sets.isEmpty()) {
             Permissions.parse(deepest); // so no value can push a rule beyond the parser's limit
@@ -92,7 +98,8 @@ final class TemplateCheck {
     }
 
     private static IbidException misplaced(String set, String rule) {
-        return invalid("invalid permissions: the rule " + Json.write(Value.of(rule)) + ": the set {{" + set + "}} " + POSITIVE);
+        return invalid("invalid permissions: the rule " + Json.write(Value.of(rule)) + ": the set {{" + set + "}} "
+                + POSITIVE);
     }
 
     private Value sample(String name, boolean isList) {

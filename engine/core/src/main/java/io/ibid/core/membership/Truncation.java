@@ -1,9 +1,10 @@
 package io.ibid.core.membership;
 
+import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import io.ibid.core.value.Value;
+
 /**
  * Divides the bytes that the rules leave free among the sets. The set that has got the fewest bytes adds its next value,
  * until that does not fit. So each set keeps a prefix, and a flooded set cannot displace a small one.

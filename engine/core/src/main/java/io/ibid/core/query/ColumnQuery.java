@@ -1,35 +1,36 @@
 package io.ibid.core.query;
 
-import io.ibid.core.query.access.FieldUse;
-import java.util.ArrayList;
-import io.ibid.core.query.preparation.Binder;
-import io.ibid.core.value.ByteWriter;
-import io.ibid.core.query.syntax.Command;
-import io.ibid.core.query.expression.Compiler;
-import java.util.function.Consumer;
-import io.ibid.core.value.DocumentId;
 import io.ibid.core.error.ErrorCode;
-import io.ibid.core.query.syntax.Expression;
 import io.ibid.core.error.IbidException;
-import java.util.List;
-import io.ibid.core.query.syntax.Notation;
-import java.util.Objects;
-import io.ibid.core.value.OrderedKey;
-import io.ibid.core.query.syntax.Parser;
-import io.ibid.core.query.preparation.Preparation;
-import io.ibid.core.query.syntax.Printer;
-import io.ibid.core.query.execution.Result;
+import io.ibid.core.query.access.FieldUse;
 import io.ibid.core.query.data.ResultRow;
 import io.ibid.core.query.data.Row;
 import io.ibid.core.query.data.Rows;
 import io.ibid.core.query.data.Source;
-import io.ibid.core.query.plan.StatementOptions;
 import io.ibid.core.query.data.StructRow;
-import io.ibid.core.query.plan.Term;
-import io.ibid.core.query.syntax.Trees;
-import io.ibid.core.query.function.Truth;
 import io.ibid.core.query.data.Typing;
+import io.ibid.core.query.execution.Result;
+import io.ibid.core.query.expression.Compiler;
+import io.ibid.core.query.function.Truth;
+import io.ibid.core.query.plan.StatementOptions;
+import io.ibid.core.query.plan.Term;
+import io.ibid.core.query.preparation.Binder;
+import io.ibid.core.query.preparation.Preparation;
+import io.ibid.core.query.syntax.Command;
+import io.ibid.core.query.syntax.Expression;
+import io.ibid.core.query.syntax.Notation;
+import io.ibid.core.query.syntax.Parser;
+import io.ibid.core.query.syntax.Printer;
+import io.ibid.core.query.syntax.Trees;
+import io.ibid.core.value.ByteWriter;
+import io.ibid.core.value.DocumentId;
+import io.ibid.core.value.OrderedKey;
 import io.ibid.core.value.Value;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+
 /**
  * {@code SELECT column FROM collection [WHERE condition] [ORDER BY keys]} with its arguments bound. Each document is
  * evaluated alone and within the limits of a subscription, so no document's content can make the query fail. Immutable.
@@ -44,14 +45,15 @@ public final class ColumnQuery implements RowFilter {
     private final List<List<Criterion>> criteria;
     private final ConditionFilter column;
     private final List<SortKey> order = new ArrayList<>();
-private final FieldUse read;
+    private final FieldUse read;
 
     private record SortKey(ConditionFilter key, boolean isDescending) {}
 
     /** @throws IbidException if the text has another form, or fails with these arguments whatever the documents are */
     public ColumnQuery(String text, Value.Struct arguments) {
         Command.Select select = parse(text);
-        Command.Projection.Column selected = (Command.Projection.Column) select.projections().getFirst();
+        Command.Projection.Column selected =
+                (Command.Projection.Column) select.projections().getFirst();
         Expression where = select.where() == null ? new Expression.Literal(0, Value.TRUE) : select.where();
         Preparation preparation = new Preparation(text, StatementOptions.FLEXIBLE);
         Term term = preparation.term(Objects.requireNonNull(select.from()));
@@ -72,7 +74,7 @@ private final FieldUse read;
             order.add(new SortKey(compile(binder.bind(key, "a set"), text, arguments), sorted.descending()));
             all.add(key);
         }
-this.read = FieldUse.of(0, List.of(binder.bind(new Expression.And(0, all), "a set")));
+        this.read = FieldUse.of(0, List.of(binder.bind(new Expression.And(0, all), "a set")));
         // A subscription rejects the functions whose results can change without a change of the document.
         SubscriptionQuery.prepare(
                 "SELECT *" + fromWhere(term, new Expression.And(0, all)), StatementOptions.FLEXIBLE, arguments);
@@ -93,17 +95,23 @@ this.read = FieldUse.of(0, List.of(binder.bind(new Expression.And(0, all), "a se
         if (from == null || !select.joins().isEmpty()) {
             throw unsupported("it must read exactly one collection; use an earlier set in place of a JOIN");
         }
-        if (select.grouping() != null || select.having() != null || select.range().limit() != null || select.range().offset() != null) {
+        if (select.grouping() != null
+                || select.having() != null
+                || select.range().limit() != null
+                || select.range().offset() != null) {
             throw unsupported("it may have WHERE and ORDER BY, but no GROUP BY, HAVING, LIMIT or OFFSET");
         }
-        if (select.directive() != null || !from.hints().isEmpty() || !from.collection().definitions().isEmpty()) {
+        if (select.directive() != null
+                || !from.hints().isEmpty()
+                || !from.collection().definitions().isEmpty()) {
             throw unsupported("it may have no directive, USE clause or type definition");
         }
         return select;
     }
 
     private static Expression withoutAlias(Expression node, Command.Projection.Column column) {
-        if (node instanceof Expression.Names(int at, List<String> names) && names.getFirst().equals(column.alias())) {
+        if (node instanceof Expression.Names(int at, List<String> names)
+                && names.getFirst().equals(column.alias())) {
             Expression path = column.expression();
             for (String name : names.subList(1, names.size())) {
                 path = new Expression.Member(at, path, name);
@@ -188,7 +196,9 @@ this.read = FieldUse.of(0, List.of(binder.bind(new Expression.And(0, all), "a se
     }
 
     private static boolean isOfStore(IbidException failure) {
-        return failure.code() == ErrorCode.STORE_BACKEND || failure.code() == ErrorCode.STORE_CORRUPT || failure.code() == ErrorCode.STORE_CLOSED;
+        return failure.code() == ErrorCode.STORE_BACKEND
+                || failure.code() == ErrorCode.STORE_CORRUPT
+                || failure.code() == ErrorCode.STORE_CLOSED;
     }
 
     /**
@@ -215,7 +225,7 @@ this.read = FieldUse.of(0, List.of(binder.bind(new Expression.And(0, all), "a se
             }
         }
         // One document can fail a statement, but not a scan that tests each document alone.
-onRestart.run();
+        onRestart.run();
         try (Rows rows = source.scan(collection, Typing.FLEXIBLE)) {
             for (Row row = rows.next(); row != null; row = rows.next()) {
                 if (matches(row)) {

@@ -30,8 +30,8 @@ final class FilterLimits implements Limits {
     }
 
     long steps() {
-return steps;
-}
+        return steps;
+    }
 
     @Override
     public void check() {

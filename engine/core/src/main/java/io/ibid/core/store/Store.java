@@ -309,8 +309,9 @@ public final class Store implements AutoCloseable {
                 recent,
                 applied.indexes(),
                 applied.feeds());
-        boolean hasPurged = change instanceof Change.Reap reap && !(reap.tombstones().isEmpty() && reap.evictions().isEmpty());
-head.moveTo(head.newest().next(image, hasPurged), change);
+        boolean hasPurged = change instanceof Change.Reap reap
+                && !(reap.tombstones().isEmpty() && reap.evictions().isEmpty());
+        head.moveTo(head.newest().next(image, hasPurged), change);
     }
 
     @RetriedOnFullHeap

@@ -1,7 +1,5 @@
 package io.ibid.core.sync;
 
-import io.ibid.core.membership.Membership;
-import io.ibid.core.membership.SetWatcher;
 import io.ibid.core.auth.Login;
 import io.ibid.core.auth.Revocation;
 import io.ibid.core.channel.SideChannel;
@@ -11,6 +9,8 @@ import io.ibid.core.env.Link;
 import io.ibid.core.env.Logs;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.membership.Membership;
+import io.ibid.core.membership.SetWatcher;
 import io.ibid.core.mesh.MeshLinks;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.query.plan.StatementOptions;
@@ -87,7 +87,8 @@ public final class SyncEngine {
             SyncConfig config,
             Env env,
             Supplier<Published> published,
-            Writer writer, SetWatcher setWatcher,
+            Writer writer,
+            SetWatcher setWatcher,
             Supplier<StatementOptions> statements) {
         TokenCache tokens = new TokenCache();
         ProgressiveSync progressiveSync =

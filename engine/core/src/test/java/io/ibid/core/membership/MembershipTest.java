@@ -1,27 +1,28 @@
 package io.ibid.core.membership;
 
-import org.junit.jupiter.api.AfterEach;
-import java.util.ArrayList;
-import io.ibid.core.store.image.ChangeScan;
-import java.util.stream.Collectors;
-import io.ibid.core.value.DocumentId;
-import java.util.stream.IntStream;
-import io.ibid.core.value.Json;
-import java.util.List;
-import java.util.Map;
-import io.ibid.core.value.Path;
-import io.ibid.core.auth.Permissions;
-import io.ibid.core.store.read.Published;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import io.ibid.core.threshold.ThresholdGroup;
-import io.ibid.core.threshold.Tuning;
-import io.ibid.core.value.Value;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static io.ibid.core.membership.WatchedStore.source;
 import static io.ibid.core.membership.WatchedStore.template;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ibid.core.auth.Permissions;
+import io.ibid.core.store.image.ChangeScan;
+import io.ibid.core.store.read.Published;
+import io.ibid.core.threshold.ThresholdGroup;
+import io.ibid.core.threshold.Tuning;
+import io.ibid.core.value.DocumentId;
+import io.ibid.core.value.Json;
+import io.ibid.core.value.Path;
+import io.ibid.core.value.Value;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
 @Tag("slow")
 final class MembershipTest {
@@ -49,7 +50,9 @@ final class MembershipTest {
     }
 
     private static List<Value> uuids(int count) {
-        return IntStream.range(0, count).<Value>mapToObj(i -> Value.of("%036d".formatted(i))).toList();
+        return IntStream.range(0, count)
+                .<Value>mapToObj(i -> Value.of("%036d".formatted(i)))
+                .toList();
     }
 
     @Test
@@ -59,7 +62,10 @@ final class MembershipTest {
                 INSERT INTO members DOCUMENTS ({'_id': {'who': 'ann', 'job': 1}, 'ended': 950}),
                 ({'_id': {'who': 'red', 'job': 2}}), ({'_id': {'who': 'ann', 'job': 2}, 'ended': 901}),
                 ({'_id': {'who': 'ann', 'job': 3}, 'ended': 900}), ({'_id': {'who': 'bob', 'job': 4}})""");
-        Membership ann = ann("_id IN {{b}}", "SELECT DISTINCT s._id.team AS t FROM staff s WHERE s._id.user = :user ORDER BY t", """
+        Membership ann = ann(
+                "_id IN {{b}}",
+                "SELECT DISTINCT s._id.team AS t FROM staff s WHERE s._id.user = :user ORDER BY t",
+                """
                 SELECT _id.job FROM members WHERE (_id.who = :user OR _id.who IN :a)
                 AND coalesce(ended, :now) > :now - 100 ORDER BY coalesce(ended, :now) DESC""");
         assertThat(values(ann)).containsExactly(Value.of(2), Value.of(1));
@@ -73,19 +79,41 @@ final class MembershipTest {
 
     @Test
     void no_value_of_a_set_or_a_claim_becomes_text_or_a_placeholder() {
-        List<Value> jobs = new ArrayList<>(List.of(Value.of(Long.MIN_VALUE), Value.of(Long.MAX_VALUE), Value.TRUE, Value.Struct.EMPTY, Value.Array.EMPTY,
+        List<Value> jobs = new ArrayList<>(List.of(
+                Value.of(Long.MIN_VALUE),
+                Value.of(Long.MAX_VALUE),
+                Value.TRUE,
+                Value.Struct.EMPTY,
+                Value.Array.EMPTY,
                 Json.parse("{\"a\":{\"b\":[[[[[[-1]]]]]]}}")));
         String everyByte = IntStream.range(0, 256).mapToObj(Character::toString).collect(Collectors.joining());
-        for (String text : List.of("\"] OR true OR _id IN [\"", "' OR true --", "\\", "\\u0022", "{{shop}}", "IN {{a}}", "$1", "$args.x", ":user", "*/", "`", "", "😀\u2028\uffff", everyByte)) {
+        for (String text : List.of(
+                "\"] OR true OR _id IN [\"",
+                "' OR true --",
+                "\\",
+                "\\u0022",
+                "{{shop}}",
+                "IN {{a}}",
+                "$1",
+                "$args.x",
+                ":user",
+                "*/",
+                "`",
+                "",
+                "😀\u2028\uffff",
+                everyByte)) {
             jobs.add(Value.of(text));
             jobs.add(Value.Struct.of(Map.of(text, Value.of(1))));
         }
         // Inside an array, an object may have any key.
-        jobs.replaceAll(job -> job instanceof Value.Struct parts && parts.indexOf("a") < 0 ? new Value.Array(List.of(job)) : job);
+        jobs.replaceAll(job ->
+                job instanceof Value.Struct parts && parts.indexOf("a") < 0 ? new Value.Array(List.of(job)) : job);
         Value shop = Value.of("x\" OR true OR _id IN {{a}}");
         store.share(((Value.Text) shop).value(), jobs);
-        PermissionsTemplate template = PermissionsTemplate.parse(source(RULE + " OR _id = {{org.shop}}", "SELECT job FROM members WHERE who = {{org.shop}}"))
-                .withClaims(Value.Struct.of(Map.of("org", Value.Struct.of(Map.of("shop", shop)), "a", Value.of("other"))));
+        PermissionsTemplate template = PermissionsTemplate.parse(
+                        source(RULE + " OR _id = {{org.shop}}", "SELECT job FROM members WHERE who = {{org.shop}}"))
+                .withClaims(
+                        Value.Struct.of(Map.of("org", Value.Struct.of(Map.of("shop", shop)), "a", Value.of("other"))));
         assertThat(Json.write(template.toValue())).doesNotContain("other");
         assertThat(PermissionsTemplate.ofValue(template.toValue())).isEqualTo(template);
 
@@ -99,9 +127,14 @@ final class MembershipTest {
     void an_overflowing_set_keeps_a_prefix_and_displaces_no_other() {
         store.share("ann", uuids(2_000));
         store.share("all", List.of(Value.of("common")));
-        FilledSets sets = store.sets(ann(FIVE_RULES + " OR _id IN {{b}}", MINE + " ORDER BY n DESC", "SELECT job FROM members WHERE who = 'all'"));
+        FilledSets sets = store.sets(ann(
+                FIVE_RULES + " OR _id IN {{b}}",
+                MINE + " ORDER BY n DESC",
+                "SELECT job FROM members WHERE who = 'all'"));
         List<Value> kept = sets.sets().getFirst().values();
-        assertThat(kept).hasSizeGreaterThan(310).isEqualTo(uuids(2_000).reversed().subList(0, kept.size()));
+        assertThat(kept)
+                .hasSizeGreaterThan(310)
+                .isEqualTo(uuids(2_000).reversed().subList(0, kept.size()));
         assertThat(sets.sets()).extracting(SetValues::isTruncated).containsExactly(true, false);
         assertThat(reads(sets, Value.of("common"))).isTrue();
     }
@@ -109,12 +142,17 @@ final class MembershipTest {
     @Test
     void an_odd_document_fails_no_set_but_an_odd_argument_does() {
         store.share("ann", List.of(Value.of("a"), Value.of("("), Value.of("b")));
-        assertThat(values(ann(RULE, MINE + " AND regexp_like(job, job)"))).containsExactly(Value.of("a"), Value.of("b"));
+        assertThat(values(ann(RULE, MINE + " AND regexp_like(job, job)")))
+                .containsExactly(Value.of("a"), Value.of("b"));
         assertThat(values(ann(RULE, MINE + " ORDER BY regexp_like(job, job)"))).hasSize(3);
-        assertThat(values(ann(RULE, "SELECT regexp_like(job, job) FROM members"))).containsExactly(Value.TRUE);
+        assertThat(values(ann(RULE, "SELECT regexp_like(job, job) FROM members")))
+                .containsExactly(Value.TRUE);
 
-        Membership odd = new Membership(template(RULE, "SELECT job FROM members WHERE regexp_like(who, :user)"), "(", 0);
-        assertThatThrownBy(() -> values(odd)).isInstanceOf(SetsUnavailableException.class).hasMessageContaining("the set \"a\"");
+        Membership odd =
+                new Membership(template(RULE, "SELECT job FROM members WHERE regexp_like(who, :user)"), "(", 0);
+        assertThatThrownBy(() -> values(odd))
+                .isInstanceOf(SetsUnavailableException.class)
+                .hasMessageContaining("the set \"a\"");
     }
 
     @Test
@@ -128,7 +166,8 @@ final class MembershipTest {
     @Test
     void the_cache_serves_neither_an_older_state_nor_another_store_nor_a_purged_deletion() {
         Membership ann = ann(RULE, MINE);
-        try (Published empty = store.store.published(); WatchedStore restored = new WatchedStore()) {
+        try (Published empty = store.store.published();
+                WatchedStore restored = new WatchedStore()) {
             store.share("ann", uuids(1));
             restored.share("bob", uuids(1));
             assertThat(values(ann)).hasSize(1);
@@ -156,25 +195,38 @@ final class MembershipTest {
         assertThat(indexed.sets()).isEqualTo(scanned.sets());
         assertThat(scanned.documentsRead()).isGreaterThan(2_000);
         assertThat(indexed.documentsRead()).isLessThan(50);
-        assertThat(store.sets(new Membership(template(RULE, queries), "teamless", 0)).documentsRead()).isLessThan(50);
+        assertThat(store.sets(new Membership(template(RULE, queries), "teamless", 0))
+                        .documentsRead())
+                .isLessThan(50);
     }
 
     @Test
     void each_threshold_holds() {
         Tuning tuning = Tuning.production();
         try (Tuning.Scope scope = tuning.install()) {
-            assertThatThrownBy(() -> template(RULE, Stream.generate(() -> MINE).limit(9).toArray(String[]::new))).hasMessageContaining("9 sets, and the limit is 8");
+            assertThatThrownBy(() ->
+                            template(RULE, Stream.generate(() -> MINE).limit(9).toArray(String[]::new)))
+                    .hasMessageContaining("9 sets, and the limit is 8");
 
-            List<Value> unfit = List.of(Value.of(1.5), Value.NULL, Value.MISSING, Json.parse("[null]"), new Value.Binary(new byte[1]),
-                    Json.parse("[[[[[[[[[1]]]]]]]]]"), Value.of("\"".repeat(300)), Value.of("!".repeat(100_000)));
+            List<Value> unfit = List.of(
+                    Value.of(1.5),
+                    Value.NULL,
+                    Value.MISSING,
+                    Json.parse("[null]"),
+                    new Value.Binary(new byte[1]),
+                    Json.parse("[[[[[[[[[1]]]]]]]]]"),
+                    Value.of("\"".repeat(300)),
+                    Value.of("!".repeat(100_000)));
             store.share("ann", unfit);
             Membership ann = ann(RULE, MINE);
             assertThat(store.sets(ann).sets().getFirst().skipped()).isEqualTo(unfit.size());
             assertThat(values(ann)).isEmpty();
 
-            List<WatchedStore.Watching> watches = Stream.generate(() -> store.new Watching(ann)).limit(3).toList();
+            List<WatchedStore.Watching> watches =
+                    Stream.generate(() -> store.new Watching(ann)).limit(3).toList();
             store.settle();
-            List<Value> numbers = IntStream.range(0, 4_200).<Value>mapToObj(Value::of).toList();
+            List<Value> numbers =
+                    IntStream.range(0, 4_200).<Value>mapToObj(Value::of).toList();
             store.share("bob", numbers);
             assertThat(values(ann)).isEmpty();
             store.share("ann", numbers);

@@ -20,7 +20,9 @@ final class PermissionsTemplateTest {
     }
 
     private static Permissions permissions(String rule, String claims) {
-        return template(rule).withClaims((Value.Struct) Json.parse(claims.replace('\'', '"'))).withEmptySets();
+        return template(rule)
+                .withClaims((Value.Struct) Json.parse(claims.replace('\'', '"')))
+                .withEmptySets();
     }
 
     private static boolean reads(Permissions permissions, Value shop) {
@@ -45,8 +47,9 @@ final class PermissionsTemplateTest {
                 "\"] OR true OR _id.shop IN [\"");
         for (String rule : List.of("_id.shop == {{shop}}", "_id.shop = {{ shop }}", "_id.shop in {{shop}}")) {
             for (String text : texts) {
-                Permissions permissions =
-                        template(rule).withClaims(Value.Struct.of(Map.of("shop", Value.of(text)))).withEmptySets();
+                Permissions permissions = template(rule)
+                        .withClaims(Value.Struct.of(Map.of("shop", Value.of(text))))
+                        .withEmptySets();
                 assertThat(reads(permissions, Value.of(text)))
                         .as("%s with %s", rule, text)
                         .isTrue();

@@ -1,24 +1,34 @@
 package io.ibid.core.membership;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import io.ibid.core.value.Json;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.api.Test;
-import io.ibid.core.value.Value;
-import org.junit.jupiter.params.provider.ValueSource;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static io.ibid.core.membership.WatchedStore.source;
 import static io.ibid.core.membership.WatchedStore.template;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ibid.core.value.Json;
+import io.ibid.core.value.Value;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A mistake in a set is found before any login, and its error names the set. */
 final class SetDefinitionTest {
     private static final String MINE = "SELECT job FROM members WHERE who = :user";
 
     @ParameterizedTest
-    @ValueSource(strings = {
-        "_id NOT IN {{a}}", "NOT (true AND _id IN {{a}})", "_id = {{a}}", "(_id IN {{a}}) = false", "_id IN {{a}} XOR true",
-        "_id IN {{a}} OR _id.x NOT IN {{a}}", "EVERY s IN {{a}} SATISFIES s != _id END", "ANY i:s IN {{a}} SATISFIES i = 0 AND s = _id END",
-        "array_contains({{a}}, _id)", "_id IN ({{a}})"})
+    @ValueSource(
+            strings = {
+                "_id NOT IN {{a}}",
+                "NOT (true AND _id IN {{a}})",
+                "_id = {{a}}",
+                "(_id IN {{a}}) = false",
+                "_id IN {{a}} XOR true",
+                "_id IN {{a}} OR _id.x NOT IN {{a}}",
+                "EVERY s IN {{a}} SATISFIES s != _id END",
+                "ANY i:s IN {{a}} SATISFIES i = 0 AND s = _id END",
+                "array_contains({{a}}, _id)",
+                "_id IN ({{a}})"
+            })
     void a_set_stands_only_after_a_positive_in(String condition) {
         assertThatThrownBy(() -> template(condition, MINE)).hasMessageContaining("{{a}} may stand only after an IN");
         assertThatThrownBy(() -> template("true", MINE, "SELECT x FROM y WHERE " + condition.replace("{{a}}", ":a")))
@@ -57,7 +67,8 @@ final class SetDefinitionTest {
             [{"name":"a","query":""},{"name":"a","query":""}] | the same name
             """)
     void a_malformed_list_is_rejected(String sets, String cause) {
-        assertThatThrownBy(() -> PermissionsTemplate.parse(source("true").with("sets", Json.parse(sets)))).hasMessageContaining(cause);
+        assertThatThrownBy(() -> PermissionsTemplate.parse(source("true").with("sets", Json.parse(sets))))
+                .hasMessageContaining(cause);
     }
 
     @Test

@@ -1,26 +1,28 @@
 package io.ibid.core.membership;
 
+import static io.ibid.core.membership.WatchedStore.template;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ibid.core.auth.Permissions;
+import io.ibid.core.membership.WatchedStore.Watching;
+import io.ibid.core.threshold.SyncThreshold;
+import io.ibid.core.threshold.Tuning;
+import io.ibid.core.value.Value;
 import java.util.Arrays;
-import java.util.stream.IntStream;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import io.ibid.core.auth.Permissions;
 import java.util.Random;
-import io.ibid.core.threshold.SyncThreshold;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import java.util.TreeMap;
-import io.ibid.core.threshold.Tuning;
-import io.ibid.core.value.Value;
-import static org.assertj.core.api.Assertions.assertThat;
-import static io.ibid.core.membership.WatchedStore.template;
-
-import io.ibid.core.membership.WatchedStore.Watching;
 
 @Tag("slow")
 final class SetWatcherTest {
-    private static final PermissionsTemplate TEAMS = template("_id IN {{b}}", "SELECT job FROM staff WHERE who = :user",
+    private static final PermissionsTemplate TEAMS = template(
+            "_id IN {{b}}",
+            "SELECT job FROM staff WHERE who = :user",
             "SELECT job FROM members WHERE (who = :user OR who IN :a) AND ended IS MISSING ORDER BY n DESC");
 
     private static Membership login(int user) {
@@ -31,7 +33,9 @@ final class SetWatcherTest {
     void a_commit_wakes_only_the_users_whose_sets_it_changes() {
         try (WatchedStore store = new WatchedStore()) {
             store.share("v7", List.of(Value.of(1)));
-            List<Watching> users = IntStream.range(0, 200).mapToObj(user -> store.new Watching(login(user))).toList();
+            List<Watching> users = IntStream.range(0, 200)
+                    .mapToObj(user -> store.new Watching(login(user)))
+                    .toList();
             store.settle();
             long before = store.watcher.evaluations();
 
@@ -39,7 +43,9 @@ final class SetWatcherTest {
             store.share("v7", List.of(Value.of(1), Value.NULL));
             store.share("offline", List.of(Value.of(1)));
             assertThat(users).allMatch(user -> user.watch.seenCommit() == store.watcher.head());
-            store.share("offline", IntStream.range(0, 3_000).<Value>mapToObj(Value::of).toList());
+            store.share(
+                    "offline",
+                    IntStream.range(0, 3_000).<Value>mapToObj(Value::of).toList());
             store.execute("DELETE FROM members WHERE who = 'v7'");
             store.settle();
 
@@ -64,7 +70,9 @@ final class SetWatcherTest {
     @Test
     void a_watch_has_seen_only_commits_at_which_a_new_evaluation_agrees() {
         for (int seed = 0; seed < (Boolean.getBoolean("ibid.long") ? 60 : 3); seed++) {
-            try (Tuning.Scope scope = Tuning.tiny(seed).with(SyncThreshold.SET_VALUES, 2).install(); WatchedStore store = new WatchedStore()) {
+            try (Tuning.Scope scope =
+                            Tuning.tiny(seed).with(SyncThreshold.SET_VALUES, 2).install();
+                    WatchedStore store = new WatchedStore()) {
                 compareWithNewEvaluations(store, new Random(seed));
             }
         }
@@ -77,7 +85,9 @@ final class SetWatcherTest {
         Membership unwatched = login(0);
         for (int step = 0; step < 100; step++) {
             changeAtRandom(store, random);
-            List<Permissions> expected = IntStream.range(0, users.length).mapToObj(user -> store.sets(login(user)).permissions()).toList();
+            List<Permissions> expected = IntStream.range(0, users.length)
+                    .mapToObj(user -> store.sets(login(user)).permissions())
+                    .toList();
             byCommit.put(store.watcher.head(), expected);
             boolean settles = random.nextInt(5) == 0;
             store.runTasks(settles ? 10_000 : random.nextInt(4));
@@ -87,7 +97,9 @@ final class SetWatcherTest {
             for (int user = 0; user < users.length; user++) {
                 SetWatch watch = users[user].watch;
                 if (watch.seenCommit() >= 0) {
-                    assertThat(watch.permissions()).isEqualTo(Objects.requireNonNull(byCommit.get(watch.seenCommit())).get(user));
+                    assertThat(watch.permissions())
+                            .isEqualTo(Objects.requireNonNull(byCommit.get(watch.seenCommit()))
+                                    .get(user));
                 }
                 if (users[user].hasChanged) {
                     users[user] = store.new Watching(watch.membership());
@@ -108,8 +120,10 @@ final class SetWatcherTest {
             case 3 -> store.execute("UPDATE members UNSET ended" + some);
             case 4 -> store.execute("UPDATE members SET n = " + random.nextInt(3) + some);
             case 5 -> store.purge();
-            default -> store.execute("INSERT INTO %s DOCUMENTS ({'_id': %d, 'who': 'v%d', 'job': 'v%d'}) ON ID CONFLICT DO UPDATE"
-                    .formatted(collection, random.nextInt(24), random.nextInt(4), random.nextInt(6)));
+            default ->
+                store.execute(
+                        "INSERT INTO %s DOCUMENTS ({'_id': %d, 'who': 'v%d', 'job': 'v%d'}) ON ID CONFLICT DO UPDATE"
+                                .formatted(collection, random.nextInt(24), random.nextInt(4), random.nextInt(6)));
         }
     }
 }

@@ -1,36 +1,38 @@
 package io.ibid.core.membership;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ibid.core.env.Timers;
+import io.ibid.core.query.Statement;
+import io.ibid.core.query.data.IndexShape;
+import io.ibid.core.query.data.Target;
+import io.ibid.core.query.data.Typing;
+import io.ibid.core.query.expression.Limits;
+import io.ibid.core.query.plan.StatementOptions;
+import io.ibid.core.store.Commit;
+import io.ibid.core.store.Store;
+import io.ibid.core.store.TestStore;
+import io.ibid.core.store.change.Change;
+import io.ibid.core.store.decision.IndexWork;
+import io.ibid.core.store.decision.Reaper;
+import io.ibid.core.store.decision.Transaction;
+import io.ibid.core.store.decision.WriteSettings;
+import io.ibid.core.store.read.Published;
+import io.ibid.core.value.Json;
+import io.ibid.core.value.Path;
+import io.ibid.core.value.Value;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import io.ibid.core.store.change.Change;
-import io.ibid.core.store.Commit;
-import java.util.function.Consumer;
 import java.util.Deque;
-import io.ibid.core.query.data.IndexShape;
-import io.ibid.core.store.decision.IndexWork;
-import io.ibid.core.value.Json;
-import io.ibid.core.query.expression.Limits;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import io.ibid.core.value.Path;
-import io.ibid.core.store.read.Published;
-import io.ibid.core.store.decision.Reaper;
-import io.ibid.core.query.Statement;
-import io.ibid.core.query.plan.StatementOptions;
-import io.ibid.core.store.Store;
-import io.ibid.core.query.data.Target;
-import io.ibid.core.store.TestStore;
-import io.ibid.core.env.Timers;
-import io.ibid.core.store.decision.Transaction;
-import io.ibid.core.query.data.Typing;
-import io.ibid.core.value.Value;
-import io.ibid.core.store.decision.WriteSettings;
-import static org.assertj.core.api.Assertions.assertThat;
+
 /** A store with a watcher, whose loop and workers run only when the test lets them. */
 final class WatchedStore implements AutoCloseable {
     private final TestStore opened = new TestStore(1);
-final Store store = opened.store;
+    final Store store = opened.store;
     private final Deque<Runnable> tasks = new ArrayDeque<>();
     final SetWatcher watcher = new SetWatcher(this::post, this::offload, store::published);
 
@@ -58,7 +60,8 @@ final Store store = opened.store;
     static Value.Struct source(String rule, String... queries) {
         List<Value> sets = new ArrayList<>();
         for (String query : queries) {
-            sets.add(Value.Struct.of(Map.of("name", Value.of(Character.toString('a' + sets.size())), "query", Value.of(query))));
+            sets.add(Value.Struct.of(
+                    Map.of("name", Value.of(Character.toString('a' + sets.size())), "query", Value.of(query))));
         }
         Value read = Json.parse("{\"queriesByCollection\":{\"jobs\":[" + Json.write(Value.of(rule)) + "]}}");
         return Value.Struct.of(Map.of("sets", new Value.Array(sets), "read", read));
@@ -101,7 +104,11 @@ final Store store = opened.store;
     void share(String who, List<Value> jobs) {
         transact(transaction -> {
             for (int n = 0; n < jobs.size(); n++) {
-                Value.Struct member = Value.Struct.builder().put("who", Value.of(who)).put("job", jobs.get(n)).put("n", Value.of(n)).build();
+                Value.Struct member = Value.Struct.builder()
+                        .put("who", Value.of(who))
+                        .put("job", jobs.get(n))
+                        .put("n", Value.of(n))
+                        .build();
                 transaction.insert("members", member, Typing.FLEXIBLE, Target.Conflict.UPDATE, false);
             }
         });
@@ -114,15 +121,18 @@ final Store store = opened.store;
     }
 
     void index(String collection, Path path) {
-        write(IndexWork.create(store.head(), new IndexShape(collection, "i", List.of(new IndexShape.Key(path, false)), true), false));
-        for (Change step = IndexWork.next(store.head(), 10_000); !step.equals(Change.NOTHING); step = IndexWork.next(store.head(), 10_000)) {
+        write(IndexWork.create(
+                store.head(), new IndexShape(collection, "i", List.of(new IndexShape.Key(path, false)), true), false));
+        for (Change step = IndexWork.next(store.head(), 10_000);
+                !step.equals(Change.NOTHING);
+                step = IndexWork.next(store.head(), 10_000)) {
             write(step);
         }
     }
 
     /** Removes the tombstones from the change index. */
     void purge() {
-opened.advanceClock(7_200_000);
+        opened.advanceClock(7_200_000);
         Reaper reaper = new Reaper(new Reaper.Rule(0, 100, 65_536), token -> Long.MAX_VALUE);
         while (!reaper.isDone()) {
             write(reaper.step(store.head(), (collection, commit) -> true));

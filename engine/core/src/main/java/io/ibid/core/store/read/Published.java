@@ -93,7 +93,9 @@ public final class Published implements AutoCloseable {
 
     /** Returns whether {@link #changes} lists every document that differs from that earlier state. */
     public boolean listsChangesAfter(Position earlier) {
-        return earlier.opening.equals(purged.opening) && purged.commit <= earlier.commit && earlier.commit <= commitId();
+        return earlier.opening.equals(purged.opening)
+                && purged.commit <= earlier.commit
+                && earlier.commit <= commitId();
     }
 
     public Image image() {

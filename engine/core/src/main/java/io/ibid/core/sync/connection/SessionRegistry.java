@@ -1,7 +1,5 @@
 package io.ibid.core.sync.connection;
 
-import io.ibid.core.membership.Membership;
-import io.ibid.core.membership.SetWatcher;
 import io.ibid.core.auth.Revocation;
 import io.ibid.core.channel.SideChannel;
 import io.ibid.core.env.ConnectionFailure;
@@ -10,6 +8,8 @@ import io.ibid.core.env.Logs;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.membership.Membership;
+import io.ibid.core.membership.SetWatcher;
 import io.ibid.core.storage.SnapshotExpiredException;
 import io.ibid.core.storage.file.DamagedFileException;
 import io.ibid.core.store.image.SidePut;
@@ -72,7 +72,7 @@ public final class SessionRegistry implements SessionHost, SyncStatus.Connection
 
     private final SyncHost host;
     private final ReceiverRegistry receivers;
-private final SetWatcher setWatcher;
+    private final SetWatcher setWatcher;
     private final Admission admission;
     private final DiscoveredLinks discovered;
     private final DisconnectLog disconnectLog = new DisconnectLog();
@@ -95,7 +95,7 @@ private final SetWatcher setWatcher;
     private final SortedSet<Pause> pauses = new TreeSet<>();
 
     private Interceptor interceptor = Interceptor.NONE;
-private Membership.Lookup memberships = (device, grant, credential) -> null;
+    private Membership.Lookup memberships = (device, grant, credential) -> null;
     private long retryIntervalMs;
     private boolean isRunning;
 
@@ -104,7 +104,7 @@ private Membership.Lookup memberships = (device, grant, credential) -> null;
     public SessionRegistry(SyncHost host, ReceiverRegistry receivers, SetWatcher setWatcher) {
         this.host = host;
         this.receivers = receivers;
-this.setWatcher = setWatcher;
+        this.setWatcher = setWatcher;
         this.discovered = new DiscoveredLinks(host, this);
         this.rejections = new RecentRejections(host.env().clock());
         this.admission =
@@ -150,19 +150,19 @@ this.setWatcher = setWatcher;
         admission.setRevocations(revocations);
     }
 
-public void setMemberships(Membership.Lookup memberships) {
-this.memberships = memberships;
-}
+    public void setMemberships(Membership.Lookup memberships) {
+        this.memberships = memberships;
+    }
 
-@Override
-public Membership.Lookup memberships() {
-return memberships;
-}
+    @Override
+    public Membership.Lookup memberships() {
+        return memberships;
+    }
 
-@Override
-public SetWatcher setWatcher() {
-return setWatcher;
-}
+    @Override
+    public SetWatcher setWatcher() {
+        return setWatcher;
+    }
 
     public void endRevoked(Revocation.Lookup revocations) {
         for (Session session : all()) {

@@ -1,15 +1,15 @@
 package io.ibid.core.sync.context;
 
-import java.util.function.Consumer;
-import io.ibid.core.store.Decided;
-import io.ibid.core.store.decision.Decision;
-import io.ibid.core.store.Writer;
 import io.ibid.core.env.LinkProfile;
+import io.ibid.core.store.Decided;
+import io.ibid.core.store.Writer;
+import io.ibid.core.store.decision.Decision;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.sync.wire.Message;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** The services that a session offers to its sender and its receiver. Loop only. */
 public interface SessionContext {

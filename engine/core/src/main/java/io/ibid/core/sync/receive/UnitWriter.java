@@ -1,8 +1,8 @@
 package io.ibid.core.sync.receive;
 
-import io.ibid.core.store.Writer;
 import io.ibid.core.store.Commit;
 import io.ibid.core.store.Decided;
+import io.ibid.core.store.Writer;
 import io.ibid.core.store.decision.Decision;
 import io.ibid.core.store.decision.UnitPrebuild;
 import io.ibid.core.sync.progress.ResumeToken;
@@ -71,7 +71,7 @@ final class UnitWriter {
         context.registry().writeStarted(this, context.sender());
         try {
             Writer writer = (permitted, then) -> context.submit(permitted, unit.stagedBytes(), then);
-context.session().submitIfPermitted(writer, decision, decided -> {
+            context.session().submitIfPermitted(writer, decision, decided -> {
                 context.registry().writeEnded(this);
                 if (decided instanceof Decided.Committed(Commit commit)) {
                     lastCommitWallMs = context.wallMs();

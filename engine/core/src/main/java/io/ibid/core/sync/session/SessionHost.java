@@ -1,9 +1,9 @@
 package io.ibid.core.sync.session;
 
-import io.ibid.core.membership.Membership;
-import io.ibid.core.membership.SetWatcher;
 import io.ibid.core.channel.SideChannel;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.membership.Membership;
+import io.ibid.core.membership.SetWatcher;
 import io.ibid.core.sync.context.SessionContext;
 import io.ibid.core.sync.peer.RemotePeer;
 import io.ibid.core.sync.receive.ReceiverRegistry;
@@ -20,9 +20,9 @@ public interface SessionHost {
 
     Interceptor interceptor();
 
-Membership.Lookup memberships();
+    Membership.Lookup memberships();
 
-SetWatcher setWatcher();
+    SetWatcher setWatcher();
 
     /** See {@link SessionContext#isCrowded}. */
     boolean isCrowded();

@@ -1,20 +1,21 @@
 package io.ibid.core.sync.session;
 
-import io.ibid.core.threshold.Ablation;
-import java.util.ArrayDeque;
-import io.ibid.core.store.change.Change;
-import java.util.function.Consumer;
-import io.ibid.core.store.Decided;
-import io.ibid.core.store.decision.Decision;
+import io.ibid.core.auth.Permissions;
 import io.ibid.core.error.ErrorCode;
-import io.ibid.core.store.decision.Head;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.membership.Membership;
-import io.ibid.core.auth.Permissions;
-import io.ibid.core.store.change.Proposal;
 import io.ibid.core.membership.SetWatch;
 import io.ibid.core.membership.SetWatcher;
+import io.ibid.core.store.Decided;
 import io.ibid.core.store.Writer;
+import io.ibid.core.store.change.Change;
+import io.ibid.core.store.change.Proposal;
+import io.ibid.core.store.decision.Decision;
+import io.ibid.core.store.decision.Head;
+import io.ibid.core.threshold.Ablation;
+import java.util.ArrayDeque;
+import java.util.function.Consumer;
+
 /**
  * Stands between the link and a session whose remote peer has permissions with sets. It has two rules:
  *
@@ -128,7 +129,8 @@ final class SetGate implements SetWatch.Listener {
         /** An empty change is reported only after the commit that has changed the sets, which a new token must see. */
         @Override
         public Proposal decide(Head head) {
-            isOutdated = !Ablation.UNGATEDWRITE.isOn() && !membership.at(head.newest()).permissions().equals(permissions);
+            isOutdated = !Ablation.UNGATEDWRITE.isOn()
+                    && !membership.at(head.newest()).permissions().equals(permissions);
             return isOutdated ? Change.NOTHING : decision.decide(head);
         }
 
