@@ -1,6 +1,5 @@
 package io.ibid.core.database;
 
-import io.ibid.core.membership.SetWatcher;
 import io.ibid.core.attachment.Attachments;
 import io.ibid.core.auth.Login;
 import io.ibid.core.auth.Revocation;
@@ -9,6 +8,7 @@ import io.ibid.core.env.Clock;
 import io.ibid.core.env.Env;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.live.LiveQueries;
+import io.ibid.core.membership.SetWatcher;
 import io.ibid.core.memory.MemoryAccounts;
 import io.ibid.core.memory.MemoryUse;
 import io.ibid.core.mesh.ConnectionChooser;
@@ -102,13 +102,13 @@ public final class Database {
                 () -> settings().reading(),
                 () -> parameters.current().get(Catalogue.LIVE_QUERY_SYSTEM_COLLECTION_REFRESH_INTERVAL),
                 memory.of(MemoryUse.OBSERVERS));
-this.setWatcher = new SetWatcher(env.timers(), env.offload(), store::published);
+        this.setWatcher = new SetWatcher(env.timers(), env.offload(), store::published);
         this.readFailures = new ReadFailures(
                 env.timers(),
                 failure -> sync().onStoreFailure(failure),
                 () -> {
                     setWatcher.restart();
-sync().abortSessions();
+                    sync().abortSessions();
                     chooser().restartAfterFullHeap();
                     liveQueries.restart();
                 },
@@ -126,7 +126,8 @@ sync().abortSessions();
                 env,
                 publisher::snapshotForSessions,
                 writer,
-setWatcher, () -> settings().options());
+                setWatcher,
+                () -> settings().options());
         sync.subscriptions()
                 .whenAdmittedChange(
                         () -> env.timers().after(0, () -> liveQueries.rerunCallersOf(PeerFunction.SUBSCRIBED)));
@@ -217,7 +218,7 @@ setWatcher, () -> settings().options());
 
     /** Called after a salvage, which has changed documents without a commit. */
     void onSalvaged() {
-setWatcher.restart();
+        setWatcher.restart();
         logins.reapply();
         sync.resumeAfterSalvage();
         liveQueries.readingChanged();
@@ -437,7 +438,7 @@ setWatcher.restart();
     /** Called after the loop has ended. Writes that still wait for the write lock fail. */
     public void close() {
         writer.close();
-setWatcher.close();
+        setWatcher.close();
         store.close();
     }
 }

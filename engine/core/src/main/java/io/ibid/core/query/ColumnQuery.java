@@ -61,6 +61,13 @@ public final class ColumnQuery implements RowFilter {
             throw unsupported("it may not read a system collection");
         }
         Binder binder = preparation.binder(List.of(term));
+        List<Expression> all = new ArrayList<>(List.of(where, selected.expression()));
+        select.range().order().forEach(sorted -> all.add(withoutAlias(sorted.key(), selected)));
+        this.read = FieldUse.of(0, List.of(binder.bind(new Expression.And(0, all), "a set")));
+        // A subscription rejects the functions whose results can change without a change of the document.
+        SubscriptionQuery.prepare(
+                "SELECT *" + fromWhere(term, new Expression.And(0, all)), StatementOptions.FLEXIBLE, arguments);
+
         Expression boundWhere = binder.bind(where, "WHERE");
         this.collection = term.collection();
         this.arguments = arguments;
@@ -68,16 +75,10 @@ public final class ColumnQuery implements RowFilter {
         this.condition = compile(boundWhere, text, arguments);
         this.criteria = new Criteria(part -> ConditionFilter.constant(part, text, arguments)).alternatives(boundWhere);
         this.column = compile(binder.bind(selected.expression(), "a set"), text, arguments);
-        List<Expression> all = new ArrayList<>(List.of(where, selected.expression()));
         for (Command.OrderTerm sorted : select.range().order()) {
-            Expression key = withoutAlias(sorted.key(), selected);
-            order.add(new SortKey(compile(binder.bind(key, "a set"), text, arguments), sorted.descending()));
-            all.add(key);
+            Expression key = binder.bind(withoutAlias(sorted.key(), selected), "a set");
+            order.add(new SortKey(compile(key, text, arguments), sorted.descending()));
         }
-        this.read = FieldUse.of(0, List.of(binder.bind(new Expression.And(0, all), "a set")));
-        // A subscription rejects the functions whose results can change without a change of the document.
-        SubscriptionQuery.prepare(
-                "SELECT *" + fromWhere(term, new Expression.And(0, all)), StatementOptions.FLEXIBLE, arguments);
     }
 
     /**

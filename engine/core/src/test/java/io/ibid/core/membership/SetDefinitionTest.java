@@ -47,6 +47,9 @@ final class SetDefinitionTest {
             SELECT x FROM m USE IDS 'a' | USE
             SELECT name FROM system:collections | system collection
             SELECT x FROM m WHERE until > clock() | clock()
+            SELECT siblings(x) FROM m | siblings()
+            SELECT x FROM m WHERE subscribed(m) | subscribed()
+            SELECT x FROM m WHERE may_write('m', _id) | may_write()
             SELECT x FROM m ORDER BY clock() | clock()
             SELECT x FROM m WHERE who = :usr | :user, :now and the sets before it
             SELECT x FROM m WHERE who IN :b | :user, :now and the sets before it

@@ -63,7 +63,11 @@ class TuningTest {
 
     @Test
     void the_groups_of_an_enum_divide_it_without_a_gap() {
-        assertThat(Stream.of(ThresholdGroup.SYNC, ThresholdGroup.RELAY, ThresholdGroup.DIAGNOSIS)
+        assertThat(Stream.of(
+                                ThresholdGroup.SYNC,
+                                ThresholdGroup.RELAY,
+                                ThresholdGroup.DIAGNOSIS,
+                                ThresholdGroup.MEMBERSHIP)
                         .flatMap(group -> Arrays.stream(group.members())))
                 .containsExactly(SyncThreshold.values());
         assertThat(ThresholdGroup.values())
