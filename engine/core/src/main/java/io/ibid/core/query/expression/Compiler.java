@@ -73,7 +73,7 @@ public final class Compiler {
         return parameter(key);
     }
 
-    /** Returns the parameters that name keys. Their arguments must be checked before an expression is evaluated. */
+    /** Returns the parameters that name keys. A statement checks their arguments even if it finds no row. */
     public List<Expression.Parameter> keys() {
         return List.copyOf(keys);
     }
@@ -218,7 +218,8 @@ public final class Compiler {
             case Expression.Keyed keyed -> {
                 Evaluator base = compile(keyed.base());
                 Evaluator key = compileKey(keyed.key());
-                yield scope -> Navigation.member(base.evaluate(scope), ((Value.Text) key.evaluate(scope)).value());
+                yield scope ->
+                        Navigation.member(base.evaluate(scope), keyed.key().requireKey(key.evaluate(scope), text));
             }
             case Expression.Subscript subscript -> {
                 Evaluator base = compile(subscript.base());

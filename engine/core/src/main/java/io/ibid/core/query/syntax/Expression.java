@@ -30,7 +30,11 @@ public sealed interface Expression {
          * @throws QueryException unless the argument is a string
          */
         public String asKey(Value.Struct arguments, String text) {
-            Value given = arguments.get(name);
+            return requireKey(arguments.get(name), text);
+        }
+
+        /** As {@link #asKey}, given this parameter's argument. */
+        public String requireKey(Value given, String text) {
             if (given instanceof Value.Text(String key)) {
                 return key;
             }
