@@ -5,17 +5,19 @@ import { test } from 'node:test';
 import { sources } from './support/project.mjs';
 import { copyExample, runTool } from './support/react-project.mjs';
 
-const root = copyExample();
+for (const example of ['web', 'inspections']) {
+const root = copyExample(example);
 
-test('examples/web passes Biome and the type check', () => {
+test(`examples/${example} passes Biome and the type check`, () => {
   cpSync(join(sources, 'biome.json'), join(root, 'biome.json'));
   runTool(root, ['biome', 'check', '--error-on-warnings']);
   runTool(root, ['tsc']);
 });
 
-test('examples/web names the versions that it is tested with', () => {
-  const [example, tested] = [root, sources].map((folder) => JSON.parse(readFileSync(join(folder, 'package.json'))));
-  for (const [name, version] of Object.entries({ ...example.dependencies, ...example.devDependencies })) {
+test(`examples/${example} names the versions that it is tested with`, () => {
+  const [named, tested] = [root, sources].map((folder) => JSON.parse(readFileSync(join(folder, 'package.json'))));
+  for (const [name, version] of Object.entries({ ...named.dependencies, ...named.devDependencies })) {
     assert.equal(version, tested.devDependencies[name], name);
   }
 });
+}

@@ -9,11 +9,11 @@ import { project, sources, temporaryFolder } from './project.mjs';
 
 export const repository = join(sources, '../..');
 
-/** A copy of examples/web. It borrows the libraries of these sources, so that it needs no registry. */
-export function copyExample() {
+/** A copy of an example. It borrows the libraries of these sources, so that it needs no registry. */
+export function copyExample(name = 'web') {
   const root = temporaryFolder();
   const filter = (path) => !['node_modules', 'dist', '.env.local'].includes(basename(path));
-  cpSync(join(repository, 'examples/web'), root, { recursive: true, filter });
+  cpSync(join(repository, 'examples', name), root, { recursive: true, filter });
   cpSync(join(project(), 'node_modules/@ibid'), join(root, 'node_modules/@ibid'), { recursive: true });
   for (const library of ['react', 'react-dom', 'vite', '@types']) {
     symlinkSync(join(sources, 'node_modules', library), join(root, 'node_modules', library));

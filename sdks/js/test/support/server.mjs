@@ -34,10 +34,10 @@ export async function listen(t, server) {
 }
 
 /** A token is `USER` or `USER:SECONDS`. The user may read and write the `notes` whose `_id.owner` it is. `stranger` is rejected. */
-async function decideLogin(request, response) {
+async function decideLogin(request, response, permissions) {
   const [userID, seconds = 3600] = (await json(request)).token.split(':');
   const rules = { everything: false, queriesByCollection: { notes: [`_id.owner == '${userID}'`] } };
-  const grant = { userID, expirationSeconds: Number(seconds), permissions: { read: rules, write: rules } };
+  const grant = { userID, expirationSeconds: Number(seconds), permissions: permissions ?? { read: rules, write: rules } };
   response.end(JSON.stringify({ authenticated: userID !== 'stranger', clientInfo: { hello: userID }, ...grant }));
 }
 
@@ -81,13 +81,13 @@ export async function startIbid(t, args) {
   throw new Error(`ibid ${args[0]} has ended before it was ready`);
 }
 
-/** Options: `tls`; `database`, by default `demo`; further `args`; a `backup` to restore. */
-export async function startServer(t, { tls = false, database = 'demo', args = [], backup } = {}) {
+/** Options: `tls`; `database`, by default `demo`; further `args`; a `backup` to restore; the `permissions` of all users. */
+export async function startServer(t, { tls = false, database = 'demo', args = [], backup, permissions } = {}) {
   const data = temporaryFolder();
   if (backup) {
     await runIbid('restore', backup, '--data', data);
   }
-  const webhook = await listen(t, http.createServer(decideLogin));
+  const webhook = await listen(t, http.createServer((request, response) => decideLogin(request, response, permissions)));
   const port = await startIbid(t, [
     ...['serve', '--data', data, '--database', database, '--peer', '127.0.0.1:0', '--dev-token', 'dev'],
     ...['--auth-webhook', `staff=http://127.0.0.1:${webhook}/login`, ...(tls ? ['--tls'] : []), ...args],

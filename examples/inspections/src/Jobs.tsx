@@ -1,0 +1,47 @@
+import { useDitto, useQuery } from '@ibid/sdk/react';
+import { Dispatch } from './Dispatch';
+import type { Job } from './database';
+import { Field, Form } from './Form';
+import { NewNote, Notes } from './Notes';
+
+/** The screen knows no roles. It asks may_write, and so follows each change of the user's rights. */
+const JOBS = `SELECT _id, title, assignee, may_write('jobs', _id) AS mayDispatch, may_write('notes', {'job': _id}) AS mayNote
+  FROM jobs ORDER BY title, _id`;
+const OFFICES = "SELECT DISTINCT _id.company FROM staff WHERE may_write('jobs', {'company': _id.company})";
+
+export function Jobs({ user }: { user: string }) {
+  const { store } = useDitto();
+  const jobs = useQuery<Job & { mayDispatch: boolean; mayNote: boolean }>(JOBS);
+  const offices = useQuery<{ company: string }>(OFFICES).data;
+  const staff = useQuery<{ team: string; user: string }>('SELECT _id.team, _id.user FROM staff').data;
+  const assignees = [...new Set(staff.flatMap((member) => [member.team, member.user]))].sort();
+
+  function add(company: string, title: string, assignee: string) {
+    const job = { _id: { company, id: crypto.randomUUID() }, title, assignee };
+    return store.execute('INSERT INTO jobs DOCUMENTS (:job)', { job });
+  }
+
+  return (
+    <>
+      <datalist id="assignees">{assignees.map((name) => <option key={name} value={name} />)}</datalist>
+      {offices.map(({ company }) => (
+        <Form key={company} label="Add job" onSubmit={({ title, assignee }) => add(company, String(title), String(assignee))}>
+          <Field name="title" label={`New job of ${company}`} />
+          <Field name="assignee" label="User or team" list="assignees" />
+        </Form>
+      ))}
+      {jobs.error && <p role="alert">{jobs.error.message}</p>}
+      {!jobs.isLoading && jobs.data.length === 0 && <p className="hint">This device has no jobs.</p>}
+      {jobs.data.map((job) => (
+        <article key={job._id.id}>
+          <h2>{job.title}</h2>
+          <p className="hint">Assigned to {job.assignee}</p>
+          <Notes collection="notes" job={job._id} />
+          <Notes collection="inbox" job={job._id} />
+          {job.mayNote && <NewNote job={job._id} author={user} />}
+          {job.mayDispatch && <Dispatch job={job._id} />}
+        </article>
+      ))}
+    </>
+  );
+}

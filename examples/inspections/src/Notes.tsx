@@ -1,0 +1,59 @@
+import type { AttachmentToken } from '@ibid/sdk';
+import { useDitto, useQuery } from '@ibid/sdk/react';
+import { useEffect, useState } from 'react';
+import type { JobId, Note } from './database';
+import { Field, Form } from './Form';
+
+export function Notes({ collection, job }: { collection: 'notes' | 'inbox'; job: JobId }) {
+  const notes = useQuery<Note>(`SELECT * FROM ${collection} WHERE _id.job = :job ORDER BY written, _id`, { job }).data;
+  return (
+    <div className={collection}>
+      {collection === 'inbox' && notes.length > 0 && <h3>Sent to the office</h3>}
+      {notes.map((note) => <NoteView key={note._id.id} note={note} />)}
+    </div>
+  );
+}
+
+export function NoteView({ note }: { note: Omit<Note, '_id'> }) {
+  return (
+    <p className="note">
+      <b>{note.author}:</b> <bdi>{note.text}</bdi>
+      {note.photo && <Photo token={note.photo} />}
+    </p>
+  );
+}
+
+export function NewNote({ job, author }: { job: JobId; author: string }) {
+  const { store } = useDitto();
+
+  async function add(text: string, file: File) {
+    const photo = file.size > 0 ? await store.newAttachment(file, { name: file.name }) : undefined;
+    const note = { _id: { job, id: crypto.randomUUID() }, author, text, written: Date.now(), ...(photo && { photo }) };
+    await store.execute('INSERT INTO notes DOCUMENTS (:note)', { note }).finally(() => photo?.close());
+  }
+
+  return (
+    <Form label="Add note" onSubmit={({ text, photo }) => add(String(text), photo as File)}>
+      <Field name="text" label="Note" />
+      <input type="file" name="photo" accept="image/*" aria-label="Photo" />
+    </Form>
+  );
+}
+
+function Photo({ token }: { token: AttachmentToken }) {
+  const { store } = useDitto();
+  const [url, setUrl] = useState<string>();
+
+  useEffect(() => {
+    const fetcher = store.fetchAttachment(token, async (event) => {
+      if (event.type === 'Completed') {
+        const data = await event.attachment.data().finally(() => event.attachment.close());
+        setUrl(URL.createObjectURL(new Blob([new Uint8Array(data)])));
+      }
+    });
+    return () => fetcher.stop();
+  }, [store, token]);
+  useEffect(() => (url ? () => URL.revokeObjectURL(url) : undefined), [url]);
+
+  return url ? <img src={url} alt={token.metadata.name} /> : <span className="hint"> The photo has not arrived.</span>;
+}

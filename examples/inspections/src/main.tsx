@@ -1,0 +1,17 @@
+import { DittoProvider } from '@ibid/sdk/react';
+import { StrictMode } from 'react';
+import { createRoot } from 'react-dom/client';
+import { App } from './App';
+import { openDatabase } from './database';
+
+createRoot(document.querySelector('main') as HTMLElement).render(
+  <StrictMode>
+    <DittoProvider
+      ditto={openDatabase()}
+      fallback={<p className="hint">Opening…</p>}
+      renderError={(error) => <p role="alert">The database cannot be opened: {error.message}</p>}
+    >
+      <App />
+    </DittoProvider>
+  </StrictMode>,
+);

@@ -1,0 +1,97 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { browsers, launch, serve, temporaryFolder, until } from '../support/harness.mjs';
+import { awaitTexts, copyExample, runTool } from '../support/react-project.mjs';
+import { startServer } from '../support/server.mjs';
+
+/** Types into the fields of the form with this label, and submits it. */
+async function fill({ page }, label, ...texts) {
+  const form = await page.waitForSelector(`form[aria-label="${label}"]:has(button:enabled)`);
+  const inputs = await form.$$('input');
+  for (const [index, text] of texts.entries()) {
+    await inputs[index].type(text);
+  }
+  await form.evaluate((element) => element.requestSubmit());
+}
+
+async function addNoteOffline(tab, text) {
+  await toggleSync(tab);
+  await awaitTexts(tab, '[role=status]', 'Offline');
+  const path = join(temporaryFolder(), 'photo.png');
+  writeFileSync(path, await tab.page.screenshot());
+  await (await tab.page.waitForSelector('[type=file]')).uploadFile(path);
+  await fill(tab, 'Add note', text);
+  await awaitTexts(tab, '.note:last-child', `bob: ${text}`);
+}
+
+async function changeUser(tab, user) {
+  await fill(tab, 'Sign out');
+  await fill(tab, 'Sign in', user);
+  await awaitTexts(tab, 'h1, [role=status]', `Jobs of ${user}`, 'Online');
+}
+
+const toggleSync = (tab) => tab.page.click('[type=checkbox]');
+const awaitPhoto = (tab, within) =>
+  until(() => tab.page.$$eval(`${within} img`, (images) => images.some((image) => image.naturalWidth > 0)));
+
+test('examples/inspections follows its README in two browsers', { skip: browsers.length === 0 }, async (t) => {
+  const root = copyExample('inspections');
+  const read = (name) => readFileSync(join(root, name), 'utf8');
+  const server = await startServer(t, { database: 'notes', permissions: JSON.parse(read('permissions.json')) });
+  for (const statement of read('setup.dql').split(';').slice(0, -1)) {
+    await server.execute(statement);
+  }
+  runTool(root, ['vite', 'build', '--base', './'], { VITE_SERVER: server.url });
+  const url = `${await serve(t, { root })}/dist/`;
+  const office = await (await launch(t, browsers.at(-1))).tab(url);
+  const tablet = await (await launch(t, browsers[0])).tab(url);
+  await fill(office, 'Sign in', 'ann');
+  await fill(tablet, 'Sign in', 'bob');
+
+  async function reassign(assignee) {
+    await fill(office, 'Re-assign', assignee);
+    await until(async () => (await server.execute('SELECT assignee FROM jobs'))[0].assignee === assignee);
+  }
+
+  await t.test("a team's job reaches its member", async () => {
+    await fill(office, 'Add job', 'Boiler', 'acme/north');
+    await awaitTexts(tablet, 'h2, article button', 'Boiler', 'Add note');
+  });
+
+  await t.test('the offline work of the former assignee arrives', async () => {
+    await addNoteOffline(tablet, 'The valve leaks');
+    await reassign('sam');
+    await toggleSync(tablet);
+    await awaitTexts(tablet, 'h2, aside, [role=status]', 'Online');
+    await awaitTexts(office, '.note', 'bob: The valve leaks');
+    await awaitPhoto(office, '.notes');
+  });
+
+  await t.test('only its author sees a refused note, and can send it to the office', async () => {
+    await reassign('bob');
+    await awaitPhoto(tablet, '.notes');
+    await addNoteOffline(tablet, 'The pipe is rusty');
+    await reassign('sam');
+    await reassign('acme/south');
+    await toggleSync(tablet);
+    await awaitPhoto(tablet, 'aside');
+
+    await changeUser(tablet, 'eve');
+    await awaitTexts(tablet, 'h2, .note, main > form button', 'Add job');
+    await changeUser(tablet, 'bob');
+    await fill(tablet, 'Send to the office');
+    await awaitTexts(office, '.inbox .note', 'bob: The pipe is rusty');
+    await awaitPhoto(office, '.inbox');
+    await awaitTexts(tablet, 'aside, [role=status]', 'Online');
+  });
+
+  await t.test('a customer only reads, until the share ends', async () => {
+    await changeUser(tablet, 'kim');
+    await fill(office, 'Share', 'kim');
+    await awaitTexts(tablet, 'h2, .note, article button', 'Boiler', 'bob: The valve leaks');
+    await awaitPhoto(tablet, '.notes');
+    await fill(office, 'End share');
+    await awaitTexts(tablet, 'h2');
+  });
+});
