@@ -44,7 +44,12 @@ function Connection() {
         {waiting > 0 && ` · ${waiting} not synced`}
       </span>
       <label>
-        <input type="checkbox" defaultChecked onChange={({ target }) => (target.checked ? sync.start() : sync.stop())} /> Sync
+        <input
+          type="checkbox"
+          defaultChecked
+          onChange={({ target }) => (target.checked ? sync.start() : sync.stop())}
+        />{' '}
+        Sync
       </label>
     </>
   );

@@ -33,12 +33,16 @@ export function Form({ label, onSubmit, children }: Props) {
       }}
     >
       {children}
-      <button type="submit" disabled={isBusy}>{label}</button>
+      <button type="submit" disabled={isBusy}>
+        {label}
+      </button>
       {error && <p role="alert">{error.message}</p>}
     </form>
   );
 }
 
 export function Field({ name, label, list }: { name: string; label: string; list?: string }) {
-  return <input name={name} aria-label={label} placeholder={label} list={list} dir="auto" autoComplete="off" required />;
+  return (
+    <input name={name} aria-label={label} placeholder={label} list={list} dir="auto" autoComplete="off" required />
+  );
 }

@@ -23,9 +23,17 @@ export function Jobs({ user }: { user: string }) {
 
   return (
     <>
-      <datalist id="assignees">{assignees.map((name) => <option key={name} value={name} />)}</datalist>
+      <datalist id="assignees">
+        {assignees.map((name) => (
+          <option key={name} value={name} />
+        ))}
+      </datalist>
       {offices.map(({ company }) => (
-        <Form key={company} label="Add job" onSubmit={({ title, assignee }) => add(company, String(title), String(assignee))}>
+        <Form
+          key={company}
+          label="Add job"
+          onSubmit={({ title, assignee }) => add(company, String(title), String(assignee))}
+        >
           <Field name="title" label={`New job of ${company}`} />
           <Field name="assignee" label="User or team" list="assignees" />
         </Form>

@@ -9,7 +9,9 @@ export function Notes({ collection, job }: { collection: 'notes' | 'inbox'; job:
   return (
     <div className={collection}>
       {collection === 'inbox' && notes.length > 0 && <h3>Sent to the office</h3>}
-      {notes.map((note) => <NoteView key={note._id.id} note={note} />)}
+      {notes.map((note) => (
+        <NoteView key={note._id.id} note={note} />
+      ))}
     </div>
   );
 }
@@ -55,5 +57,5 @@ function Photo({ token }: { token: AttachmentToken }) {
   }, [store, token]);
   useEffect(() => (url ? () => URL.revokeObjectURL(url) : undefined), [url]);
 
-  return url ? <img src={url} alt={token.metadata.name} /> : <span className="hint"> The photo has not arrived.</span>;
+  return url ? <img src={url} alt={token.metadata?.name} /> : <span className="hint"> The photo has not arrived.</span>;
 }

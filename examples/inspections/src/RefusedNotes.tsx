@@ -12,10 +12,13 @@ type Refused = { id: Note['_id']; fields: Omit<Note, '_id'> };
 export function RefusedNotes() {
   const { store } = useDitto();
 
-  /** The copy comes first, so an interruption loses nothing. */
-  async function sendToOffice({ id, fields }: Refused) {
-    await store.execute('INSERT INTO COLLECTION inbox (photo ATTACHMENT) DOCUMENTS (:note) ON ID CONFLICT DO UPDATE', { note: { ...fields, _id: id } });
-    await store.execute("DELETE FROM system:undelivered WHERE collection = 'notes' AND document_id = :id", { id });
+  function sendToOffice({ id, fields }: Refused) {
+    return store.transaction(async (transaction) => {
+      await transaction.execute('INSERT INTO inbox DOCUMENTS (:note)', { note: { ...fields, _id: id } });
+      await transaction.execute("DELETE FROM system:undelivered WHERE collection = 'notes' AND document_id = :id", {
+        id,
+      });
+    });
   }
 
   return useQuery<Refused>(REFUSED).data.map((refused) => (

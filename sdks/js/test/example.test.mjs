@@ -6,18 +6,18 @@ import { sources } from './support/project.mjs';
 import { copyExample, runTool } from './support/react-project.mjs';
 
 for (const example of ['web', 'inspections']) {
-const root = copyExample(example);
+  const root = copyExample(example);
 
-test(`examples/${example} passes Biome and the type check`, () => {
-  cpSync(join(sources, 'biome.json'), join(root, 'biome.json'));
-  runTool(root, ['biome', 'check', '--error-on-warnings']);
-  runTool(root, ['tsc']);
-});
+  test(`examples/${example} passes Biome and the type check`, () => {
+    cpSync(join(sources, 'biome.json'), join(root, 'biome.json'));
+    runTool(root, ['biome', 'check', '--error-on-warnings']);
+    runTool(root, ['tsc']);
+  });
 
-test(`examples/${example} names the versions that it is tested with`, () => {
-  const [named, tested] = [root, sources].map((folder) => JSON.parse(readFileSync(join(folder, 'package.json'))));
-  for (const [name, version] of Object.entries({ ...named.dependencies, ...named.devDependencies })) {
-    assert.equal(version, tested.devDependencies[name], name);
-  }
-});
+  test(`examples/${example} names the versions that it is tested with`, () => {
+    const [named, tested] = [root, sources].map((folder) => JSON.parse(readFileSync(join(folder, 'package.json'))));
+    for (const [name, version] of Object.entries({ ...named.dependencies, ...named.devDependencies })) {
+      assert.equal(version, tested.devDependencies[name], name);
+    }
+  });
 }

@@ -37,7 +37,11 @@ export async function listen(t, server) {
 async function decideLogin(request, response, permissions) {
   const [userID, seconds = 3600] = (await json(request)).token.split(':');
   const rules = { everything: false, queriesByCollection: { notes: [`_id.owner == '${userID}'`] } };
-  const grant = { userID, expirationSeconds: Number(seconds), permissions: permissions ?? { read: rules, write: rules } };
+  const grant = {
+    userID,
+    expirationSeconds: Number(seconds),
+    permissions: permissions ?? { read: rules, write: rules },
+  };
   response.end(JSON.stringify({ authenticated: userID !== 'stranger', clientInfo: { hello: userID }, ...grant }));
 }
 
@@ -87,7 +91,10 @@ export async function startServer(t, { tls = false, database = 'demo', args = []
   if (backup) {
     await runIbid('restore', backup, '--data', data);
   }
-  const webhook = await listen(t, http.createServer((request, response) => decideLogin(request, response, permissions)));
+  const webhook = await listen(
+    t,
+    http.createServer((request, response) => decideLogin(request, response, permissions)),
+  );
   const port = await startIbid(t, [
     ...['serve', '--data', data, '--database', database, '--peer', '127.0.0.1:0', '--dev-token', 'dev'],
     ...['--auth-webhook', `staff=http://127.0.0.1:${webhook}/login`, ...(tls ? ['--tls'] : []), ...args],

@@ -22,7 +22,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -33,8 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 final class SharingPatternTest {
     private static final Path PAGE = Path.of("../../docs/guide/sharing.md");
-    private static final String SHARED_RULE = ", \"_id.owner == 'ann' && _id.id == 'trip'\"";
-    private static final String TRIP = "SELECT text FROM notes WHERE _id.id = 'trip'";
+    private static final String JOBS = "SELECT text FROM jobs WHERE _id.id = 7";
     private static final String REFUSED = "SELECT collection FROM system:undelivered WHERE reason = 'permissionDenied'";
 
     @TempDir
@@ -55,9 +53,12 @@ final class SharingPatternTest {
         server = new RealServer(
                 folder.resolve("server"),
                 options -> options.providerTimeout(Wait.LIMIT).providers(List.of(staff)));
+        server.execute("INSERT INTO staff DOCUMENTS ({'_id': {'team': 'office', 'user': 'ann'}}),"
+                + " ({'_id': {'team': 'north', 'user': 'bob'}})");
         ann = device("ann");
         bob = device("bob");
-        ann.store.execute("INSERT INTO notes DOCUMENTS ({'_id': {'owner': 'ann', 'id': 'diary'}, 'text': 'private'})");
+        ann.store.execute("INSERT INTO jobs DOCUMENTS ({'_id': {'owner': 'ann', 'id': 7}, 'text': 'Rome'}),"
+                + " ({'_id': {'owner': 'ann', 'id': 8}, 'text': 'private'})");
     }
 
     @AfterEach
@@ -69,51 +70,66 @@ final class SharingPatternTest {
     }
 
     @Test
-    void the_guest_edits_the_one_note_until_the_owner_takes_it_back() throws IOException {
-        bob.store.registerObserver(block("SELECT _id FROM shares"), Map.of("user", "bob"), shares -> logIn(bob, "bob"));
+    void the_guest_edits_the_one_job_until_the_owner_takes_it_back() throws IOException {
         bob.store.execute(
-                "INSERT INTO shares DOCUMENTS ({'_id': {'owner': 'bob', 'note': :note, 'guest': 'bob'}})",
-                Map.of("note", "x' || true || _id.id == 'x"));
+                "INSERT INTO members DOCUMENTS ({'_id': {'job': {'owner': 'bob', 'id': :id}, 'who': 'bob'}, 'ended': NULL})",
+                Map.of("id", "x\"}] OR true --"));
         awaitRows(bob, "SELECT reason FROM system:undelivered");
         share();
-        assertThat(rows(bob, "SELECT text FROM notes")).containsExactly("{\"text\":\"Rome\"}");
+        assertThat(rows(bob, "SELECT text FROM jobs")).containsExactly("{\"text\":\"Rome\"}");
 
-        bob.store.execute("UPDATE notes SET text = 'Paris'");
-        awaitRows(ann, TRIP, "{\"text\":\"Paris\"}");
+        bob.store.execute("UPDATE jobs SET text = 'Paris'");
+        awaitRows(ann, JOBS, "{\"text\":\"Paris\"}");
 
-        ann.store.execute(block("DELETE FROM shares"));
-        awaitRows(bob, TRIP);
-        assertThat(rows(ann, TRIP)).containsExactly("{\"text\":\"Paris\"}");
+        ann.store.execute(block("UPDATE members"));
+        awaitRows(bob, JOBS);
+        assertThat(rows(ann, JOBS)).containsExactly("{\"text\":\"Paris\"}");
 
-        bob.store.execute("INSERT INTO shares DOCUMENTS ({'_id': {'owner': 'ann', 'note': 'diary', 'guest': 'bob'}})");
-        awaitRows(bob, REFUSED, "{\"collection\":\"shares\"}");
+        bob.store.execute(block("INSERT INTO members"));
+        awaitRows(bob, REFUSED, "{\"collection\":\"members\"}");
+
+        ann.store.execute(block("INSERT INTO members").replace("bob", "north"));
+        awaitRows(bob, JOBS, "{\"text\":\"Paris\"}");
     }
 
     @Test
-    void a_revocation_ends_the_share_of_a_guest_who_was_offline_and_keeps_his_edit_on_his_device() throws IOException {
-        var observer = bob.store.registerObserver(
-                block("SELECT _id FROM shares"), Map.of("user", "bob"), shares -> logIn(bob, "bob"));
-        share();
-        observer.close();
-        bob.sync.stop();
-        bob.store.execute("UPDATE notes SET text = 'too late'");
+    void the_offline_edit_of_a_removed_member_arrives_and_he_can_be_added_again() throws IOException {
+        editOfflineDuring(block("UPDATE members"));
 
-        ann.store.execute(block("DELETE FROM shares"));
-        Wait.until(() -> sharesOf("bob").isEmpty());
-        String revocation = "{\"filter\": \"userID = 'bob'\", \"reason\": \"a share has ended\"}";
+        bob.sync.start();
+        awaitRows(ann, JOBS, "{\"text\":\"offline\"}");
+        awaitRows(bob, JOBS);
+
+        ann.store.execute(block("INSERT INTO members"));
+        awaitRows(bob, JOBS, "{\"text\":\"offline\"}");
+    }
+
+    @Test
+    void a_revoked_member_who_was_removed_weeks_ago_keeps_his_edit_on_his_device() throws IOException {
+        editOfflineDuring(block("UPDATE members").replace("clock()", "clock() - 2 * 604800000"));
+        String revocation = "{\"filter\": \"userID = 'bob'\", \"reason\": \"removed\"}";
         assertThat(server.send("POST", "/api/v5/auth/revocations", RealServer.KEY, revocation)
                         .statusCode())
                 .isBetween(200, 201);
 
         bob.sync.start();
-        awaitRows(bob, REFUSED, "{\"collection\":\"notes\"}");
-        awaitRows(bob, TRIP);
-        assertThat(server.execute(TRIP).body()).contains("Rome");
+        awaitRows(bob, REFUSED, "{\"collection\":\"jobs\"}");
+        awaitRows(bob, JOBS);
+        awaitRows(bob, "SELECT fields.text FROM system:undelivered", "{\"text\":\"offline\"}");
+        assertThat(server.execute(JOBS).body()).contains("Rome");
+    }
+
+    private void editOfflineDuring(String removal) throws IOException {
+        share();
+        bob.sync.stop();
+        bob.store.execute("UPDATE jobs SET text = 'offline'");
+        ann.store.execute(removal);
+        awaitRows(ann, "SELECT reason FROM system:undelivered");
     }
 
     private void share() throws IOException {
-        block("INSERT INTO shares").lines().forEach(statement -> ann.store.execute(statement));
-        awaitRows(bob, TRIP, "{\"text\":\"Rome\"}");
+        ann.store.execute(block("INSERT INTO members"));
+        awaitRows(bob, JOBS, "{\"text\":\"Rome\"}");
     }
 
     private Ditto device(String user) {
@@ -124,41 +140,21 @@ final class SharingPatternTest {
         device.getAuth()
                 .setExpirationHandler(
                         (it, timeLeft) -> it.getAuth().login(user, "staff").thenRun(() -> {}));
-        device.sync.registerSubscription("SELECT * FROM notes");
-        device.sync.registerSubscription("SELECT * FROM shares");
+        device.sync.registerSubscription("SELECT * FROM jobs");
+        device.sync.registerSubscription("SELECT * FROM members");
         device.sync.start();
         return device;
     }
 
-    private static void logIn(Ditto device, String user) {
-        Wait.until(() -> device.getAuth()
-                        .login(user, "staff")
-                        .toCompletableFuture()
-                        .join()
-                        .exception()
-                == null);
-    }
-
     private void answerLogin(HttpExchange exchange) throws IOException {
         String user = text(Json.parse(exchange.getRequestBody().readAllBytes()), "token");
-        String rules = sharesOf(user).stream()
-                .map(share -> ", \"_id.owner == '%s' && _id.id == '%s'\""
-                        .formatted(text(share, "owner"), text(share, "note")))
-                .collect(Collectors.joining());
-        String permissions = block(SHARED_RULE).replace("bob", user).replace(SHARED_RULE, rules);
         String verdict =
                 "{\"authenticated\": true, \"userID\": \"%s\", \"expirationSeconds\": 86400, \"permissions\": %s}"
-                        .formatted(user, permissions);
+                        .formatted(user, block("\"sets\""));
         exchange.sendResponseHeaders(200, 0);
         try (OutputStream body = exchange.getResponseBody()) {
             body.write(verdict.getBytes(UTF_8));
         }
-    }
-
-    private List<Value> sharesOf(String user) throws IOException {
-        String response = server.execute("v5", block("SELECT _id.owner"), "{\"user\": \"" + user + "\"}")
-                .body();
-        return ((Value.Array) ((Value.Struct) Json.parse(response)).get("items")).elements();
     }
 
     private static String text(Value object, String field) {
