@@ -244,6 +244,8 @@ public enum SyncThreshold implements Threshold {
     REUSABLE_SEGMENTS(Range.tunable(2_048, 4, 64)),
     /** The size of those segments. A session hashes the new ones before it sends RESUME. */
     REUSABLE_BYTES(Range.tunable(256 << 20, 1_000, 64_000)),
+    /** The arrays into which a large transfer packs its staged blocks. From 512 KiB on, G1 would waste regions. */
+    STAGING_SLAB_BYTES(Range.tunable(480 << 10, 100, 1_000)),
     /** The time from which a device saves what it has staged of an unfinished transfer. */
     STAGING_SAVE_MS(Range.tunable(2_000, 100, 1_000)),
     /** The staged bytes beyond which one save leaves the rest to the next. */

@@ -23,8 +23,7 @@ final class Blocks {
     /** The prefix of its keys in the scratch storage. */
     private final long id;
 
-    private final List<byte[]> inMemory = new ArrayList<>(1);
-    private long inMemoryBytes;
+    private final List<Slab.Slice> inMemory = new ArrayList<>(1);
     private int spilledCount;
     private long bytes;
     private int owners = 1;
@@ -82,9 +81,9 @@ final class Blocks {
         }
         bytes += block.length;
         storage.quota().add(block.length);
-        if (spilledCount == 0 && memory.tryReserve(block.length)) {
-            inMemory.add(block);
-            inMemoryBytes += block.length;
+        Slab.Slice kept = spilledCount == 0 ? memory.tryKeep(block) : null;
+        if (kept != null) {
+            inMemory.add(kept);
         } else {
             spill.get().put(scratchKey(spilledCount++), block);
         }
@@ -99,7 +98,7 @@ final class Blocks {
             return storage.readSaved(id, number);
         }
         if (number < inMemory.size()) {
-            return inMemory.get(number);
+            return inMemory.get(number).read();
         }
         try (Snapshot snapshot = storage.snapshot()) {
             return Objects.requireNonNull(
@@ -128,7 +127,9 @@ final class Blocks {
         if (owners > 0) {
             return;
         }
-        memory.release(inMemoryBytes);
+        for (int i = 0; i < inMemory.size(); i++) {
+            memory.release(inMemory.get(i));
+        }
         storage.quota().remove(bytes);
         if (isSaved()) {
             storage.removeSaved(SavedSegment.removals(id, size()));

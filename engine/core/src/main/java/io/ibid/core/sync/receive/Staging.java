@@ -26,6 +26,9 @@ final class Staging {
     private List<Segment> sealed = new ArrayList<>();
     private long sealedBytes;
 
+    /** The last result of {@link #flushed}, which is a prefix of {@link #sealed}. Every CHUNK asks for it. */
+    private List<Segment> knownFlushed = List.of();
+
     /** The segment that takes the next entry; null until there is such an entry. */
     private @Nullable Segment open;
 
@@ -168,12 +171,20 @@ final class Staging {
         flush();
         sealed = new ArrayList<>();
         sealedBytes = 0;
+        knownFlushed = List.of();
         return taken;
     }
 
     /** Returns the first segments, as far as they are sealed and flushed. */
     List<Segment> flushed() {
-        return sealed.stream().takeWhile(Segment::isFlushed).toList();
+        int count = knownFlushed.size();
+        while (count < sealed.size() && sealed.get(count).isFlushed()) {
+            count++;
+        }
+        if (count > knownFlushed.size()) {
+            knownFlushed = List.copyOf(sealed.subList(0, count));
+        }
+        return knownFlushed;
     }
 
     /** Returns the first segments that were read at this commit or before; none while one of them is not flushed. */
@@ -187,6 +198,7 @@ final class Staging {
     List<Segment> takeFirst(int count) {
         List<Segment> taken = List.copyOf(sealed.subList(0, count));
         sealed.subList(0, count).clear();
+        knownFlushed = List.of();
         taken.forEach(segment -> sealedBytes -= segment.bytes());
         if (sealedBytes < 0 || (sealed.isEmpty() && sealedBytes != 0)) {
             throw new AssertionError(sealed.size() + " staged segments are counted as " + sealedBytes + " bytes");
@@ -197,6 +209,7 @@ final class Staging {
     /** Puts segments before all others: a batch that could not be committed, or the segments of an earlier session. */
     void prepend(List<Segment> segments) {
         sealed.addAll(0, segments);
+        knownFlushed = List.of();
         segments.forEach(segment -> sealedBytes += segment.bytes());
     }
 

@@ -16,6 +16,7 @@ import io.ibid.core.store.image.SavedSegment;
 import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.record.Keys;
 import io.ibid.core.sync.context.SyncConfig;
+import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.MalformedException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -183,13 +184,45 @@ final class StagingStorage {
 
     /** The memory in which one session stages changes: up to its own limit, while the budget of the process lasts. */
     final class Allowance {
+        /** A slab has space for at least so many blocks, and is used once so many slabs' worth is staged. */
+        private static final int SLAB_FACTOR = 4;
+
+        /** The capacity of all slabs that have a block. */
         private long bytes;
+
+        /** The slab that takes the next blocks. */
+        private @Nullable Slab open;
 
         StagingStorage storage() {
             return StagingStorage.this;
         }
 
-        boolean tryReserve(long more) {
+        /** Keeps a block in memory. Returns null if the memory is used up. */
+        Slab.@Nullable Slice tryKeep(byte[] block) {
+            Slab slab = open != null && open.fits(block) ? open : tryNewSlab(block.length);
+            if (slab != null) {
+                open = slab;
+                return slab.append(block);
+            }
+            return tryReserve(block.length) ? Slab.wrap(block) : null;
+        }
+
+        private @Nullable Slab tryNewSlab(int blockBytes) {
+            int capacity = SyncThreshold.STAGING_SLAB_BYTES.intValue();
+            if (!SyncThreshold.STAGING_SLAB_BYTES.isReachedBy(bytes / SLAB_FACTOR)
+                    || blockBytes > capacity / SLAB_FACTOR
+                    || !tryReserve(capacity)) {
+                return null;
+            }
+            try {
+                return new Slab(new byte[capacity]);
+            } catch (OutOfMemoryError full) { // the block stays in its own array
+                release(capacity);
+                return null;
+            }
+        }
+
+        private boolean tryReserve(long more) {
             if (bytes + more > sessionBytesMax || !memory.tryReserve(more)) {
                 return false;
             }
@@ -197,11 +230,15 @@ final class StagingStorage {
             return true;
         }
 
-        void release(long reserved) {
-            if (reserved > bytes) {
-                throw new AssertionError(
-                        "a session releases " + reserved + " bytes of memory, but has staged " + bytes);
+        void release(Slab.Slice slice) {
+            Slab slab = slice.slab();
+            if (slab.release()) {
+                open = slab.equals(open) ? null : open;
+                release(slab.capacity());
             }
+        }
+
+        private void release(long reserved) {
             bytes -= reserved;
             memory.release(reserved);
         }

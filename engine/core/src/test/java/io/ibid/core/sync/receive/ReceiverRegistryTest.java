@@ -22,9 +22,11 @@ import io.ibid.core.sync.context.SessionContext;
 import io.ibid.core.sync.context.SyncConfig;
 import io.ibid.core.sync.progress.ProgressiveSync;
 import io.ibid.core.sync.progress.TokenCache;
+import io.ibid.core.threshold.SyncThreshold;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -82,6 +84,35 @@ class ReceiverRegistryTest {
 
     private long stagedBytes() {
         return memory.of(MemoryUse.SYNC_STAGING).usedBytes();
+    }
+
+    @Test
+    void a_large_transfer_shares_slabs_that_count_until_their_last_block_is_freed() {
+        long slabBytes = SyncThreshold.STAGING_SLAB_BYTES.value();
+        StagingStorage.Allowance allowance = registry.staging().newAllowance();
+        Blocks first = new Blocks(allowance);
+        Blocks last = new Blocks(allowance);
+        Random random = new Random(1);
+        List<byte[]> added = new ArrayList<>();
+        while (first.bytes() < 20 * slabBytes) {
+            byte[] block = new byte[added.size() == 200 ? (int) slabBytes + 1 : random.nextInt(32 << 10)];
+            random.nextBytes(block);
+            added.add(block);
+            first.add(block, Batch::new);
+        }
+        last.add(new byte[] {7}, Batch::new);
+
+        assertThat(stagedBytes()).isBetween(first.bytes(), first.bytes() * 11 / 10);
+        for (int i = 0; i < added.size(); i++) {
+            assertThat(first.read(i)).isEqualTo(added.get(i));
+        }
+        first.release();
+        assertThat(stagedBytes()).isEqualTo(slabBytes);
+        assertThat(last.read(0)).containsExactly(7);
+        last.release();
+        assertThat(stagedBytes()).isZero();
+        new Blocks(allowance).add(new byte[100], Batch::new);
+        assertThat(stagedBytes()).isEqualTo(100);
     }
 
     /** Two sessions with one sender exist while a link is half open, or when the sender has dialed twice. */
