@@ -2,7 +2,23 @@ package io.ibid.core.platform;
 
 /** Reads and writes numbers at any position of a byte array, big-endian unless the name says otherwise. */
 public final class ArrayViews {
+    private static final int SHORT_COPY_BYTES = 12;
+
     private ArrayViews() {}
+
+    /**
+     * Copies between ranges that do not overlap, and are often as short as a field's name. In the native image,
+     * {@link System#arraycopy} makes five calls before it moves a byte.
+     */
+    public static void copy(byte[] source, int from, byte[] target, int at, int length) {
+        if (length < 0 || length > SHORT_COPY_BYTES) {
+            System.arraycopy(source, from, target, at, length);
+            return;
+        }
+        for (int i = 0; i < length; i++) {
+            target[at + i] = source[from + i];
+        }
+    }
 
     public static short getShort(byte[] bytes, int at) {
         return (short) (bytes[at] << 8 | bytes[at + 1] & 0xff);

@@ -105,8 +105,10 @@ public final class ByteWriter {
 
     /** Writes the range, without a length. */
     public ByteWriter bytes(byte[] bytes, int offset, int length) {
-        reserve(length);
-        System.arraycopy(bytes, offset, buffer, size, length);
+        if (buffer.length - size < length) { // the native image would not inline reserve()
+            grow(length);
+        }
+        ArrayViews.copy(bytes, offset, buffer, size, length);
         size += length;
         return this;
     }

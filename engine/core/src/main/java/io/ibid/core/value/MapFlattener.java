@@ -170,7 +170,10 @@ public final class MapFlattener {
     /** Converts the payload of a common, intact scalar. Returns false and writes nothing for any other value. */
     private boolean convertScalar(Tag tag, byte[] bytes, int at, int end) {
         int length = end - at;
-        if (tag == Tag.TEXT && length > 0 && bytes[at] == length - 1 && Utf8.isAscii(bytes, at + 1, length - 1)) {
+        boolean isText = tag == Tag.TEXT && length > 0 && bytes[at] == length - 1;
+        if (isText && length - 1 < 24) { // the CBOR head is one byte
+            return cbor.tryAscii(CborWriter.TEXT << 5 | (length - 1), bytes, at + 1, length - 1);
+        } else if (isText && Utf8.isAscii(bytes, at + 1, length - 1)) {
             CborWriter.head(cbor, CborWriter.TEXT, length - 1);
             cbor.bytes(bytes, at + 1, length - 1);
         } else if (tag == Tag.INT && length > 0 && length <= Long.BYTES) {

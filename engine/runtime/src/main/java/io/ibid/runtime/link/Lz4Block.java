@@ -1,5 +1,7 @@
 package io.ibid.runtime.link;
 
+import io.ibid.core.platform.ArrayViews;
+
 /**
  * The LZ4 block format. A block is a series of sequences, each with a token of two lengths, literal bytes, and the
  * distance back to a match. The last sequence has only literals. The existing libraries carry native code or use
@@ -110,7 +112,7 @@ final class Lz4Block {
     }
 
     private void copyLiterals(int count) {
-        System.arraycopy(in, inAt, out, outAt, count);
+        ArrayViews.copy(in, inAt, out, outAt, count);
         inAt += count;
         outAt += count;
     }
@@ -154,7 +156,7 @@ final class Lz4Block {
     private void copyMatch(int from, int end) {
         while (outAt < end) {
             int count = Math.min(outAt - from, end - outAt);
-            System.arraycopy(out, from, out, outAt, count);
+            ArrayViews.copy(out, from, out, outAt, count);
             outAt += count;
         }
     }
