@@ -10,6 +10,11 @@ public interface Snapshot extends AutoCloseable {
     /** Returns the value, in an array that the caller owns, or null. */
     byte @Nullable [] get(byte[] key);
 
+    /** Like {@link #get}, but nobody may change the array. This saves a copy if the value is cached. */
+    default byte @Nullable [] getShared(byte[] key) {
+        return get(key);
+    }
+
     /**
      * Returns the values of several keys in their order, with null for each absent key. A backend may do this faster
      * than single lookups.

@@ -37,13 +37,22 @@ final class CachedSnapshot implements Snapshot {
 
     @Override
     public byte @Nullable [] get(byte[] key) {
+        return get(key, /* copies= */ true);
+    }
+
+    @Override
+    public byte @Nullable [] getShared(byte[] key) {
+        return get(key, /* copies= */ false);
+    }
+
+    private byte @Nullable [] get(byte[] key, boolean copies) {
         checkOpen();
         if (!cache.tables().holds(key)) {
             return storage.get(key);
         }
         Page page = pages().covering(key);
         if (page != null) {
-            return value(page, key);
+            return value(page, key, copies);
         }
         byte[] value = storage.get(key);
         if (value != null && isNewest() && cache.admitsLookup()) {
@@ -78,7 +87,7 @@ final class CachedSnapshot implements Snapshot {
                 places.add(values.size());
                 unknown.add(key);
             }
-            values.add(page == null ? null : value(page, key));
+            values.add(page == null ? null : value(page, key, /* copies= */ true));
         }
         List<byte @Nullable []> read = unknown.isEmpty() ? List.of() : storage.getAll(unknown);
         for (int i = 0; i < read.size(); i++) {
@@ -87,10 +96,13 @@ final class CachedSnapshot implements Snapshot {
         return values;
     }
 
-    private static byte @Nullable [] value(Page page, byte[] key) {
+    private static byte @Nullable [] value(Page page, byte[] key, boolean copies) {
         page.use();
         int at = page.find(key);
-        return at < 0 ? null : page.value(at).clone();
+        if (at < 0) {
+            return null;
+        }
+        return copies ? page.value(at).clone() : page.value(at);
     }
 
     /**

@@ -71,7 +71,7 @@ public record Image(
     public Record record(int collection, DocumentKey key) {
         byte[] stored = Keys.document(collection, key.id());
         byte[] known = recent.get(stored);
-        byte[] value = known == null ? snapshot.get(stored) : known;
+        byte[] value = known == null ? snapshot.getShared(stored) : known;
         return value == null ? null : Record.read(names, stored, key, value);
     }
 
