@@ -106,6 +106,11 @@ public final class SortedDisk {
         }
 
         @Override
+        public Cursor scanOnce(byte[] from, byte[] to) {
+            return files.scanOnce(from, to);
+        }
+
+        @Override
         public long weight(byte[] from, byte[] to) {
             return model.weight(from, to);
         }

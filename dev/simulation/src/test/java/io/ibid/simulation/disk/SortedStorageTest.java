@@ -98,6 +98,26 @@ class SortedStorageTest {
     }
 
     @Test
+    void scans_that_read_once_keep_their_blocks_out_of_the_cache() {
+        fill(background::runAll);
+        long usedBefore = memory.usedBytes();
+        int entries = 0;
+        try (Snapshot snapshot = storage.snapshot()) {
+            for (int first = 0; first < 256; first++) {
+                byte[] end = {(byte) first, -1, -1, -1, -1};
+                try (Cursor cursor = snapshot.scanOnce(new byte[] {(byte) first}, end)) {
+                    for (; cursor.next(); entries++) {
+                        assertThat(cursor.value()).hasSize(VALUE_BYTES);
+                    }
+                }
+            }
+        }
+
+        assertThat(entries).isEqualTo(ENTRIES);
+        assertThat(memory.usedBytes() - usedBefore).as("the cached indexes").isLessThan(BYTES / 100);
+    }
+
+    @Test
     void space_comes_back_on_a_nearly_full_disk_while_the_newest_snapshot_is_open() {
         fill(background::runAll);
         removeAllBut(ENTRIES / 2);

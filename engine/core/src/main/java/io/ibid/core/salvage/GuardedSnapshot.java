@@ -42,6 +42,15 @@ record GuardedSnapshot(Snapshot snapshot, UnaryOperator<IbidException> explain) 
     }
 
     @Override
+    public Cursor scanOnce(byte[] from, byte[] to) {
+        try {
+            return new GuardedCursor(snapshot.scanOnce(from, to), explain);
+        } catch (IbidException failure) {
+            throw explain.apply(failure);
+        }
+    }
+
+    @Override
     public long weight(byte[] from, byte[] to) {
         try {
             return snapshot.weight(from, to);

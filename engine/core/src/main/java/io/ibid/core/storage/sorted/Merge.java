@@ -62,7 +62,7 @@ final class Merge implements AutoCloseable {
                 .reduce(0, Math::max);
         sources = new MergedSources<>(
                 inputs.stream()
-                        .map(run -> new RunSource(run, false, inputs.size()))
+                        .map(run -> new RunSource(run, false, inputs.size(), /* fillsCache= */ false))
                         .toList(),
                 false);
         sources.seek(Run.LEAST_KEY);

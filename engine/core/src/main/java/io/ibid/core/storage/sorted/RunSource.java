@@ -4,7 +4,7 @@ import io.ibid.core.storage.EntrySource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a {@link Run}. The first blocks after a seek come through the cache; a longer scan bypasses it and reads ahead.
+ * Reads a {@link Run}. The first blocks after a seek may come through the cache; a longer scan bypasses it and reads ahead.
  */
 final class RunSource implements EntrySource {
     private static final int CACHED_BLOCKS = 2;
@@ -13,6 +13,7 @@ final class RunSource implements EntrySource {
     private final Run run;
     private final int direction;
     private final ReadAhead readAhead;
+    private final boolean fillsCache;
 
     // The position, from the outside in.
     private int table = -1;
@@ -31,8 +32,9 @@ final class RunSource implements EntrySource {
     private int blocksSinceSeek;
 
     /** @param runs how many runs are read side by side, and share the memory for reading ahead */
-    RunSource(Run run, boolean reverse, int runs) {
+    RunSource(Run run, boolean reverse, int runs, boolean fillsCache) {
         this.run = run;
+        this.fillsCache = fillsCache;
         direction = reverse ? -1 : 1;
         readAhead = new ReadAhead(reverse, runs);
     }
@@ -117,7 +119,7 @@ final class RunSource implements EntrySource {
             entries = 1;
             return;
         }
-        Block found = ++blocksSinceSeek <= CACHED_BLOCKS
+        Block found = ++blocksSinceSeek <= CACHED_BLOCKS && fillsCache
                 ? table().block(partition, index, place)
                 : table().cachedBlock(partition, place);
         block = found != null ? found : readAhead.read(table(), frame, blocksSinceSeek);

@@ -30,6 +30,7 @@ final class SortedCursor implements Cursor {
     private final byte[] from;
     private final byte @Nullable [] to;
     private final boolean reverse;
+    private final boolean fillsCache;
     private Phase phase = Phase.SEEKING;
 
     /** While seeking, the bound for {@link EntrySource#seek}; on an entry, its key. */
@@ -38,17 +39,18 @@ final class SortedCursor implements Cursor {
     /** Null while detached. Changes under the snapshot's monitor. */
     private volatile @Nullable Layers layers;
 
-    SortedCursor(SortedSnapshot snapshot, byte[] from, byte @Nullable [] to, boolean reverse) {
+    SortedCursor(SortedSnapshot snapshot, byte[] from, byte @Nullable [] to, boolean reverse, boolean fillsCache) {
         this.snapshot = snapshot;
         this.from = from;
         this.to = to;
         this.reverse = reverse;
+        this.fillsCache = fillsCache;
         position = reverse ? to : from;
     }
 
     /** Attaches the cursor to a view, and takes ownership of one reference to its version. */
     Layers attach(View view) {
-        Layers attached = new Layers(view, view.sources(from, to, reverse));
+        Layers attached = new Layers(view, view.sources(from, to, reverse, fillsCache));
         layers = attached;
         return attached;
     }

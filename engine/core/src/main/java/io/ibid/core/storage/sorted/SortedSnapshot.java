@@ -138,8 +138,17 @@ final class SortedSnapshot implements Snapshot {
     }
 
     @Override
-    public synchronized Cursor scan(byte[] from, byte @Nullable [] to, boolean reverse) {
-        SortedCursor cursor = new SortedCursor(this, from.clone(), to == null ? null : to.clone(), reverse);
+    public Cursor scan(byte[] from, byte @Nullable [] to, boolean reverse) {
+        return open(from, to, reverse, /* fillsCache= */ true);
+    }
+
+    @Override
+    public Cursor scanOnce(byte[] from, byte[] to) {
+        return open(from, to, /* reverse= */ false, /* fillsCache= */ false);
+    }
+
+    private synchronized Cursor open(byte[] from, byte @Nullable [] to, boolean reverse, boolean fillsCache) {
+        SortedCursor cursor = new SortedCursor(this, from.clone(), to == null ? null : to.clone(), reverse, fillsCache);
         attach(cursor);
         cursors.add(cursor);
         return cursor;

@@ -34,11 +34,11 @@ record View(long sequence, long generation, Memtable active, Memtable frozen, Ve
     }
 
     /** Returns the layers that may have keys in this range. */
-    MergedSources<EntrySource> sources(byte[] from, byte @Nullable [] to, boolean reverse) {
+    MergedSources<EntrySource> sources(byte[] from, byte @Nullable [] to, boolean reverse, boolean fillsCache) {
         List<EntrySource> sources = new ArrayList<>();
         for (Run run : version.runs) {
             if (run.overlaps(from, to)) {
-                sources.add(new RunSource(run, reverse, version.runs.size()));
+                sources.add(new RunSource(run, reverse, version.runs.size(), fillsCache));
             }
         }
         sources.add(frozen.entries(reverse));

@@ -232,7 +232,7 @@ final class SendLane {
     // ---- sending
 
     /**
-     * Reads at most one CHUNK's worth of documents, and sends full CHUNKs as far as the credit allows. The scan waits
+     * Reads at most a few CHUNKs' worth of documents, and sends full CHUNKs as far as the credit allows. The scan waits
      * until all subscriptions are reconciled: before that it could report no checkpoint, would delay the
      * reconciliations, and would have to start again.
      *
@@ -388,7 +388,7 @@ final class SendLane {
         try (LaneScan scan = new LaneScan(snapshot, stream.baseline())) {
             addSources(scan, snapshot, shortlist);
             for (int i = 0; !SyncThreshold.CHANGE_SCAN_ENTRIES.isReachedBy(i); i++) {
-                if (stream.isFull() || candidates.isFull()) {
+                if (stream.hasReadAhead() || candidates.isFull()) {
                     return false;
                 }
                 LaneScan.Step step = scan.next();

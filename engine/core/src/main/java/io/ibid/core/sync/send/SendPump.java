@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * Decides when to send. Advances the lanes, the live lane first, and closes each unit with a CUT
  * ({@link #closeUnitIfReady}).
  *
- * <p>The work is done in steps. A step reads at most one CHUNK's worth of documents for each lane, and then yields the
+ * <p>The work is done in steps. A step reads at most a few CHUNKs' worth of documents for each lane, and then yields the
  * loop. No snapshot is kept between steps: a document that changes behind a lane's position reappears ahead of it in
  * the change index. The step that sends a CUT reads the last documents and the CUT's commit from the same snapshot.
  *

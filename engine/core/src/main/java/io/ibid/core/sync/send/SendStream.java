@@ -40,6 +40,9 @@ import org.slf4j.event.Level;
 final class SendStream {
     private static final Logger log = Logs.of(SendStream.class);
 
+    /** The most CHUNKs that one step of a scan in id order fills. */
+    private static final int READ_AHEAD_CHUNKS = 4;
+
     enum Delivery {
         /** The remote peer is known to lack the document. */
         CONTENT,
@@ -417,6 +420,21 @@ final class SendStream {
      */
     boolean isFull() {
         return buffer.hasReference() || buffer.sendableBytes() >= chunkBytes;
+    }
+
+    /**
+     * Like {@link #isFull}, for a scan that is open. A scan in id order begins with a seek in every sorted file, so its
+     * steps grow with the bytes that it has sent. They stay short while many sessions share the loop and the memory.
+     */
+    boolean hasReadAhead() {
+        if (!isFull()) {
+            return false;
+        }
+        long aheadBytes = Math.min(bytesSinceCut / READ_AHEAD_CHUNKS, (long) READ_AHEAD_CHUNKS * chunkBytes);
+        return baseline == 0
+                || buffer.hasReference()
+                || buffer.sendableBytes() >= aheadBytes
+                || context.session().isCrowded();
     }
 
     void sendFullChunks(Published snapshot) {

@@ -80,10 +80,10 @@ public final class LaneWriter {
     private void ensureCapacity(int bytes) {
         if (stream.length - end < bytes) {
             int pending = end - start;
-            int needed = pending + bytes;
+            int wanted = pending + bytes + pending / 2;
             // An array that one huge document has grown is not doubled for the next one.
             int doubled = 2 * SyncThreshold.LANE_BUFFER_BYTES.cap(stream.length);
-            byte[] target = needed <= stream.length / 2 ? stream : new byte[Math.max(needed + pending / 2, doubled)];
+            byte[] target = wanted <= stream.length ? stream : new byte[Math.max(wanted, doubled)];
             System.arraycopy(stream, start, target, 0, pending);
             stream = target;
             start = 0;
