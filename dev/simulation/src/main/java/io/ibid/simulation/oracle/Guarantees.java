@@ -115,15 +115,6 @@ public final class Guarantees {
         return completed.contains(peer + " " + query) || isComplete.test(peer, query);
     }
 
-    /** Returns whether a progressive backfill from the sender may have shown changes that depend on the document. */
-    boolean mayAwaitProgressively(int sender, int receiver, DocumentKey key) {
-        return population.servers().get(sender)
-                && !population.servers().get(receiver)
-                && subscribed.get(receiver).stream()
-                        .anyMatch(query ->
-                                query.collection().equals(key.collection()) && !isHeldToOrder(receiver, query));
-    }
-
     public void added(int peer, SimulatedQuery query) {
         subscribed.get(peer).add(query);
         if (!settled.get(peer)) {

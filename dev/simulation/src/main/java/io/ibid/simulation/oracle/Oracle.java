@@ -14,8 +14,10 @@ import io.ibid.core.store.change.Touch;
 import io.ibid.core.store.decision.Head;
 import io.ibid.core.store.image.ChangeEntry;
 import io.ibid.core.store.image.ChangeScan;
+import io.ibid.core.store.image.CommitChain;
 import io.ibid.core.store.image.Eviction;
 import io.ibid.core.store.image.Image;
+import io.ibid.core.store.image.Metadata;
 import io.ibid.core.store.image.RetainedDocuments;
 import io.ibid.core.store.image.Token;
 import io.ibid.core.store.read.Published;
@@ -31,6 +33,8 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -53,6 +57,11 @@ public final class Oracle {
     private final Shares shares = new Shares();
     private final TreeMap<StoreId, Integer> peerByStore = new TreeMap<>();
 
+    /** As {@link #peerByStore}, with the stores that were replaced. */
+    private final TreeMap<StoreId, Integer> peerByAnyStore = new TreeMap<>();
+
+    private final List<DecidedEviction> evictions = new ArrayList<>();
+
     /** Documents that have had a gap at some peer. */
     private final TreeSet<DocumentKey> everLost = new TreeSet<>();
 
@@ -73,6 +82,14 @@ public final class Oracle {
     private final BitSet rolledBack = new BitSet();
 
     private final BitSet lost = new BitSet();
+
+    /** @param before the head on which the eviction was decided */
+    private record DecidedEviction(DocumentKey key, VersionVector had, Metadata.Head before) {
+        boolean isInHistoryOf(Published state) {
+            return state.commitId() > before.commit()
+                    && state.chainTail(before.commit()).equals(OptionalInt.of(CommitChain.tail(before.link())));
+        }
+    }
 
     /**
      * @param watchedOneIn the oracle checks one in this many documents, because each checked document costs time at
@@ -113,6 +130,7 @@ public final class Oracle {
     /** Records that the peer has opened this store. */
     void opened(int peer, StoreId store) {
         peerByStore.put(store, peer);
+        peerByAnyStore.put(store, peer);
     }
 
     /** Records that the peer's folder was replaced, so that resume tokens for its former store no longer apply. */
@@ -150,7 +168,10 @@ public final class Oracle {
                 case Change.Release release -> throw new AssertionError("no transaction releases " + release.key());
                 case Change.Redeliver again -> throw new AssertionError("no transaction redelivers " + again.key());
                 case Change.Evict evict -> {
-                    shown(peer).evicted.merge(evict.key(), head.vv(evict.key()), VersionVector::join);
+                    VersionVector had = head.vv(evict.key());
+                    shown(peer).evicted.merge(evict.key(), had, VersionVector::join);
+                    evictions.add(new DecidedEviction(
+                            evict.key(), had, head.newest().image().head()));
                     evictedWrites.evicted(peer, evict.key(), head.commitId() + 1);
                 }
                 case Change.Write write -> {
@@ -353,8 +374,9 @@ public final class Oracle {
         Integer owner = token == null || token.commit() == 0 ? peerByStore.get(sender) : ownerOf(sender, token);
         inheritGaps(shown, owner == null ? everLost : shown(owner).gaps.openSince(position(state, sender)));
         for (SimulatedQuery query : guarantees.inFirstBackfill(peer, sender)) {
-            openGaps(shown, key -> query.isMutable() ? query.collection().equals(key.collection()) : query.covers(key));
+            openGaps(shown, key -> maySelect(query, key));
         }
+        noteAwaited(peer, sender, token == null ? null : token.partial());
         Restrictions restrictions = guarantees.restrictions();
         if (!restrictions.isEmpty()) {
             openGaps(
@@ -363,6 +385,22 @@ public final class Oracle {
                             ? restrictions.hasApplied(key)
                             : guarantees.mayBeWithheld(owner, peer, key, token));
         }
+    }
+
+    private static boolean maySelect(SimulatedQuery query, DocumentKey key) {
+        return query.isMutable() ? query.collection().equals(key.collection()) : query.covers(key);
+    }
+
+    private void noteAwaited(int peer, StoreId sender, ResumeToken.@Nullable Partial backfill) {
+        PeerView shown = shown(peer);
+        if (backfill == null) {
+            shown.awaited.remove(sender);
+            return;
+        }
+        Set<SimulatedQuery> queries = guarantees.queriesAmong(peer, backfill.queries());
+        TreeMap<DocumentKey, VersionVector> awaited = new TreeMap<>(shown.need);
+        awaited.keySet().removeIf(key -> queries.stream().noneMatch(query -> maySelect(query, key)));
+        shown.awaited.put(sender, awaited);
     }
 
     /** Opens a gap for each document that a visible change depends on, and that the unit was allowed to omit. */
@@ -557,13 +595,16 @@ public final class Oracle {
      * again, and other peers may have events that it has lost.
      */
     public void restored(int peer, Published state) {
-        PeerView replaced = shown(peer);
         shownByPeer.remove(peer);
         shown(peer).beginNewHistory();
         evictedWrites.restored(peer);
         seeAll(peer, state);
         // The backup may hold the eviction of a version that was never published.
-        replaced.evicted.forEach((key, had) -> loseUnlessKept(shown(peer), key, had, vv(state, key)));
+        for (DecidedEviction eviction : evictions) {
+            if (eviction.isInHistoryOf(state)) {
+                loseUnlessKept(shown(peer), eviction.key(), eviction.had(), vv(state, eviction.key()));
+            }
+        }
         // Each version that the peer once had and now lacks counts as evicted.
         for (DocumentKey key : truth.keySet()) {
             loseUnlessKept(shown(peer), key, evictedWrites.everShown(peer, key), vv(state, key));
@@ -584,13 +625,21 @@ public final class Oracle {
         }
     }
 
-    /** The rest of such a backfill may be empty, and then no commit passes the sender's gap on. */
+    /**
+     * Passes a restored sender's gap on to the peers that show batches of its unfinished backfill, if those depend on
+     * events that neither side has now. The rest of that backfill may be empty, and then no commit passes the gap on.
+     */
     private void passGapToProgressiveBackfills(int sender, DocumentKey key) {
-        shownByPeer.forEach((receiver, shown) -> {
-            if (guarantees.mayAwaitProgressively(sender, receiver, key)) {
-                inheritGaps(shown, List.of(key));
-            }
-        });
+        VersionVector kept = shown(sender).latest(key);
+        for (PeerView receiver : shownByPeer.values()) {
+            receiver.awaited.forEach((store, awaited) -> {
+                VersionVector needs = awaited.getOrDefault(key, VersionVector.EMPTY);
+                if (Objects.equals(peerByAnyStore.get(store), sender)
+                        && !needs.isAtMost(kept.join(receiver.latest(key)))) {
+                    receiver.gaps.inherit(key);
+                }
+            });
+        }
     }
 
     private List<Written> seeAll(int peer, Published state) {

@@ -4,6 +4,7 @@ import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
+import io.ibid.core.store.record.StoreId;
 import io.ibid.core.value.Value;
 import io.ibid.simulation.population.SimulatedQuery;
 import java.util.BitSet;
@@ -33,6 +34,9 @@ final class PeerView {
      * By document and commit: the version that was visible from that commit on. The version is empty after an eviction.
      */
     final TreeMap<DocumentKey, TreeMap<Long, Version>> history = new TreeMap<>();
+
+    /** By sender: the events on which the visible part of its progressive backfill depends, and which it covers. */
+    final TreeMap<StoreId, TreeMap<DocumentKey, VersionVector>> awaited = new TreeMap<>();
 
     /** The peer's last transaction, until it is known that the store has accepted it. */
     @Nullable
