@@ -87,6 +87,10 @@ class UnitPrebuildTest {
                 TestStore receiver = new TestStore(2)) {
             workload.evicts = false;
             IntStream.range(0, 2 * DOCUMENTS).forEach(i -> edit.accept(sender));
+            if (seed % 5 < 2) {
+                TestUnit.pull(receiver, sender); // as if from another sender
+                IntStream.range(0, DOCUMENTS / 2).forEach(i -> edit.accept(sender));
+            }
             TestUnit unit = TestUnit.since(sender, 0).token("backfill");
             long scanned = sender.store.head().commitId();
             IntStream.range(0, 4).forEach(i -> edit.accept(sender));
@@ -137,6 +141,28 @@ class UnitPrebuildTest {
                     assertThat(reaper.reaped()).isOne();
                 }))
                 .isFalse();
+    }
+
+    @Test
+    void the_commit_reads_only_those_redundant_deltas_whose_documents_have_changed_since() {
+        try (TestStore sender = new TestStore(1);
+                TestStore receiver = new TestStore(2)) {
+            IntStream.range(0, 10).forEach(i -> sender.upsert("{\"_id\":\"d" + i + "\",\"n\":1}"));
+            TestUnit.pull(receiver, sender);
+            TestUnit unit = TestUnit.since(sender, 0);
+            Head head = receiver.store.head();
+            BulkWrite bulk = new MemoryBulk(receiver.storage, new Batch(), true);
+            UnitPrebuild prebuild =
+                    new UnitPrebuild(head, unit.sender(), unit.reception, unit.open(), bulk, COMMITS_AHEAD);
+            prebuild.step(head, unit.reception, receiver.clock);
+            receiver.evict("d3");
+            receiver.delete("d7");
+
+            Change.Unit change = (Change.Unit) prebuild.decide(head, unit, new Refusals());
+
+            assertThat(change.accepted().stream()).containsExactly(0);
+            assertThat(change.behind().stream()).containsExactly(1);
+        }
     }
 
     private static boolean usesTablesAfter(Consumer<TestStore> beforeCommit) {

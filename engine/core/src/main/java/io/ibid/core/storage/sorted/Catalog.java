@@ -48,7 +48,12 @@ final class Catalog implements Journal.Owner, Journal.Lengths {
     }
 
     /** Edits the list of runs, and the manifest with it. Takes ownership of the new tables even if it fails. */
-    synchronized void commit(Head.Cause cause, Consumer<List<Run>> editRuns, UnaryOperator<Manifest> edit)
+    void commit(Head.Cause cause, Consumer<List<Run>> editRuns, UnaryOperator<Manifest> edit) throws IOException {
+        install(cause, editRuns, edit);
+        tables.deleteDiscarded(); // outside the monitor, which the fsync of a growing journal needs
+    }
+
+    private synchronized void install(Head.Cause cause, Consumer<List<Run>> editRuns, UnaryOperator<Manifest> edit)
             throws IOException {
         List<Run> runs = new ArrayList<>(head.view().version().runs);
         editRuns.accept(runs);
@@ -68,7 +73,6 @@ final class Catalog implements Journal.Owner, Journal.Lengths {
                 failed.add(version);
             }
         }
-        tables.deleteDiscarded();
     }
 
     synchronized void update(UnaryOperator<Manifest> edit) throws IOException {

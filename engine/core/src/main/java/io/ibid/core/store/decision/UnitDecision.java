@@ -128,6 +128,17 @@ final class UnitDecision {
                 && !isLate(key, VersionVector.EMPTY, vv);
     }
 
+    /** Whether this only delta of a stored document causes no change, repair, NEED or refusal. Records nothing. */
+    boolean isRedundant(IncomingUnit.Staged staged, Record record) {
+        VersionVector here = record.vv();
+        return staged.vv().isAtMost(here)
+                && staged.floor().isAtMost(here)
+                && !needsRepair(staged.key(), here, staged.vv())
+                && !signed.needsWhole(staged, record)
+                && !signed.addsSignature(staged, record)
+                && (unit.reception().admits(staged.key()) || signed.admits(staged));
+    }
+
     /** Decides the first delta of each document, and links the later ones to it. */
     private void decideDeltas(IncomingUnit.Deltas deltas) {
         SeenKeys<DocumentKey> seen = seenKeys(deltas);

@@ -19,18 +19,22 @@ import io.ibid.core.store.image.RetainedDocuments;
 import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Keys;
+import io.ibid.core.store.record.Record;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.SeenKeys;
 import java.util.BitSet;
 import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Decides the new documents of a device's unit in short steps, while the rest of the unit may still arrive, and adds
- * them to {@link PrebuiltTables}. Other writes run between the steps, and the documents that they change are withdrawn
- * from the tables. The unit's commit then decides and applies only the <em>remainder</em>: the deltas that are not in
- * the tables, or were withdrawn.
+ * them to {@link PrebuiltTables}. The steps also find the <em>redundant</em> deltas, whose versions the store has
+ * already. Other writes run between the steps, and the documents that they change are withdrawn from both. The unit's
+ * commit then decides and applies only the <em>remainder</em>: the deltas that no step has settled, or were withdrawn.
  *
  * <p>The tables become <em>stale</em> if anything else changes on which they depend, such as an index or the login.
  * Nothing is lost then, because the unit is still staged. Guarded by the write lock.
@@ -38,6 +42,9 @@ import org.jspecify.annotations.Nullable;
 public final class UnitPrebuild {
     /** Withdrawing more at once, as after another sender's backfill, would hold the lock longer than a step may. */
     private static final int CHANGED_DOCUMENTS_MAX = 1_000;
+
+    /** The same holds for reading more entries of the change index. */
+    private static final int SCANNED_CHANGES_MAX = 10_000;
 
     private final StoreId sender;
     private final IncomingUnit.Deltas deltas;
@@ -50,6 +57,12 @@ public final class UnitPrebuild {
 
     /** The positions of the deltas that the commit must apply. */
     private final BitSet remainder = new BitSet();
+
+    /** The positions of the deltas that the commit may omit. None of them is in the tables or in the remainder. */
+    private final BitSet redundant = new BitSet();
+
+    /** The collections of the deltas that were added to the tables or found redundant. */
+    private final SortedSet<String> collections = new TreeSet<>();
 
     private final LatestChanges news = new LatestChanges();
 
@@ -122,11 +135,18 @@ public final class UnitPrebuild {
         while ((staged = deltas.next()) != null) {
             int position = size++;
             int earlier = seen.put(staged.key(), position);
+            Record stored = traces.record(staged.key());
             if (earlier >= 0) {
                 seen.put(staged.key(), earlier);
                 withdraw(earlier);
                 remainder.set(position);
-            } else if (traces.exist(staged.key()) || isRecentTombstone(staged) || !decision.acceptsAsNew(staged)) {
+            } else if (stored != null && decision.isRedundant(staged, stored)) {
+                redundant.set(position);
+                collections.add(staged.key().collection());
+            } else if (stored != null
+                    || traces.hasPast(staged.key())
+                    || isRecentTombstone(staged)
+                    || !decision.acceptsAsNew(staged)) {
                 remainder.set(position);
             } else if (!tables.add(staged, image)) {
                 withdraw(position);
@@ -139,6 +159,7 @@ public final class UnitPrebuild {
                 break;
             }
         }
+        collections.addAll(tables.collections());
         return tables.fit(image) ? new Step(tables.take(), staged == null) : null;
     }
 
@@ -158,10 +179,11 @@ public final class UnitPrebuild {
     }
 
     private void withdraw(int position) {
-        if (!remainder.get(position)) {
-            remainder.set(position);
+        if (!remainder.get(position) && !redundant.get(position)) {
             tables.withdraw(position);
         }
+        redundant.clear(position);
+        remainder.set(position);
     }
 
     /** Withdraws the documents that other writes have changed, and returns whether the tables are still valid. */
@@ -171,16 +193,13 @@ public final class UnitPrebuild {
         isStale |= !tables.fit(image)
                 || !head.isAcceptable(newest)
                 || (hasCommits && head.purges() != validatedPurges) // the change index may lack some of these commits
-                || !tables.collections().stream().allMatch(collection -> current.upholds(reception, collection));
+                || !collections.stream().allMatch(collection -> current.upholds(reception, collection));
         if (hasCommits && !isStale) {
-            int changed = 0;
-            try (ChangeScan changes = image.changes(tables.collections(), validatedCommit, null)) {
-                for (ChangeEntry change = changes.next(); change != null && !isStale; change = changes.next()) {
-                    changed += onChanged(change.key(), image) ? 1 : 0;
-                    isStale |= changed > CHANGED_DOCUMENTS_MAX;
-                }
+            BitSet changed = findChanged(image);
+            for (int at = changed.nextSetBit(0); at >= 0 && !isStale; at = changed.nextSetBit(at + 1)) {
+                withdraw(at);
+                isStale = tables.isWithdrawn(at) && !tables.canUndo(at, image);
             }
-            new RetainedDocuments(image).forEachAfter(validatedCommit, key -> onChanged(key, image));
         }
         reception = current;
         validatedCommit = head.commitId();
@@ -188,19 +207,33 @@ public final class UnitPrebuild {
         return !isStale;
     }
 
-    /** Returns whether the unit has the document. */
-    private boolean onChanged(DocumentKey key, Image image) {
+    /** Returns the positions of the documents that other writes have changed. Too many make the tables stale. */
+    private BitSet findChanged(Image image) {
+        BitSet changed = new BitSet();
+        int scanned = 0;
+        int found = 0;
+        try (ChangeScan changes = image.changes(collections, validatedCommit, null)) {
+            for (ChangeEntry change = changes.next(); change != null && !isStale; change = changes.next()) {
+                found += mark(change.key(), changed) ? 1 : 0;
+                isStale = ++scanned > SCANNED_CHANGES_MAX || found > CHANGED_DOCUMENTS_MAX;
+            }
+        }
+        new RetainedDocuments(image).forEachAfter(validatedCommit, key -> mark(key, changed));
+        return changed;
+    }
+
+    /** Sets the document's position, and returns whether the unit has the document. */
+    private boolean mark(DocumentKey key, BitSet positions) {
         int position = seen.find(key);
         if (position >= 0) {
-            withdraw(position);
-            isStale |= tables.isWithdrawn(position) && !tables.canUndo(position, image);
+            positions.set(position);
         }
         return position >= 0;
     }
 
     /** Returns the number of documents that are in the tables and not withdrawn. */
     public int documents() {
-        return size - remainder.cardinality();
+        return size - remainder.cardinality() - redundant.cardinality();
     }
 
     /**
@@ -208,11 +241,15 @@ public final class UnitPrebuild {
      * their entries must be in the bulk write. The change uses the tables unless they are stale or save no work.
      */
     public Proposal decide(Head head, IncomingUnit unit, Refusals refusals) {
-        if (!validate(head, unit.reception()) || documents() <= tables.withdrawnCount()) {
+        if (!validate(head, unit.reception())) {
             return head.unit(unit, refusals);
         }
+        if (documents() <= tables.withdrawnCount()) {
+            IntStream positions = IntStream.range(0, size).filter(position -> !redundant.get(position));
+            return head.unit(redundant.isEmpty() ? unit : new Remainder(unit, positions, null), refusals);
+        }
         head.observe(newest);
-        Proposal proposal = head.unit(new Remainder(unit), refusals);
+        Proposal proposal = head.unit(new Remainder(unit, remainder.stream(), tables), refusals);
         if (proposal instanceof Change.Unit) {
             head.latest().add(news);
         }
@@ -233,11 +270,16 @@ public final class UnitPrebuild {
             purged = new PurgeRecords(image);
         }
 
-        boolean exist(DocumentKey key) {
+        @Nullable
+        Record record(DocumentKey key) {
+            int collection = image.collection(key.collection());
+            return collection != 0 && mayHaveRecords(collection) ? image.record(collection, key) : null;
+        }
+
+        boolean hasPast(DocumentKey key) {
             int collection = image.collection(key.collection());
             return collection != 0
-                    && ((mayHaveRecords(collection) && image.record(collection, key) != null)
-                            || image.eviction(collection, key.id()) != null
+                    && (image.eviction(collection, key.id()) != null
                             || !retained.copies(key).isEmpty()
                             || purged.contains(collection, key.id()));
         }
@@ -266,18 +308,21 @@ public final class UnitPrebuild {
         }
     }
 
-    /** The unit without the deltas that stay in the tables. */
+    /** The unit without the deltas that are redundant or stay in the tables. */
     private final class Remainder implements IncomingUnit {
         private final IncomingUnit whole;
-        private final int[] positions = remainder.stream().toArray();
+        private final int[] positions;
+        private final @Nullable PrebuiltTables prebuilt;
 
-        Remainder(IncomingUnit whole) {
+        Remainder(IncomingUnit whole, IntStream positions, @Nullable PrebuiltTables prebuilt) {
             this.whole = whole;
+            this.positions = positions.toArray();
+            this.prebuilt = prebuilt;
         }
 
         @Override
-        public PrebuiltTables prebuilt() {
-            return tables;
+        public @Nullable PrebuiltTables prebuilt() {
+            return prebuilt;
         }
 
         @Override

@@ -6,9 +6,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the backfills of a device's session whose tables a {@link TableBuild} writes before their commit, so that the
- * commit holds the write lock only briefly. It follows one lane while that arrives. Any other large backfill is built
- * after its CUT, and a progressive one batch by batch. Loop only.
+ * Chooses the units of a device's session whose tables a {@link TableBuild} writes before their commit, so that the
+ * commit holds the write lock only briefly. It follows one backfill while that arrives. Any other large unit is built
+ * after its CUT, and a progressive backfill batch by batch. Loop only.
  */
 final class Prebuilder {
     /** After so many stale builds, the commit writes the tables itself. */
@@ -28,6 +28,9 @@ final class Prebuilder {
      * tables, so a link that breaks again and again would otherwise have the same ones written each time.
      */
     private static final int RECEIVED_DIVISOR = 4;
+
+    /** Steps save nothing for edits, so a unit without a backfill is built only at this many times the size. */
+    private static final int LIVE_BYTES_FACTOR = 4;
 
     private final ReceiveContext context;
     private final ReceiveLanes lanes;
@@ -100,12 +103,23 @@ final class Prebuilder {
 
     /** Builds the tables of the flushed unit if that pays, and returns whether the unit may be committed now. */
     boolean prepareUnit() {
-        if (!lanes.hasBackfillInUnit()) {
+        List<Segment> segments = lanes.unit();
+        if (unit.build == null && !lanes.hasBackfillInUnit() && !paysWithoutBackfill(segments)) {
             return true;
         }
         follow();
-        List<Segment> segments = lanes.unit();
         return unit.finish(segments) == segments.size();
+    }
+
+    /** The largest segment does not count, because steps cannot divide a single large document. */
+    private boolean paysWithoutBackfill(List<Segment> segments) {
+        long bytes = 0;
+        long largestBytes = 0;
+        for (Segment segment : segments) {
+            bytes += segment.bytes();
+            largestBytes = Math.max(largestBytes, segment.bytes());
+        }
+        return pays((bytes - largestBytes) / LIVE_BYTES_FACTOR);
     }
 
     boolean isBuildingUnit() {

@@ -127,7 +127,7 @@ final class ReceiveReconciliation {
         ok.queries().forEach(postponed::remove);
         remoteDocuments = ok.documents();
         remoteBytes = ok.bytes();
-        precedence.onLaneOpened(remoteBytes);
+        precedence.onLaneOpened(remoteDocuments, remoteBytes);
     }
 
     private void onBarrierPassed() {

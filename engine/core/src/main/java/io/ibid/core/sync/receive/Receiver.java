@@ -715,11 +715,11 @@ public final class Receiver {
     // ---- status
 
     /**
-     * Returns whether a backfill waits for the backfill of another sender. The remote peer then probably has the
-     * changes that the other sender brings.
+     * Returns whether the remote peer probably has the changes that another sender has brought in this commit: its own
+     * backfill waits for that sender's, or runs beside it.
      */
-    public boolean awaitsOtherBackfill() {
-        return precedence.mustWait();
+    public boolean expectsCopyOf(Commit commit) {
+        return commit.origin() != null && (precedence.mustWait() || precedence.duplicates(commit));
     }
 
     /** Returns whether a unit waits for a commit of another session. */

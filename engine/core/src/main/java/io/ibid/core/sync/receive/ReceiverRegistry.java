@@ -18,11 +18,13 @@ import io.ibid.core.sync.progress.TokenCache;
 import io.ibid.core.sync.subscription.QueryKey;
 import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.value.MalformedException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -45,6 +47,9 @@ public final class ReceiverRegistry {
 
     /** The sender of each progressive batch that is being written. */
     private final List<StoreId> batches = new ArrayList<>();
+
+    /** The builds that have all their segments, at most two of each session. Only the first one runs. */
+    private final Queue<TableBuild> finishingBuilds = new ArrayDeque<>();
 
     private InitialSync initialSync = new InitialSync(InitialSync.Mode.AUTO, Long.MAX_VALUE);
 
@@ -282,6 +287,10 @@ public final class ReceiverRegistry {
 
     LazyPush.Group lazyPushGroup() {
         return lazyPushGroup;
+    }
+
+    Queue<TableBuild> finishingBuilds() {
+        return finishingBuilds;
     }
 
     /** Called when a session has ended while a commit waited for its {@link TableBuild}. */

@@ -16,7 +16,6 @@ import io.ibid.core.sync.progress.ResumeToken;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.threshold.StoreThreshold;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -119,7 +118,7 @@ final class StagedUnit implements IncomingUnit {
             acceptedChanges = change.accepted().cardinality()
                     + (prebuild != null && change.unit().prebuilt() != null ? prebuild.documents() : 0);
             if (!change.makesCommit()) {
-                collectStale(change.behind());
+                collectStale(change);
             }
         }
         return proposal;
@@ -130,13 +129,13 @@ final class StagedUnit implements IncomingUnit {
         return prebuild == null ? head.unit(this, refusals) : prebuild.decide(head, this, refusals);
     }
 
-    private void collectStale(BitSet positions) {
-        try (Deltas deltas = open()) {
+    private void collectStale(Change.Unit change) {
+        try (Deltas deltas = change.unit().open()) {
             int position = 0;
             for (Staged staged = deltas.next();
                     staged != null && !StoreThreshold.QUEUED_REPAIR_DOCUMENTS.isReachedBy(staleAtSender.size());
                     staged = deltas.next(), position++) {
-                if (positions.get(position)) {
+                if (change.behind().get(position)) {
                     staleAtSender.add(new Message.NeededDocument(
                             staged.key(), staged.delta().vv()));
                 }

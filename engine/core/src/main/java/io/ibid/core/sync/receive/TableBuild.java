@@ -14,13 +14,17 @@ import io.ibid.core.store.decision.UnitPrebuild;
 import io.ibid.core.threshold.SyncThreshold;
 import java.util.List;
 import java.util.Objects;
+import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
  * One attempt to build the tables of staged segments before their commit. A step of a {@link UnitPrebuild} holds the
  * write lock for a few milliseconds, and encodes some documents. During the next step, a worker sorts, encrypts and
- * writes them without that lock. Loop only.
+ * writes them without that lock.
+ *
+ * <p>The builds of a database finish one at a time, because the commit of one makes the others stale. Each thus takes
+ * its last step after the commits of those before it, while it can still be repeated. Loop only.
  */
 final class TableBuild {
     private static final Logger log = Logs.of(TableBuild.class);
@@ -28,7 +32,9 @@ final class TableBuild {
     enum Phase implements CheckedPhase<Phase> {
         /** More segments may follow. */
         OPEN,
-        /** All segments are known. */
+        /** All segments are known, and the build waits for its turn. */
+        QUEUED,
+        /** The build takes its last steps. It waits for no link, so its turn ends soon. */
         FINISHING,
         /** The files are durable, and wait for their commit. */
         READY,
@@ -44,7 +50,7 @@ final class TableBuild {
         }
 
         boolean isRunning() {
-            return this == OPEN || this == FINISHING;
+            return this == OPEN || this == QUEUED || this == FINISHING;
         }
     }
 
@@ -113,7 +119,8 @@ final class TableBuild {
         }
         segments = extended;
         if (isLast) {
-            phase = phase.transitionTo(Phase.FINISHING, this);
+            phase = phase.transitionTo(Phase.QUEUED, this);
+            context.registry().finishingBuilds().add(this);
         }
         advance();
     }
@@ -133,10 +140,30 @@ final class TableBuild {
         if (isStepping || unwritten != null || isWritingMuch) {
             return;
         }
-        if (readSegments < segments.size()) {
+        if (phase == Phase.QUEUED) {
+            if (!hasTurn()) {
+                return;
+            }
+            phase = phase.transitionTo(Phase.FINISHING, this);
+            submitStep(segments, new AcceptancePolicy(context));
+        } else if (readSegments < segments.size()) {
             submitStep(segments, new AcceptancePolicy(context));
         } else if (phase == Phase.FINISHING && !isWriting) {
             write(Objects.requireNonNull(bulk)::flush, () -> end(Phase.READY));
+        }
+    }
+
+    private boolean hasTurn() {
+        return context.registry().finishingBuilds().peek() == this;
+    }
+
+    private void leaveQueue() {
+        Queue<TableBuild> builds = context.registry().finishingBuilds();
+        boolean hadTurn = hasTurn();
+        builds.remove(this);
+        TableBuild next = builds.peek();
+        if (hadTurn && next != null) {
+            next.context.session().event(next::advance);
         }
     }
 
@@ -209,11 +236,13 @@ final class TableBuild {
             releaseIfIdle();
         }
         onEnded.run();
+        leaveQueue(); // last, so that the next step queues for the write lock behind the commit
     }
 
     /** Deletes the files unless they were committed. The writer must not have the result. */
     void close() {
         phase = phase.transitionTo(Phase.CLOSED, this);
+        leaveQueue();
         releaseIfIdle();
     }
 

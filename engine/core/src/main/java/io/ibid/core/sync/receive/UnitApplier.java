@@ -197,7 +197,7 @@ final class UnitApplier {
         }
     }
 
-    /** Builds the tables of a large backfill. A unit that the writer has returned goes without, since it may again. */
+    /** Builds the tables of a large unit. One that the writer has returned goes without, since it may again. */
     private boolean hasTables(ClosedUnit unit) {
         return unit.phase != Phase.SEALED || unit.failures > 0 || prebuilder.prepareUnit();
     }

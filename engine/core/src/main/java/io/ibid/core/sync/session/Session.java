@@ -257,7 +257,7 @@ public final class Session implements Link.Handler, SessionContext {
     /** Called for each published commit in order, except those that the session {@linkplain #maySkipCommits skips}. */
     public void onCommit(Commit commit) {
         eventIfOpen(() -> {
-            if (commit.origin() != null && receiver().awaitsOtherBackfill()) {
+            if (receiver().expectsCopyOf(commit)) {
                 sender().sendNextUnitAsDigests();
             }
             sender().onCommit(commit);
