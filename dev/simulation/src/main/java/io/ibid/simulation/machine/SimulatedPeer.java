@@ -131,6 +131,9 @@ public final class SimulatedPeer {
     /** Called right after a running process has salvaged its store, or has failed to. */
     public Runnable onSalvaged = () -> {};
 
+    /** Runs when a store checks or marks its place, as it does while loading. It may throw, as a read there may. */
+    public Runnable onStoreLoading = () -> {};
+
     /** Creates an additional interceptor for each process. */
     public Supplier<Interceptor> interceptor = () -> Interceptor.NONE;
 
@@ -355,11 +358,13 @@ public final class SimulatedPeer {
         return new Residence() {
             @Override
             public boolean isAt(String mark) {
+                onStoreLoading.run();
                 return mark.equals(here);
             }
 
             @Override
             public String mark() {
+                onStoreLoading.run();
                 return here;
             }
 

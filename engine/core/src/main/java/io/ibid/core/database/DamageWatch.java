@@ -132,7 +132,7 @@ public final class DamageWatch {
                 throw HeapFullException.of(full);
             } finally {
                 if (salvaging.isOpen()) {
-                    database.writer().restartAfterSalvage();
+                    reload(salvaging);
                 }
             }
         } catch (IbidException failure) {
@@ -140,6 +140,16 @@ public final class DamageWatch {
             lastFailure = failure;
         }
         end(salvaging);
+    }
+
+    /** If this fails, the database has only closed snapshots, so sync and observers must wait for the next salvage. */
+    private void reload(SalvagingStorage salvaging) {
+        try {
+            database.writer().restartAfterSalvage();
+        } catch (IbidException unreadable) {
+            salvaging.closeUntilSalvaged();
+            throw unreadable;
+        }
     }
 
     @RetriedOnFullHeap

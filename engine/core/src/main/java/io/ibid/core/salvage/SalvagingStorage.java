@@ -111,15 +111,9 @@ public final class SalvagingStorage implements Storage {
      *     is possible
      */
     public void salvage(long leastCommit) {
-        Storage damaged = current;
         verifyFiles(); // the folder of this name may be another one by now
-        hasBeenReplaced = true;
-        current = null;
         try {
-            if (damaged != null) {
-                earlierSyncs.addAndGet(damaged.syncs());
-                closeUnderReaders(damaged);
-            }
+            closeUntilSalvaged();
             install(repairAndOpen(List.of(), leastCommit));
         } catch (IbidException | OutOfMemoryError failure) {
             try {
@@ -128,6 +122,17 @@ public final class SalvagingStorage implements Storage {
                 failure.addSuppressed(unusable);
             }
             throw failure;
+        }
+    }
+
+    /** Closes the storage with all its snapshots until the next {@link #salvage}, whose requirements apply. */
+    public void closeUntilSalvaged() {
+        Storage damaged = current;
+        hasBeenReplaced = true;
+        current = null;
+        if (damaged != null) {
+            earlierSyncs.addAndGet(damaged.syncs());
+            closeUnderReaders(damaged);
         }
     }
 
