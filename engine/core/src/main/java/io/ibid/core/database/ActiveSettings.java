@@ -77,6 +77,7 @@ final class ActiveSettings {
         if (!scopes.equals(observedScopes)) {
             observedScopes = scopes;
             liveQueries.rerunCallersOf(PeerFunction.MAY_WRITE);
+            liveQueries.rerunCallersOf(PeerFunction.SUBSCRIBED);
         }
         sync.tombstones().setConfiguredHours(DatabaseConfig.tombstoneHours(values));
         sync.tombstones().setResurrects(values.get(Catalogue.STALE_PEER_POLICY).equals("RESURRECT"));

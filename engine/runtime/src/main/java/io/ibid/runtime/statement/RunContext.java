@@ -52,7 +52,11 @@ final class RunContext implements PeerContext {
         return isServer
                 || login.grant().permissions().mayWrite(collection, id)
                 || !DocumentKey.isOfUsers(collection)
-                || values.get(Catalogue.USER_COLLECTION_SYNC_SCOPES).of(collection) == SyncScope.LOCAL_PEER_ONLY;
+                || isLocal(collection);
+    }
+
+    private boolean isLocal(String collection) {
+        return values.get(Catalogue.USER_COLLECTION_SYNC_SCOPES).of(collection) == SyncScope.LOCAL_PEER_ONLY;
     }
 
     @Override
@@ -75,10 +79,11 @@ final class RunContext implements PeerContext {
         }
     }
 
-    /** A server wants every document. */
+    /** A server wants every document. So does a local collection, since no peer could bring one back. */
     @Override
     public boolean isSubscribed(String collection, Row row) {
         return isServer
+                || isLocal(collection)
                 || subscriptions.computeIfAbsent(collection, database.sync().subscriptions()::admitted).stream()
                         .anyMatch(query -> query.matches(row.withTyping(query.typing())));
     }

@@ -392,6 +392,15 @@ final class RefusalsTest {
         assertThat(run("SELECT _id FROM jobs j WHERE NOT subscribed(j)")).isEqualTo("[]");
     }
 
+    @Test
+    void an_eviction_by_subscriptions_keeps_a_local_collection() {
+        app.sync.stop();
+        run("ALTER SYSTEM SET user_collection_sync_scopes = {'drafts': 'LocalPeerOnly'}");
+        run("INSERT INTO drafts DOCUMENTS ({'_id': 1})");
+        run("EVICT FROM drafts d WHERE NOT subscribed(d)");
+        assertThat(run("SELECT _id FROM drafts")).isEqualTo("[{_id:1}]");
+    }
+
     /** Changes job 1, and returns the token of its new photo. */
     private Map<String, Object> workOffline() throws IOException {
         app.sync.stop();
