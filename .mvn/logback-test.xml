@@ -5,8 +5,6 @@
     <target>System.err</target>
     <encoder><pattern>%d{HH:mm:ss.SSS} %-5level %logger{20} - %msg%n</pattern></encoder>
   </appender>
-  <!-- JmDNS logs a stack trace for every malformed packet on the network. -->
-  <logger name="javax.jmdns" level="OFF"/>
   <!-- Kafka's clients warn of every attempt to connect. -->
   <logger name="org.apache.kafka" level="${kafka.log:-OFF}"/>
   <!-- dbus-java logs a stack trace when its bus ends. -->

@@ -20,7 +20,7 @@
 
   <dependencies>
     <dependency><groupId>io.ibid</groupId><artifactId>ibid-runtime</artifactId></dependency>
-    <dependency><groupId>org.jmdns</groupId><artifactId>jmdns</artifactId></dependency>
+    <dependency><groupId>org.jmdns</groupId><artifactId>jmdns</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.conscrypt</groupId><artifactId>conscrypt-openjdk-uber</artifactId><scope>test</scope></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>

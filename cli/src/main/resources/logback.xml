@@ -8,8 +8,6 @@
       <layout class="io.ibid.cli.logging.TextLayout"/>
     </encoder>
   </appender>
-  <!-- JmDNS logs a stack trace for every malformed packet on the network. -->
-  <logger name="javax.jmdns" level="OFF"/>
   <!-- Kafka's clients warn of every attempt to connect. Ibid reports an outage once; the log level debug shows theirs. -->
   <logger name="org.apache.kafka" level="OFF"/>
   <!-- dbus-java logs every attempt to connect. Ibid reports a lost bus once. -->

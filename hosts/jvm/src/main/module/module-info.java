@@ -2,7 +2,6 @@
 open module ibid.jvm {
     requires transitive ibid.runtime;
     requires ibid.core;
-    requires javax.jmdns;
     requires org.jspecify;
     requires org.slf4j;
 

@@ -99,7 +99,7 @@ const char *ibid_create_runtime(uint64_t heap_bytes, JavaVM **vm, JNIEnv **env) 
         {.optionString = "-Xss8m"},
         /* A small young generation keeps the resident memory low, and the pauses short. */
         {.optionString = "-Xmn16m"},
-        /* SLF4J would complain on stderr that the logs of JmDNS and dbus-java go nowhere. */
+        /* SLF4J would complain on stderr that the logs of dbus-java go nowhere. */
         {.optionString = "-Dslf4j.internal.verbosity=ERROR"},
     };
     JavaVMInitArgs arguments = {.version = JNI_VERSION_1_8, .options = options};

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Uses TLS (shared key), Jackson (record), JmDNS (discovery), LZ4 (large frame), RE2/J (regular expression) and Helidon (HTTP). */
+/** Uses TLS (shared key), Jackson (record), mDNS (discovery), LZ4 (large frame), RE2/J (regular expression) and Helidon (HTTP). */
 public final class EveryLibrary {
     record Car(String _id, String notes) {}
 

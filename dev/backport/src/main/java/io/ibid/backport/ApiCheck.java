@@ -130,9 +130,8 @@ final class ApiCheck {
 
     private boolean isLibrary(String type) {
         return !api.has(type)
-                && (type.startsWith("javax/jmdns/")
-                        || Stream.of("java/", "javax/", "jdk/", "sun/", "com/sun/", "android/", "dalvik/")
-                                .noneMatch(type::startsWith));
+                && Stream.of("java/", "javax/", "jdk/", "sun/", "com/sun/", "android/", "dalvik/")
+                                .noneMatch(type::startsWith);
     }
 
     private void report(String missing) {

@@ -30,12 +30,7 @@ public final class Jazzer {
 
     /** Our code, and the libraries that parse for it. */
     private static final String INSTRUMENTED = String.join(
-            File.pathSeparator,
-            "io.ibid.**",
-            "javax.jmdns.**",
-            "org.apache.james.**",
-            "com.fasterxml.jackson.core.**",
-            "de.siegmar.**");
+            File.pathSeparator, "io.ibid.**", "org.apache.james.**", "com.fasterxml.jackson.core.**", "de.siegmar.**");
 
     private static final Pattern LAST_STATUS = Pattern.compile("#\\d+\\s+DONE\\s+cov: [1-9].*");
 

@@ -48,17 +48,6 @@ class PeerArchitectureTest {
     }
 
     @Test
-    void only_its_own_package_knows_jmdns() {
-        noClasses()
-                .that()
-                .resideOutsideOfPackage("io.ibid.peer.discovery.mdns")
-                .should()
-                .dependOnClassesThat()
-                .resideInAPackage("javax.jmdns..")
-                .check(IBID);
-    }
-
-    @Test
     void only_the_transport_and_mdns_open_sockets() {
         noClasses()
                 .that()

@@ -22,7 +22,6 @@ final class AppClassPath {
             "io.ibid.core.database.Database",
             "org.slf4j.Logger",
             "com.google.re2j.Pattern",
-            "javax.jmdns.JmDNS",
             "com.fasterxml.jackson.databind.ObjectMapper",
             "com.fasterxml.jackson.annotation.JsonProperty",
             "com.fasterxml.jackson.core.JsonParser",

@@ -189,7 +189,7 @@ class MetadataTest {
 
     @Test
     void services_and_resources_are_registered() {
-        List<String> wanted = new ArrayList<>(List.of("version.properties")); // JmDNS reads its version
+        List<String> wanted = new ArrayList<>();
         for (Source source : sources) {
             if (source.text().contains("ServiceLoader.load")) {
                 source.find("ServiceLoader\\.load\\(\\s*([\\w.]+?)(?:\\.class|,|\\))")

@@ -144,7 +144,7 @@ public abstract class LinkedRuntimeSuite extends CTargetSuite {
         assertThat(archive().resolve("licenses/openjdk/java.base/LICENSE")).isNotEmptyFile();
         assertThat(archive().resolve("licenses/README.md"))
                 .content()
-                .contains("OpenJDK 2", "JmDNS")
+                .contains("OpenJDK 2", "RE2/J")
                 .doesNotContain("@");
         try (Stream<Path> files = Files.walk(archive())) {
             assertThat(files).noneMatch(Files::isSymbolicLink);

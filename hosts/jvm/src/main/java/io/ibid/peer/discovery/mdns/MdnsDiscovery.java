@@ -18,7 +18,6 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs one {@link MdnsEndpoint} on each usable network interface, on a thread of its own, and replaces it when the
@@ -30,7 +29,6 @@ public final class MdnsDiscovery implements Discovery {
     /** The JDK reports no changes of interfaces, so they are polled. */
     private static final long SCAN_INTERVAL_MS = 1_000;
 
-    private static final String SLF4J_VERBOSITY = "slf4j.internal.verbosity";
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
 
     private final InterfaceFilter filter;
@@ -64,7 +62,6 @@ public final class MdnsDiscovery implements Discovery {
     }
 
     private void run() {
-        initializeSlf4jQuietly();
         try (Closeable closing = this::closeSelector) {
             try {
                 FullHeap.outlast(this::serve);
@@ -76,21 +73,6 @@ public final class MdnsDiscovery implements Discovery {
             networks = LocalInterface.scan(filter).stream()
                     .map(local -> local.status(false, "mDNS has stopped: " + e))
                     .toList();
-        }
-    }
-
-    /**
-     * JmDNS asks SLF4J for loggers, and SLF4J would print a notice if the application has no provider. The SDK needs
-     * none.
-     */
-    private static synchronized void initializeSlf4jQuietly() {
-        if (System.getProperty(SLF4J_VERBOSITY) == null) {
-            System.setProperty(SLF4J_VERBOSITY, "ERROR");
-            try {
-                LoggerFactory.getILoggerFactory();
-            } finally {
-                System.clearProperty(SLF4J_VERBOSITY);
-            }
         }
     }
 

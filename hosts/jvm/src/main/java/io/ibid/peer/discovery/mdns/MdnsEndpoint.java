@@ -75,7 +75,7 @@ final class MdnsEndpoint {
             if (response != null) {
                 socket.unicast(response, source);
             }
-        } catch (IOException | RuntimeException e) { // a packet on which JmDNS fails must not end discovery
+        } catch (IOException | RuntimeException e) { // no packet may end discovery
             // Not DEBUG, which goes to the log files: a flood would push everything else out of them.
             log.trace("{}: ignored an mDNS packet from {}", local.name(), source, e);
         }

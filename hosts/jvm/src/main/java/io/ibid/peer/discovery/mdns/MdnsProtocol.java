@@ -63,7 +63,7 @@ final class MdnsProtocol {
      */
     byte @Nullable [] onPacket(byte[] packet, InetSocketAddress source, boolean isOnLink, long nowMs)
             throws IOException {
-        MdnsMessage message = MdnsMessage.parse(packet, source, records.name());
+        MdnsMessage message = MdnsMessage.parse(packet, records.name());
         if (message == null) {
             return null;
         }

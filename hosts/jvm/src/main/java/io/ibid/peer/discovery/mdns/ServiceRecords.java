@@ -2,20 +2,12 @@ package io.ibid.peer.discovery.mdns;
 
 import static io.ibid.peer.discovery.Discovery.SERVICE_TYPE;
 import static io.ibid.peer.threshold.DiscoveryThreshold.ANNOUNCED_ADDRESSES;
-import static javax.jmdns.impl.constants.DNSRecordClass.CLASS_IN;
 
 import io.ibid.peer.discovery.Discovery;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
-import javax.jmdns.impl.DNSOutgoing;
-import javax.jmdns.impl.DNSQuestion;
-import javax.jmdns.impl.DNSRecord;
-import javax.jmdns.impl.HostInfo;
-import javax.jmdns.impl.constants.DNSConstants;
-import javax.jmdns.impl.constants.DNSRecordType;
-import javax.jmdns.impl.util.ByteWrangler;
 
 /**
  * The DNS records of this peer's service on one interface, and the packets made of them. The host gets the service's
@@ -28,14 +20,14 @@ final class ServiceRecords {
     /** RFC 6762, section 6.7. */
     private static final int UNICAST_TTL_SECONDS = 10;
 
-    /** The size of a pointer record with the longest name, uncompressed. */
-    private static final int KNOWN_ANSWER_BYTES_MAX = 112;
-
-    private static final int RESPONSE = DNSConstants.FLAGS_QR_RESPONSE | DNSConstants.FLAGS_AA;
+    /** The size of a query without known answers: the header, and the question's name, type and class. */
+    private static final int QUERY_BYTES = 12 + SERVICE_TYPE.length() + 1 + 4;
+    /** The size of a known answer, without the service's name. */
+    private static final int KNOWN_ANSWER_BYTES = 15;
 
     private final Discovery.Service service;
     private final List<InetAddress> addresses;
-    private final List<DNSRecord> records;
+    private final List<DnsRecord> records;
     private final byte[] announcement;
     private final byte[] goodbye;
 
@@ -44,34 +36,22 @@ final class ServiceRecords {
         this.addresses =
                 addresses.subList(0, ANNOUNCED_ADDRESSES.cap(addresses.size())); // all records must fit one packet
         this.records = records(TTL_SECONDS);
-        this.announcement = PacketEncoder.encode(withAnswers(new DNSOutgoing(RESPONSE), records));
-        this.goodbye = withAnswers(new DNSOutgoing(RESPONSE), records(0)).data();
+        this.announcement = DnsWriter.encode(DnsMessage.multicastResponse(records));
+        this.goodbye = DnsWriter.encode(DnsMessage.multicastResponse(records(0)));
     }
 
-    private List<DNSRecord> records(int ttl) throws IOException {
+    private List<DnsRecord> records(int ttl) throws IOException {
         String instance = service.name() + "." + SERVICE_TYPE;
         String host = service.name() + ".local.";
-        List<DNSRecord> all = new ArrayList<>();
-        all.add(new DNSRecord.Pointer(SERVICE_TYPE, CLASS_IN, false, ttl, instance));
-        all.add(new DNSRecord.Service(instance, CLASS_IN, true, ttl, 0, 0, service.port(), host));
-        all.add(new DNSRecord.Text(
-                instance, CLASS_IN, true, ttl, ByteWrangler.textFromProperties(service.attributes())));
-        for (InetAddress address : addresses) {
-            // Without a host name in the address, JmDNS would look one up.
-            InetAddress named = InetAddress.getByAddress(host, address.getAddress());
-            all.addAll(HostInfo.newHostInfo(named, null, service.name()).answers(CLASS_IN, true, ttl));
-        }
+        List<DnsRecord> all = new ArrayList<>();
+        all.add(DnsRecord.pointer(SERVICE_TYPE, ttl, instance));
+        all.add(DnsRecord.service(instance, ttl, host, service.port()));
+        all.add(DnsRecord.text(instance, ttl, service.attributes()));
+        addresses.forEach(address -> all.add(DnsRecord.address(host, ttl, address)));
         if (ttl > 0) { // other peers share this record, so a goodbye leaves it out
-            all.add(new DNSRecord.Pointer(MdnsMessage.ALL_TYPES, CLASS_IN, false, ttl, SERVICE_TYPE));
+            all.add(DnsRecord.pointer(MdnsMessage.ALL_TYPES, ttl, SERVICE_TYPE));
         }
         return all;
-    }
-
-    private static DNSOutgoing withAnswers(DNSOutgoing message, List<DNSRecord> answers) throws IOException {
-        for (DNSRecord answer : answers) {
-            message.addAnswer(answer, 0);
-        }
-        return message;
     }
 
     String name() {
@@ -83,18 +63,16 @@ final class ServiceRecords {
      * section 7.1).
      */
     byte[] query(List<ServiceCache.KnownAnswer> known) throws IOException {
-        DNSOutgoing query = new DNSOutgoing(DNSConstants.FLAGS_QR_QUERY);
-        query.addQuestion(DNSQuestion.newQuestion(SERVICE_TYPE, DNSRecordType.TYPE_PTR, CLASS_IN, false));
+        List<DnsRecord> answers = new ArrayList<>();
+        int bytes = QUERY_BYTES;
         for (ServiceCache.KnownAnswer answer : known) {
-            if (query.availableSpace() <= KNOWN_ANSWER_BYTES_MAX) {
+            bytes += KNOWN_ANSWER_BYTES + answer.name().length();
+            if (bytes > DnsWriter.PACKET_BYTES_MAX) {
                 break;
             }
-            query.addAnswer(
-                    new DNSRecord.Pointer(
-                            SERVICE_TYPE, CLASS_IN, false, answer.ttlSeconds(), answer.name() + "." + SERVICE_TYPE),
-                    0);
+            answers.add(DnsRecord.pointer(SERVICE_TYPE, answer.ttlSeconds(), answer.name() + "." + SERVICE_TYPE));
         }
-        return PacketEncoder.encode(query);
+        return DnsWriter.encode(DnsMessage.query(new DnsMessage.Question(SERVICE_TYPE, DnsRecord.PTR), answers));
     }
 
     byte[] announcement() {
@@ -118,25 +96,17 @@ final class ServiceRecords {
         return records.stream().anyMatch(record -> isAsked(record, query) && !isKnown(record, query));
     }
 
-    private static boolean isAsked(DNSRecord record, MdnsMessage query) {
-        return query.dns().getQuestions().stream()
-                .anyMatch(question -> question.getName().equalsIgnoreCase(record.getName())
-                        && (question.getRecordType() == record.getRecordType()
-                                || question.getRecordType() == DNSRecordType.TYPE_ANY));
+    private static boolean isAsked(DnsRecord record, MdnsMessage query) {
+        return query.dns().questions().stream().anyMatch(question -> question.asksFor(record));
     }
 
-    private static boolean isKnown(DNSRecord record, MdnsMessage query) {
-        return query.dns().getAnswers().stream()
-                .anyMatch(known -> known.equals(record) && known.getTTL() >= TTL_SECONDS / 2);
+    private static boolean isKnown(DnsRecord record, MdnsMessage query) {
+        return query.dns().answers().stream()
+                .anyMatch(known -> known.isSameAs(record) && known.ttlSeconds() >= TTL_SECONDS / 2);
     }
 
     /** Returns the response to an ordinary DNS client, such as {@code dig}, which expects its id and questions back. */
     byte[] unicastResponse(MdnsMessage query) throws IOException {
-        DNSOutgoing response = new DNSOutgoing(RESPONSE, false);
-        response.setId(query.dns().getId());
-        for (DNSQuestion question : query.dns().getQuestions()) {
-            response.addQuestion(question);
-        }
-        return withAnswers(response, records(UNICAST_TTL_SECONDS)).data();
+        return DnsWriter.encode(query.dns().unicastResponse(records(UNICAST_TTL_SECONDS)));
     }
 }

@@ -41,7 +41,7 @@ class MdnsJazzerTest implements FuzzTarget {
             return false;
         }
         for (byte[] packet : protocol.takeDue(0)) {
-            assertThat(MdnsMessage.parse(packet, SOURCE, NAME)).isNotNull();
+            assertThat(MdnsMessage.parse(packet, NAME)).isNotNull();
         }
         return true;
     }

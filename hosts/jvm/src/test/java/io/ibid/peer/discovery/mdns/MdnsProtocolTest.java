@@ -3,7 +3,6 @@ package io.ibid.peer.discovery.mdns;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.peer.discovery.Discovery;
-import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -12,9 +11,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import javax.jmdns.impl.DNSOutgoing;
-import javax.jmdns.impl.DNSRecord;
-import javax.jmdns.impl.constants.DNSConstants;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -93,7 +89,7 @@ public final class MdnsProtocolTest {
     }
 
     private static MdnsMessage parse(byte[] packet) throws IOException {
-        return MdnsMessage.parse(packet, SOURCE, "nobody");
+        return MdnsMessage.parse(packet, "nobody");
     }
 
     private boolean allKnowEachOther() {
@@ -136,21 +132,6 @@ public final class MdnsProtocolTest {
 
         assertThat(queried).as("queries in ten minutes").isBetween(9, 14);
         assertThat(announced).as("announcements in ten minutes").isBetween(5 * size, 12 * size);
-    }
-
-    @Test
-    void the_system_clock_does_not_shorten_a_ttl() throws IOException {
-        DNSOutgoing message = new DNSOutgoing(DNSConstants.FLAGS_QR_RESPONSE);
-        for (DNSRecord answer : parse(records("a").announcement()).dns().getAnswers()) {
-            message.addAnswer(answer, 0);
-        }
-        long createdMs = System.currentTimeMillis();
-        Wait.until(() -> System.currentTimeMillis() > createdMs);
-
-        assertThat(parse(PacketEncoder.encode(message)).dns().getAnswers())
-                .extracting(DNSRecord::getTTL)
-                .hasSize(5)
-                .containsOnly(120);
     }
 
     @Test
