@@ -8,6 +8,7 @@ import io.ibid.simulation.RunOptions;
 import io.ibid.simulation.Shrinking;
 import io.ibid.simulation.SimulationRun;
 import io.ibid.simulation.SimulationRuns;
+import io.ibid.simulation.TeamRun;
 import io.ibid.simulation.oracle.Shares;
 import io.ibid.simulation.oracle.Violation;
 import io.ibid.transfer.message.CommandFailure;
@@ -48,6 +49,7 @@ import picocli.CommandLine.Spec;
             "  ./ibid simulate --seeds 1..1000 --storm --thresholds tiny",
             "  ./ibid simulate --seeds 1..100 --break nofloor     must fail: it disables a rule",
             "  ./ibid simulate --seeds 1..100 --cluster           servers that fail over on a simulated log",
+            "  ./ibid simulate --seeds 1..100 --teams             permissions that follow changing memberships",
             "  ./ibid simulate --long                             5000 seeds and one large run: 10 to 15 minutes on 2 cores"
         })
 public final class SimulateCommand implements Callable<Integer> {
@@ -115,6 +117,9 @@ public final class SimulateCommand implements Callable<Integer> {
             description = "Simulate three servers that replicate through a log, and check the invariants of failover.")
     private boolean isCluster;
 
+    @Option(names = "--teams", description = "Change memberships at random, and check that permissions follow them.")
+    private boolean hasTeams;
+
     @Option(
             names = "--thresholds",
             paramLabel = "tiny|production|mixed",
@@ -173,6 +178,9 @@ public final class SimulateCommand implements Callable<Integer> {
         }
         // Start SLF4J here, because it prints a warning when several runs start it concurrently.
         LoggerFactory.getILoggerFactory();
+        if (hasTeams || (broken != null && Rule.valueOf(ablation.name()).needsTeams())) {
+            return teams(range, ablation);
+        }
         if (isCluster || ablation == Ablation.NOFENCE) {
             return failovers(range, ablation);
         }
@@ -306,6 +314,32 @@ public final class SimulateCommand implements Callable<Integer> {
                 throw broken(report.violation(), next, 0, " --cluster");
             }
         }
+        return 0;
+    }
+
+    /** Runs all seeds of a range with memberships, up to the first that violates an invariant. */
+    private int teams(long[] range, Ablation ablation) {
+        if (peers != 0 || isStormy || hasSearch || isCluster || thresholds != null || isLong || shrunk) {
+            throw CommandFailure.usage("--teams can only be combined with --seed, --seeds, --trace and --break");
+        }
+        if (traced && seed == null) {
+            throw CommandFailure.usage("--trace needs --seed");
+        }
+        PrintWriter out = spec.commandLine().getOut();
+        SortedMap<String, Long> counts = new TreeMap<>();
+        for (long next = range[0]; next <= range[1]; next++) {
+            TeamRun run = TeamRun.run(next, ablation, traced ? out::println : line -> {});
+            if (run.violation() != null && !traced) {
+                run.trace().forEach(out::println);
+            }
+            out.println(run);
+            out.flush();
+            if (run.violation() != null) {
+                throw broken(run.violation(), next, 0, " --teams");
+            }
+            run.counts().forEach((what, count) -> counts.merge(what, count, Long::sum));
+        }
+        counts.forEach((what, count) -> out.println(what + ": " + count));
         return 0;
     }
 

@@ -62,6 +62,17 @@ class SimulateCommandTest {
     }
 
     @Test
+    @Tag("long")
+    void teams_pass_with_the_gate_and_fail_without() {
+        assertThat(run("simulate", "--seed", "2", "--teams")).isZero();
+        assertThat(out.toString())
+                .containsPattern("^seed 2: checked .*: no violations")
+                .contains("M1 versions: ");
+        assertThat(run("simulate", "--break", "ungatedsend")).isEqualTo(1);
+        assertThat(err.toString()).contains("M1", "--break ungatedsend --teams");
+    }
+
+    @Test
     void the_rules_are_listed() {
         assertThat(run("simulate", "--break", "list")).isZero();
         assertThat(out.toString())

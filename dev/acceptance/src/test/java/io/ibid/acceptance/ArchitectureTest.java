@@ -81,7 +81,8 @@ class ArchitectureTest {
             "cluster", "archive node feed objects replica control placement .",
             "postgres", ". wal table",
             "transfer", ". json csv file client message",
-            "simulation", ". failover fault scenario workload oracle kernel machine network population disk contract",
+            "simulation",
+                    ". team failover fault scenario workload oracle kernel machine network population disk contract",
             "cli",
                     ". checkout service admin data demo selftest options mesh shell config results client terminal logging");
 

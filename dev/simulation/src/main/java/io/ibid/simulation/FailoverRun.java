@@ -83,7 +83,8 @@ public final class FailoverRun {
         this.log = new SimulatedLog(time, random.split());
         SimulatedNetwork network = new SimulatedNetwork(time, random.split(), 5_000, 1L << 40);
         long batchBytes = random.nextBoolean() ? random.nextLong(1_000, 10_000) : Long.MAX_VALUE;
-        FailoverContext run = new FailoverContext(time, random.split(), log, network, batchBytes, this::note);
+        FailoverContext run =
+                new FailoverContext(time, random.split(), log, network, batchBytes, this::note, leader -> {});
         this.servers = IntStream.range(0, SERVERS)
                 .mapToObj(number -> new SimulatedServer(run, "server-" + number))
                 .toList();

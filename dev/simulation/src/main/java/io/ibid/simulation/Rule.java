@@ -62,6 +62,8 @@ public enum Rule {
     NOLIMIT(Invariants.BOUNDS),
     BADDOT(Invariants.BOUNDS),
     APPLYCLOCK(Invariants.REPLICAS),
+    UNGATEDSEND(Invariants.MEMBERSHIP),
+    UNGATEDWRITE(Invariants.MEMBERSHIP),
     NOFENCE(Invariants.FAILOVER);
 
     /** A group of related invariants. */
@@ -76,6 +78,7 @@ public enum Rule {
         FORBIDDEN("I10"),
         BOUNDS("I11, I12"),
         REPLICAS("I14"),
+        MEMBERSHIP("M1, M2, with --teams"),
         FAILOVER("C1 to C6, with --cluster");
 
         private final String names;
@@ -99,6 +102,11 @@ public enum Rule {
     /** Returns the rule with this command-line name. */
     public static Optional<Rule> of(String text) {
         return Arrays.stream(values()).filter(rule -> rule.text().equals(text)).findFirst();
+    }
+
+    /** Whether only a {@link TeamRun} can miss the rule. */
+    public boolean needsTeams() {
+        return group == Invariants.MEMBERSHIP;
     }
 
     /** Returns the switch that disables the rule. */

@@ -206,7 +206,7 @@ public final class SimulationRun implements Simulation {
             guarantees.trustCompleteness(this::isComplete);
         }
         this.meshOracle = new MeshOracle(plan.conditions(), oracle, peers);
-        this.faults = new Faults(this, plan.traffic(), random.split());
+        this.faults = new Faults(this, plan.traffic().powerCutPercent(), random.split());
         this.fileFaults = plan.damagesFiles()
                 ? new FileFaults(this, faults, plan.population().servers()::get, random.split())
                 : null;

@@ -17,8 +17,9 @@
  * <li>{@code scenario}: the plan of a run, random or scripted
  * </ol>
  *
- * <p>Three packages serve other tests. {@code kernel} checks the histories of single documents, {@code contract} checks
- * implementations of storage, and {@code failover} simulates the servers of a cluster.
+ * <p>Four packages serve other tests. {@code kernel} checks the histories of single documents, {@code contract} checks
+ * implementations of storage, {@code failover} simulates the servers of a cluster, and {@code team} an app whose
+ * permissions depend on memberships.
  */
 @NullMarked
 package io.ibid.simulation;

@@ -28,10 +28,10 @@ class RuleTest {
         ((Logger) LoggerFactory.getLogger("io.ibid")).setLevel(Level.OFF);
     }
 
-    /** The rules that the histories of single documents or the failovers of a cluster check have their own tests. */
+    /** The rules that the histories of single documents, failovers or teams check have their own tests. */
     static Stream<Rule> rules() {
         return Arrays.stream(Rule.values())
-                .filter(rule -> rule != Rule.NOFENCE)
+                .filter(rule -> rule != Rule.NOFENCE && !rule.needsTeams())
                 .filter(rule -> rule == Rule.NOFLOOR
                         || rule == Rule.AMNESIA
                         || rule == Rule.LWWDROP

@@ -1,13 +1,16 @@
 package io.ibid.simulation.failover;
 
+import io.ibid.core.database.Database;
 import io.ibid.simulation.network.SimulatedNetwork;
 import io.ibid.simulation.network.VirtualTime;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
 
 /**
  * The environment that the servers of one run share.
  *
  * @param batchBytes the size from which a change is written in parts
+ * @param onOpened gets the database of each new leader, before that accepts links
  */
 public record FailoverContext(
         VirtualTime time,
@@ -15,7 +18,8 @@ public record FailoverContext(
         SimulatedLog log,
         SimulatedNetwork network,
         long batchBytes,
-        Events events) {
+        Events events,
+        Consumer<Database> onOpened) {
 
     /** The address at which devices reach the server that most recently became the leader. */
     public static final String ADDRESS = "cluster";

@@ -2,6 +2,8 @@ package io.ibid.simulation.failover;
 
 import static io.ibid.core.threshold.StoreThreshold.LOG_BATCH_BYTES;
 
+import io.ibid.core.auth.Grant;
+import io.ibid.core.auth.Login;
 import io.ibid.core.database.Database;
 import io.ibid.core.database.DatabaseConfig;
 import io.ibid.core.env.Env;
@@ -9,6 +11,7 @@ import io.ibid.core.env.Link;
 import io.ibid.core.env.Offload;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.env.Timers;
+import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.memory.MemoryAccounts;
 import io.ibid.core.replication.Term;
@@ -25,6 +28,7 @@ import io.ibid.simulation.machine.SimulatedBlobs;
 import io.ibid.simulation.machine.SimulatedPeer;
 import io.ibid.simulation.machine.SimulatedSignatures;
 import io.ibid.simulation.network.SimulatedNetwork;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -44,6 +48,7 @@ final class SimulatedLeader implements SimulatedNetwork.Port {
     private final ServerProcess process;
     private final Term term;
     private final List<Waiter> waiters = new ArrayList<>();
+    private final ArrayDeque<Runnable> linkEvents = new ArrayDeque<>();
     private @Nullable Database database;
     /**
      * The jobs that have started and not yet completed. Closing waits for them, as it waits for the threads of a real
@@ -86,6 +91,7 @@ final class SimulatedLeader implements SimulatedNetwork.Port {
             runningJobs--;
         }
         database.store().limitBatches(LOG_BATCH_BYTES.cap(run.batchBytes()));
+        run.onOpened().accept(database);
         database.sync().start();
         run.network().open(FailoverContext.ADDRESS, this);
     }
@@ -187,6 +193,20 @@ final class SimulatedLeader implements SimulatedNetwork.Port {
         return process.isUp() && !isClosed;
     }
 
+    @Override
+    public byte[] credential() {
+        Login login = database().sync().access().login();
+        return login.equals(Login.NONE) ? new byte[0] : login.grant().encode();
+    }
+
+    @Override
+    public Grant authenticate(boolean claimsServer, byte[] credential) {
+        if (credential.length == 0 && credential().length > 0) {
+            throw new IbidException(ErrorCode.PERMISSION_DENIED, "both peers need a login");
+        }
+        return credential.length == 0 ? Grant.unrestricted(claimsServer) : Grant.decode(credential);
+    }
+
     /** A paused process accepts connections, and reads from them when it resumes. */
     @Override
     public Link.Handler accepted(Link link) {
@@ -209,10 +229,12 @@ final class SimulatedLeader implements SimulatedNetwork.Port {
         };
     }
 
+    /** A second pause may end before the first would have, so each task takes the oldest event, and not its own. */
     private void inOrder(Runnable event) {
+        linkEvents.add(event);
         process.after(0, () -> {
             if (!isClosed) {
-                event.run();
+                linkEvents.remove().run();
             }
         });
     }

@@ -1,5 +1,6 @@
 package io.ibid.simulation.failover;
 
+import io.ibid.core.database.Database;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.replication.Replication;
 import io.ibid.core.replication.Term;
@@ -106,6 +107,12 @@ public final class SimulatedServer {
     SimulatedLeader leader() {
         SimulatedLeader leader = incarnation == null || !incarnation.process.isRunning() ? null : incarnation.leader;
         return leader != null && leader.isOpen() ? leader : null;
+    }
+
+    /** Whether the server runs, and has this database open as a leader. */
+    public boolean leadsWith(Database database) {
+        SimulatedLeader leader = leader();
+        return leader != null && leader.database() == database;
     }
 
     private final class Incarnation {

@@ -1,10 +1,9 @@
 package io.ibid.simulation.fault;
 
 import io.ibid.core.store.read.Published;
+import io.ibid.simulation.machine.Fleet;
 import io.ibid.simulation.machine.PowerCutStorage;
 import io.ibid.simulation.machine.SimulatedPeer;
-import io.ibid.simulation.machine.Simulation;
-import io.ibid.simulation.workload.Traffic;
 import java.util.List;
 import java.util.SplittableRandom;
 
@@ -13,16 +12,16 @@ public final class Faults {
     private static final long CUT_US_MAX = 20_000_000;
     private static final long DOWN_US_MAX = 3_000_000;
 
-    private final Simulation simulation;
-    private final Traffic traffic;
+    private final Fleet fleet;
+    private final int powerCutPercent;
     private final SplittableRandom random;
     private final List<SimulatedPeer> peers;
 
-    public Faults(Simulation simulation, Traffic traffic, SplittableRandom random) {
-        this.simulation = simulation;
-        this.traffic = traffic;
+    public Faults(Fleet fleet, int powerCutPercent, SplittableRandom random) {
+        this.fleet = fleet;
+        this.powerCutPercent = powerCutPercent;
         this.random = random;
-        this.peers = simulation.peers();
+        this.peers = fleet.peers();
     }
 
     /** Injects one random fault. */
@@ -30,20 +29,20 @@ public final class Faults {
         SimulatedPeer peer = any();
         switch (random.nextInt(12)) {
             case 0, 1, 2 -> {
-                simulation.network().resetOne();
-                simulation.trace("network", "reset", "");
+                fleet.network().resetOne();
+                fleet.trace("network", "reset", "");
             }
             case 3 -> cut(peer, any(), true);
             case 4 -> cut(peer, any(), false);
             case 5 -> {
-                simulation.network().leaveOneHalfOpen();
-                simulation.trace("network", "half-open", "");
+                fleet.network().leaveOneHalfOpen();
+                fleet.trace("network", "half-open", "");
             }
             case 6 -> {
                 long jumpMs = random.nextLong(7_200_000) - 3_600_000;
                 peer.jumpClock(jumpMs);
-                simulation.timeJumped();
-                simulation.trace(peer.address(), "jump", jumpMs + " ms");
+                fleet.timeJumped();
+                fleet.trace(peer.address(), "jump", jumpMs + " ms");
             }
             case 7 -> {
                 PowerCutStorage.Fault[] faults = PowerCutStorage.Fault.values();
@@ -51,7 +50,7 @@ public final class Faults {
                 SimulatedPeer.Process process = peer.process();
                 if (process != null && peer.files() == null) {
                     peer.disk().inject(fault);
-                    simulation.trace(peer.address(), "disk", fault);
+                    fleet.trace(peer.address(), "disk", fault);
                     if (fault == PowerCutStorage.Fault.WRITE_ERROR || !hasWritten(process) || random.nextInt(4) == 0) {
                         dieSoon(peer);
                     } else {
@@ -71,14 +70,14 @@ public final class Faults {
         if (a == b) {
             return;
         }
-        simulation.trace(a.address(), bothWays ? "cut" : "cut to", b.address());
-        simulation.network().cut(a.address(), b.address());
+        fleet.trace(a.address(), bothWays ? "cut" : "cut to", b.address());
+        fleet.network().cut(a.address(), b.address());
         if (bothWays) {
-            simulation.network().cut(b.address(), a.address());
+            fleet.network().cut(b.address(), a.address());
         }
-        simulation.time().after(random.nextLong(100_000, CUT_US_MAX), () -> {
-            simulation.trace(a.address(), "heal", b.address());
-            simulation.network().heal(a.address(), b.address());
+        fleet.time().after(random.nextLong(100_000, CUT_US_MAX), () -> {
+            fleet.trace(a.address(), "heal", b.address());
+            fleet.network().heal(a.address(), b.address());
         });
     }
 
@@ -98,9 +97,9 @@ public final class Faults {
      */
     private void repairSoon(SimulatedPeer peer) {
         PowerCutStorage disk = peer.disk();
-        simulation.time().after(random.nextLong(2_000_000), () -> {
+        fleet.time().after(random.nextLong(2_000_000), () -> {
             if (peer.disk() == disk && !disk.hasFailedBatch()) {
-                simulation.trace(peer.address(), "disk", "repaired");
+                fleet.trace(peer.address(), "disk", "repaired");
                 disk.repair();
             }
         });
@@ -109,7 +108,7 @@ public final class Faults {
     /** Restarts the process after a delay, as an operator would after a disk failure. */
     private void dieSoon(SimulatedPeer peer) {
         SimulatedPeer.Process process = peer.process();
-        simulation.time().after(random.nextLong(2_000_000), () -> {
+        fleet.time().after(random.nextLong(2_000_000), () -> {
             if (peer.process() == process) {
                 die(peer);
             }
@@ -118,17 +117,17 @@ public final class Faults {
 
     void die(SimulatedPeer peer) {
         if (peer.process() != null) {
-            die(peer, random.nextInt(100) < traffic.powerCutPercent());
+            die(peer, random.nextInt(100) < powerCutPercent);
         }
     }
 
     void die(SimulatedPeer peer, boolean isPowerCut) {
         if (peer.process() != null) {
-            simulation.trace(peer.address(), isPowerCut ? "power cut" : "crash", "");
+            fleet.trace(peer.address(), isPowerCut ? "power cut" : "crash", "");
             peer.die(isPowerCut);
-            simulation.time().after(random.nextLong(DOWN_US_MAX), () -> {
+            fleet.time().after(random.nextLong(DOWN_US_MAX), () -> {
                 if (peer.process() == null) {
-                    simulation.start(peer);
+                    fleet.start(peer);
                 }
             });
         }

@@ -1,9 +1,9 @@
 package io.ibid.simulation.fault;
 
 import io.ibid.simulation.machine.Disk;
+import io.ibid.simulation.machine.Fleet;
 import io.ibid.simulation.machine.SimulatedBlobs;
 import io.ibid.simulation.machine.SimulatedPeer;
-import io.ibid.simulation.machine.Simulation;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 
@@ -14,14 +14,14 @@ import java.util.TreeMap;
 public final class Restores {
     private static final long DOWN_US_MAX = 1_000_000;
 
-    private final Simulation simulation;
+    private final Fleet fleet;
     private final SplittableRandom random;
     private final TreeMap<Integer, Backup> backupByPeer = new TreeMap<>();
 
     private record Backup(Disk disk, SimulatedBlobs files) {}
 
-    public Restores(Simulation simulation, SplittableRandom random) {
-        this.simulation = simulation;
+    public Restores(Fleet fleet, SplittableRandom random) {
+        this.fleet = fleet;
         this.random = random;
     }
 
@@ -32,7 +32,7 @@ public final class Restores {
         }
         Backup backup = random.nextInt(3) == 0 ? null : backupByPeer.get(peer.number());
         if (backup == null) {
-            simulation.trace(peer.address(), "backup", "");
+            fleet.trace(peer.address(), "backup", "");
             backupByPeer.put(
                     peer.number(),
                     new Backup(
@@ -40,13 +40,13 @@ public final class Restores {
             return;
         }
         boolean isNoticed = random.nextInt(3) == 0;
-        simulation.trace(peer.address(), "restore", isNoticed ? "" : "without a sign");
+        fleet.trace(peer.address(), "restore", isNoticed ? "" : "without a sign");
         peer.die(false);
         peer.restore(backup.disk.copy(random.nextLong()), backup.files.copy(), isNoticed);
-        simulation.restored(peer);
-        simulation.time().after(random.nextLong(DOWN_US_MAX), () -> {
+        fleet.restored(peer);
+        fleet.time().after(random.nextLong(DOWN_US_MAX), () -> {
             if (peer.process() == null) {
-                simulation.start(peer);
+                fleet.start(peer);
             }
         });
     }

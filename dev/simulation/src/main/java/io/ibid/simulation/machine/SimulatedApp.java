@@ -3,14 +3,11 @@ package io.ibid.simulation.machine;
 import io.ibid.core.auth.Grant;
 import io.ibid.core.env.Offload;
 import io.ibid.core.env.Timers;
-import io.ibid.runtime.link.ServerAddress;
 import io.ibid.runtime.login.ExpirationHandler;
 import io.ibid.runtime.login.LoginHost;
 import io.ibid.runtime.login.LoginOutcome;
-import io.ibid.runtime.login.LoginStore;
 import io.ibid.runtime.login.Logins;
 import io.ibid.runtime.login.ServerLogin;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -22,20 +19,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * The app of a shop's device, which logs in through the runtime's {@link Logins} as an SDK does. It repeats a login
  * that fails, and after a restart it repeats the login or logout that a crash has interrupted. The app and the file of
- * its logins outlive the device's processes. One thread.
+ * its logins outlive the device's processes. Its login service is independent of the server and the network, so users
+ * also change while sync is cut off. One thread.
  */
-public final class SimulatedApp {
-    static final ServerAddress SERVER = ServerAddress.parse("https://shop.test");
-
+public final class SimulatedApp implements App {
     private static final long RETRY_MS = 100;
-
-    /** One in so many writes of the logins' file fails. */
-    private static final int WRITES_PER_FAILURE = 8;
 
     private final SplittableRandom random;
     private final Consumer<Grant> onLogin;
     private final UnaryOperator<Grant> renewal;
-    private final LoginFile file = new LoginFile();
+    private final SimulatedLoginFile file;
 
     /** The login that the user has asked for last; null after a logout. */
     private @Nullable Grant wanted;
@@ -49,6 +42,7 @@ public final class SimulatedApp {
      */
     public SimulatedApp(SplittableRandom random, Consumer<Grant> onLogin, UnaryOperator<Grant> renewal) {
         this.random = random;
+        this.file = new SimulatedLoginFile(random);
         this.onLogin = onLogin;
         this.renewal = renewal;
     }
@@ -73,18 +67,14 @@ public final class SimulatedApp {
         return running != null && Objects.equals(running.present, wanted);
     }
 
-    LoginHost loginHost(String peerKey, Timers timers, Offload offload) {
-        return new LoginHost(
-                peerKey,
-                challenge -> challenge,
-                SimulatedLoginService::readCredential,
-                file,
-                new SimulatedLoginService(timers, random),
-                offload);
+    @Override
+    public LoginHost loginHost(String peerKey, Timers timers, Offload offload) {
+        return new SimulatedLoginService(timers, random, request -> SimulatedLoginService.decode(request.get("token")))
+                .host(peerKey, file, offload);
     }
 
-    /** @param onChanged gets the present grant, or null, whenever the logins may have changed */
-    void onStarted(Logins logins, Timers timers, Consumer<@Nullable Grant> onChanged) {
+    @Override
+    public void onStarted(Logins logins, Timers timers, Consumer<@Nullable Grant> onChanged) {
         Running started = new Running(logins, timers);
         running = started;
         logins.whenChanged(() -> started.onChanged(onChanged));
@@ -93,7 +83,8 @@ public final class SimulatedApp {
         logins.setDialled(List.of(SERVER.toString()));
     }
 
-    void onDied() {
+    @Override
+    public void onDied() {
         running = null;
     }
 
@@ -156,33 +147,6 @@ public final class SimulatedApp {
         @Override
         public String resultName() {
             return "call";
-        }
-    }
-
-    private final class LoginFile implements LoginStore {
-        private byte @Nullable [] content;
-
-        @Override
-        public byte @Nullable [] read() {
-            return content;
-        }
-
-        @Override
-        public void write(byte[] next) throws IOException {
-            if (random.nextInt(WRITES_PER_FAILURE) == 0) {
-                throw new IOException("input/output error");
-            }
-            content = next;
-        }
-
-        @Override
-        public void delete() {
-            content = null;
-        }
-
-        @Override
-        public String toString() {
-            return "the simulated file of logins";
         }
     }
 }

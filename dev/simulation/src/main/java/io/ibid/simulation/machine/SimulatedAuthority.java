@@ -2,7 +2,9 @@ package io.ibid.simulation.machine;
 
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.auth.Revocation;
+import io.ibid.core.database.Database;
 import io.ibid.core.env.PeerKey;
+import io.ibid.core.relay.VersionSigner;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
@@ -17,6 +19,13 @@ public final class SimulatedAuthority {
     public static final PeerKey KEY = PeerKey.of(HexFormat.of().parseHex("03" + "ca".repeat(PeerKey.LENGTH - 1)));
 
     private SimulatedAuthority() {}
+
+    /** Lets a server sign the versions that it sends to devices which may only read them. */
+    public static void signVersionsOf(Database server) {
+        server.sync()
+                .access()
+                .setSigner(new VersionSigner(server.databaseId(), KEY, new SimulatedSignatures(KEY)::sign));
+    }
 
     /** Signs a revocation of one device. */
     public static Revocation revoke(PeerKey device, long wallMs) {

@@ -69,7 +69,7 @@ final class SimulatedHost implements EngineHost, io.ibid.runtime.device.Machine 
     @Override
     public SyncState syncState() {
         return new ServerOnlySync(
-                engine.database(), () -> true, () -> engine.logins().view().current(SimulatedApp.SERVER) != null);
+                engine.database(), () -> true, () -> engine.logins().view().current(App.SERVER) != null);
     }
 
     @Override

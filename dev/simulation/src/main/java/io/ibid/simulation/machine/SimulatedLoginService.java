@@ -3,25 +3,31 @@ package io.ibid.simulation.machine;
 import io.ibid.core.auth.Attestation;
 import io.ibid.core.auth.Grant;
 import io.ibid.core.env.ConnectionFailure;
+import io.ibid.core.env.Offload;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.env.Timers;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.runtime.link.ServerAddress;
 import io.ibid.runtime.login.LoginCredential;
+import io.ibid.runtime.login.LoginHost;
 import io.ibid.runtime.login.LoginHttp;
+import io.ibid.runtime.login.LoginStore;
 import io.ibid.runtime.login.Logins;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.SplittableRandom;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Responds to a device's login requests after a delay, and drops some. A token is the encoded grant that the login
- * yields. The service is independent of the server and the network, so users also change while sync is cut off.
+ * Responds to a device's login requests after a delay, and drops some. The token of a login is its encoded grant.
+ *
+ * @param issuer returns the grant for a request, or null if the service is unavailable
  */
-record SimulatedLoginService(Timers timers, SplittableRandom random) implements LoginHttp {
+public record SimulatedLoginService(
+        Timers timers, SplittableRandom random, Function<Value.Struct, @Nullable Grant> issuer) implements LoginHttp {
     private static final int DELAY_MS_MAX = 30;
     private static final int REQUESTS_PER_FAILURE = 12;
 
@@ -48,19 +54,24 @@ record SimulatedLoginService(Timers timers, SplittableRandom random) implements 
         }
     }
 
+    public LoginHost host(String peerKey, LoginStore file, Offload offload) {
+        return new LoginHost(
+                peerKey, challenge -> challenge, SimulatedLoginService::readCredential, file, this, offload);
+    }
+
     static Logins.Secret secretFor(Grant grant) {
         return new Logins.Secret("shop", encode(grant));
     }
 
-    static LoginCredential readCredential(Value.Struct fields) {
+    private static LoginCredential readCredential(Value.Struct fields) {
         return new Credential(decode(fields.get("grant")));
     }
 
-    private static String encode(Grant grant) {
+    static String encode(Grant grant) {
         return Base64.getEncoder().encodeToString(grant.encode());
     }
 
-    private static Grant decode(Value base64) {
+    public static Grant decode(Value base64) {
         return Grant.decode(Base64.getDecoder().decode(((Value.Text) base64).value()));
     }
 
@@ -82,19 +93,25 @@ record SimulatedLoginService(Timers timers, SplittableRandom random) implements 
     }
 
     private void respond(@Nullable String json, Listener listener) {
-        if (random.nextInt(REQUESTS_PER_FAILURE) == 0) {
+        Value.Struct response = random.nextInt(REQUESTS_PER_FAILURE) == 0 ? null : responseTo(json);
+        if (response == null) {
             listener.onFailure(new ConnectionFailure(ConnectionFailure.Kind.CLOSED, "the connection was reset"));
             return;
         }
-        Value.Struct response = json == null
-                ? Value.Struct.EMPTY.with("challenge", Value.of("challenge"))
-                : acceptance(((Value.Struct) Json.parse(json)).get("token"));
         listener.onBytes(Json.write(response).getBytes(StandardCharsets.UTF_8));
         listener.onComplete(200);
     }
 
-    private static Value.Struct acceptance(Value token) {
-        Grant grant = decode(token);
+    private Value.@Nullable Struct responseTo(@Nullable String json) {
+        if (json == null) {
+            return Value.Struct.EMPTY.with("challenge", Value.of("challenge"));
+        }
+        Grant grant = issuer.apply((Value.Struct) Json.parse(json));
+        return grant == null ? null : acceptance(grant);
+    }
+
+    private static Value.Struct acceptance(Grant grant) {
+        Value token = Value.of(encode(grant));
         return Value.Struct.builder()
                 .put("expirationSeconds", Value.of((grant.expiresAtMs() - grant.issuedAtMs()) / 1_000 + 1))
                 .put("grant", token)

@@ -19,7 +19,6 @@ import io.ibid.core.memory.MemoryAccounts;
 import io.ibid.core.mesh.PeerDescription;
 import io.ibid.core.mesh.RadioScheduler;
 import io.ibid.core.query.SubscriptionQuery;
-import io.ibid.core.relay.VersionSigner;
 import io.ibid.core.salvage.SalvagingStorage;
 import io.ibid.core.salvage.StoreSalvage;
 import io.ibid.core.settings.Parameters;
@@ -54,6 +53,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -95,7 +95,7 @@ public final class SimulatedPeer {
     private @Nullable Antenna antenna;
 
     /** Null unless the peer runs the engine, and logs in through it. */
-    private @Nullable SimulatedApp app;
+    private @Nullable App app;
 
     /** The limit of staged changes. A change takes effect at the next start. */
     public long stagingBytesMax = 8L << 30;
@@ -299,7 +299,7 @@ public final class SimulatedPeer {
     }
 
     /** Lets the peer run the engine, and log in through this app. Call it before the first start. */
-    public void install(SimulatedApp installed) {
+    public void install(App installed) {
         app = installed;
     }
 
@@ -507,6 +507,11 @@ public final class SimulatedPeer {
         private void dial(String target, Links.Dialler dialler) {
             if (antenna != null && target.startsWith(RadioScheduler.TRANSPORT)) {
                 antenna.scheduler().dial(target, dialler);
+            } else if (app != null && app.showsTokenTo(target)) {
+                logins().awaitToken(
+                                App.SERVER,
+                                token -> network.links(address, this).dial(target, dialler),
+                                dialler::failed);
             } else {
                 network.links(address, this).dial(target, dialler);
             }
@@ -523,10 +528,7 @@ public final class SimulatedPeer {
 
         private void applyLogin() {
             if (grant != null && grant.isServer()) {
-                SimulatedSignatures authority = new SimulatedSignatures(SimulatedAuthority.KEY);
-                database.sync()
-                        .access()
-                        .setSigner(new VersionSigner(databaseId, SimulatedAuthority.KEY, authority::sign));
+                SimulatedAuthority.signVersionsOf(database);
             }
             if (grant != null) {
                 Grant applied = grant;
@@ -555,6 +557,31 @@ public final class SimulatedPeer {
         @Override
         public byte[] credential() {
             return grant == null ? new byte[0] : grant.encode();
+        }
+
+        @Override
+        public void credentialRefused(String remote, byte[] shown) {
+            if (app != null && app.showsTokenTo(remote)) {
+                report(shown, (logins, token) -> logins.onRejected(App.SERVER, token));
+            }
+        }
+
+        @Override
+        public boolean exchangesCredentialAt(String remote) {
+            return app != null && app.showsTokenTo(remote);
+        }
+
+        @Override
+        public void credentialOutdated(byte[] shown) {
+            report(shown, (logins, token) -> logins.onOutdated(App.SERVER, token));
+        }
+
+        private void report(byte[] shown, BiConsumer<Logins, String> verdict) {
+            post(() -> verdict.accept(logins(), SimulatedLoginService.encode(Grant.decode(shown))));
+        }
+
+        private Logins logins() {
+            return Objects.requireNonNull(engine).logins();
         }
 
         @Override

@@ -81,6 +81,16 @@ public final class SimulatedNetwork {
             return new byte[0];
         }
 
+        /** Reports that the peer at this address has rejected a credential of the process. */
+        default void credentialRefused(String remote, byte[] shown) {}
+
+        /** Whether the process exchanges its credential after the peer at this address has found it outdated. */
+        default boolean exchangesCredentialAt(String remote) {
+            return false;
+        }
+
+        default void credentialOutdated(byte[] shown) {}
+
         /** Returns the grant of a remote peer that presents this credential. */
         default Grant authenticate(boolean claimsServer, byte[] credential) {
             return Grant.unrestricted(claimsServer);
@@ -227,7 +237,8 @@ public final class SimulatedNetwork {
         return cut.contains(way(from, to));
     }
 
-    private boolean isApart(String a, String b) {
+    /** Whether either direction is cut. */
+    public boolean isApart(String a, String b) {
         return isCut(a, b) || isCut(b, a);
     }
 
@@ -273,7 +284,7 @@ public final class SimulatedNetwork {
     public void renewed(String address) {
         for (End end : List.copyOf(ends)) {
             if (end.local.equals(address) && end.handler != null && !end.closing) {
-                end.handler.renewed(end.process.credential());
+                end.handler.renewed(end.credential());
             }
         }
     }
@@ -294,6 +305,7 @@ public final class SimulatedNetwork {
         private Link.@Nullable Handler handler;
         private boolean open = true;
         private boolean closing;
+        private byte[] shown = new byte[0];
         /** Whether a frame was lost while the route was down. Nothing arrives after it. */
         private boolean isSevered;
 
@@ -480,7 +492,23 @@ public final class SimulatedNetwork {
 
         @Override
         public byte[] credential() {
-            return process.credential();
+            shown = process.credential();
+            return shown;
+        }
+
+        @Override
+        public void credentialRefused() {
+            process.credentialRefused(remote, shown);
+        }
+
+        @Override
+        public boolean exchangesCredential() {
+            return process.exchangesCredentialAt(remote);
+        }
+
+        @Override
+        public void credentialOutdated() {
+            process.credentialOutdated(shown);
         }
 
         @Override

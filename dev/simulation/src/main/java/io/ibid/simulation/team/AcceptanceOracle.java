@@ -1,0 +1,92 @@
+package io.ibid.simulation.team;
+
+import io.ibid.core.auth.Grant;
+import io.ibid.core.crdt.VersionVector;
+import io.ibid.core.store.Commit;
+import io.ibid.core.store.change.Touch;
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.Record;
+import io.ibid.core.store.record.StoreId;
+import io.ibid.core.sync.context.SessionContext;
+import io.ibid.core.sync.session.Interceptor;
+import io.ibid.core.sync.wire.Message;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+
+/**
+ * Checks M2: the server commits a device's change only if the sender's user may write the document in the state just
+ * before that commit. So of two admins who remove each other, only one succeeds. One thread.
+ */
+final class AcceptanceOracle {
+    private final Checks checks;
+
+    /** The versions that devices have sent. They outlive a server's process, since staged changes do. */
+    private final Map<DocumentKey, Set<Offer>> offers = new HashMap<>();
+
+    /** @param isSigned whether a server has signed the version, so that anyone may relay it */
+    private record Offer(StoreId sender, String user, long loginMs, VersionVector version, boolean isSigned) {}
+
+    AcceptanceOracle(Checks checks) {
+        this.checks = checks;
+    }
+
+    /** Returns an interceptor that records what the sessions of one database receive, and passes it on. */
+    Interceptor interceptor(UnaryOperator<Message> next) {
+        IdentityHashMap<SessionContext, Consumer<Message.Entry>> recorders = new IdentityHashMap<>();
+        return new Interceptor() {
+            @Override
+            public Message inbound(SessionContext session, Message message) {
+                if (message instanceof Message.Hello hello && hello.credential().length > 0) {
+                    Grant login = Grant.decode(hello.credential());
+                    recorders.put(session, entry -> onReceived(hello.storeId(), login, entry));
+                } else if (message instanceof Message.Chunk chunk) {
+                    chunk.entries().forEach(Objects.requireNonNull(recorders.get(session)));
+                }
+                return next.apply(message);
+            }
+        };
+    }
+
+    private void onReceived(StoreId sender, Grant login, Message.Entry entry) {
+        offers.computeIfAbsent(entry.key(), first -> new LinkedHashSet<>())
+                .add(new Offer(
+                        sender,
+                        login.userId(),
+                        login.issuedAtMs(),
+                        entry.delta().vv(),
+                        entry.signature() != null));
+    }
+
+    void onCommit(Commit commit) {
+        for (Touch touch : commit.touched()) {
+            if (touch.origin() != null
+                    && TeamSchema.COLLECTIONS.contains(touch.key().collection())) {
+                check(commit, touch);
+            }
+        }
+    }
+
+    private void check(Commit commit, Touch touch) {
+        DocumentKey key = touch.key();
+        Record before = commit.before().record(key);
+        for (Offer offer : offers.getOrDefault(key, Set.of())) {
+            if (offer.sender().equals(touch.origin())
+                    && (before == null || !offer.version().isAtMost(before.vv()))) {
+                MembershipModel model = new MembershipModel(commit.before(), offer.user());
+                if (offer.isSigned() || model.mayWrite(key, offer.loginMs())) {
+                    checks.count(offer.isSigned() || model.mayRead(key) ? "M2 changes" : "M2 changes of late members");
+                    return;
+                }
+            }
+        }
+        checks.report(
+                "M2",
+                "commit " + commit.id() + " accepts " + TeamSchema.name(key) + " from a user who may not write it");
+    }
+}

@@ -1,0 +1,141 @@
+package io.ibid.simulation.team;
+
+import io.ibid.core.auth.Grant;
+import io.ibid.core.database.Database;
+import io.ibid.core.store.image.Loss;
+import io.ibid.core.store.read.Published;
+import io.ibid.core.store.record.AttachmentId;
+import io.ibid.core.store.record.AttachmentToken;
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.Record;
+import io.ibid.core.value.Path;
+import io.ibid.core.value.Value;
+import io.ibid.simulation.machine.Release;
+import io.ibid.simulation.machine.SimulatedPeer;
+import io.ibid.simulation.oracle.Violation;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks M3: each acknowledged edit reaches the server with its photo, once its author is logged in on its device and
+ * may write the document. One thread.
+ */
+final class EditOracle {
+    private final Checks checks;
+    private final List<Edit> pending = new ArrayList<>();
+    private final Set<Edit> endangered = new HashSet<>();
+
+    /** One document's part of an acknowledged transaction. */
+    private record Edit(SimulatedPeer device, String user, TeamEdits.Write write) {
+        @Override
+        public String toString() {
+            return user + "'s edit " + write + " on " + device.address();
+        }
+    }
+
+    EditOracle(Checks checks) {
+        this.checks = checks;
+    }
+
+    void onAcknowledged(SimulatedPeer device, String user, TeamEdits.Write write) {
+        pending.add(new Edit(device, user, write));
+    }
+
+    /** Exempts the edits that a device's backup does not show. */
+    void onDeviceRestored(SimulatedPeer device, Published backup) {
+        for (Edit edit : List.copyOf(pending)) {
+            if (edit.device() == device
+                    && !covers(backup.recordOrRetained(edit.write().key()), edit)) {
+                pending.remove(edit);
+                checks.count("M3 exempt by a restore");
+            }
+        }
+    }
+
+    /** From now on a device may list an earlier edit as lost, and it may have deleted a photo that it had delivered. */
+    void onServerRestored() {
+        endangered.addAll(pending);
+    }
+
+    /** Returns the first rightful edit of this login that the server lacks, or null if there is none. */
+    @Nullable
+    Violation missing(Database server, SimulatedPeer device, Grant login) {
+        try (Published state = server.published()) {
+            MembershipModel model = new MembershipModel(state, login.userId());
+            for (Edit edit : List.copyOf(pending)) {
+                if (edit.device() == device
+                        && edit.user().equals(login.userId())
+                        && model.mayWrite(edit.write().key(), login.issuedAtMs())) {
+                    String outcome =
+                            outcomeOf(edit, server, state.record(edit.write().key()));
+                    if (outcome == null) {
+                        return new Violation("M3", "the server lacks " + edit);
+                    }
+                    pending.remove(edit);
+                    checks.count(outcome);
+                }
+            }
+        }
+        return null;
+    }
+
+    /** Returns the count to which a settled edit belongs, or null if the edit must still arrive. */
+    private @Nullable String outcomeOf(Edit edit, Database server, @Nullable Record record) {
+        TeamEdits.Write write = edit.write();
+        if (record == null || !covers(record, edit)) {
+            return endangered.contains(edit) && isListedAsLost(edit) ? "M3 listed as lost" : null;
+        }
+        if (write.note() != null && !record.row().field(Path.of(write.note())).equals(write.value())) {
+            return null;
+        }
+        AttachmentId photo = AttachmentToken.idOf(write.value());
+        if (photo == null) {
+            return "M3 edits";
+        }
+        if (has(server, photo)) {
+            return "M3 photos";
+        }
+        return endangered.contains(edit) && !has(databaseOf(edit), photo) ? "M3 exempt by a restore" : null;
+    }
+
+    private static boolean covers(@Nullable Record record, Edit edit) {
+        return record != null && record.vv().covers(edit.write().dot());
+    }
+
+    private static boolean has(Database database, AttachmentId photo) {
+        boolean isStored = database.attachments().find(photo) != null;
+        if (isStored) {
+            database.attachments().unpin(photo);
+        }
+        return isStored;
+    }
+
+    /** A device of an earlier release may list a loss without its document. */
+    private static boolean isListedAsLost(Edit edit) {
+        DocumentKey key = edit.write().key();
+        return databaseOf(edit).losses().rows().stream()
+                .filter(row -> row.get("reason").equals(Value.of(Loss.SERVER_ROLLBACK)))
+                .anyMatch(row -> row.get("collection").equals(Value.NULL)
+                        ? edit.device().release != Release.CURRENT
+                        : row.get("collection").equals(Value.of(key.collection()))
+                                && row.get("document_id").equals(key.id().value()));
+    }
+
+    private static Database databaseOf(Edit edit) {
+        return Objects.requireNonNull(edit.device().process()).database();
+    }
+
+    boolean hasPending(SimulatedPeer device, String user) {
+        return pending.stream()
+                .anyMatch(edit -> edit.device() == device && edit.user().equals(user));
+    }
+
+    /** Counts the edits that their authors could not write at any check. */
+    void countForbidden() {
+        pending.forEach(edit -> checks.count("M3 exempt as forbidden"));
+    }
+}

@@ -1,0 +1,96 @@
+package io.ibid.simulation.team;
+
+import io.ibid.core.auth.Grant;
+import io.ibid.core.auth.Permissions;
+import io.ibid.core.database.Database;
+import io.ibid.core.store.read.Published;
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.Record;
+import io.ibid.simulation.machine.SimulatedPeer;
+import io.ibid.simulation.oracle.Violation;
+import java.util.HashSet;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Checks M4: at rest, a device's login has the rights of the model, and it shows exactly what those let it read. */
+final class HoldingsOracle {
+    private final Checks checks;
+
+    /** A device may keep what its user wrote without the right to read it, until the read rules change. */
+    private final Set<Authored> authored = new HashSet<>();
+
+    private record Authored(SimulatedPeer device, String user, DocumentKey key) {}
+
+    HoldingsOracle(Checks checks) {
+        this.checks = checks;
+    }
+
+    void onWritten(SimulatedPeer device, String user, DocumentKey key) {
+        authored.add(new Authored(device, user, key));
+    }
+
+    /** Call it when the writes have ended, and the read rules of every user are about to change. */
+    void endExemptions() {
+        authored.clear();
+    }
+
+    /** Returns the first difference between the device and the model, or null if there is none. */
+    @Nullable
+    Violation difference(Database server, SimulatedPeer device, Grant login) {
+        try (Published truth = server.published();
+                Published state =
+                        Objects.requireNonNull(device.process()).database().published()) {
+            MembershipModel model = new MembershipModel(truth, login.userId());
+            for (DocumentKey key : TeamSchema.ALL) {
+                Record held = state.record(key);
+                String wrong = null;
+                if (!agree(login, model, key)) {
+                    wrong = "has other rights than the model for ";
+                } else if (model.mayRead(key) && isBehind(held, truth.record(key))) {
+                    wrong = "lacks the server's version of ";
+                } else if (!model.mayRead(key) && isShown(held) && !isExempt(device, login, key)) {
+                    wrong = "still sees ";
+                }
+                if (wrong != null) {
+                    return new Violation(
+                            "M4", login.userId() + " on " + device.address() + " " + wrong + TeamSchema.name(key));
+                }
+            }
+            return null;
+        }
+    }
+
+    /** Counts the server's documents for a device that has no {@link #difference}. */
+    void count(Database server, SimulatedPeer device, Grant login) {
+        try (Published truth = server.published()) {
+            for (DocumentKey key : TeamSchema.ALL) {
+                if (isShown(truth.record(key))) {
+                    String forbidden = isExempt(device, login, key) ? "M4 exempt as own" : "M4 forbidden";
+                    checks.count(login.permissions().mayRead(key.collection(), key.id()) ? "M4 readable" : forbidden);
+                }
+            }
+        }
+    }
+
+    private boolean isExempt(SimulatedPeer device, Grant login, DocumentKey key) {
+        return authored.contains(new Authored(device, login.userId(), key));
+    }
+
+    private static boolean agree(Grant login, MembershipModel model, DocumentKey key) {
+        Permissions rights = login.permissions();
+        return rights.mayRead(key.collection(), key.id()) == model.mayRead(key)
+                && rights.mayWrite(key.collection(), key.id()) == model.mayWrite(key, login.issuedAtMs());
+    }
+
+    /** A device needs no tombstone of a document that it does not show. */
+    private static boolean isBehind(@Nullable Record held, @Nullable Record truth) {
+        return truth != null
+                && (isShown(held) || isShown(truth))
+                && (held == null || !truth.vv().isAtMost(held.vv()));
+    }
+
+    private static boolean isShown(@Nullable Record record) {
+        return record != null && record.isVisible(/* hideHusks= */ false);
+    }
+}
