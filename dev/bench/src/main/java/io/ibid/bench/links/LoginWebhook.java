@@ -42,11 +42,18 @@ public final class LoginWebhook implements AutoCloseable {
         throw new IOException("the request of a login has no token");
     }
 
+    /** Returns a token that states its user too. */
+    public static String tokenOf(String user, String permissions) {
+        return user + permissions;
+    }
+
     private static byte[] response(Duration lifetime, String token) {
-        String permissions = token.startsWith("{") ? token : """
+        int jsonAt = token.indexOf('{');
+        String user = jsonAt > 0 ? token.substring(0, jsonAt) : "ann";
+        String permissions = jsonAt >= 0 ? token.substring(jsonAt) : """
                 {"read": {"everything": true}, "write": {"everything": %b}}""".formatted(!token.equals(READER));
         return """
-                {"authenticated": true, "userID": "ann", "expirationSeconds": %d, "permissions": %s}""".formatted(lifetime.toSeconds(), permissions).getBytes(StandardCharsets.UTF_8);
+                {"authenticated": true, "userID": "%s", "expirationSeconds": %d, "permissions": %s}""".formatted(user, lifetime.toSeconds(), permissions).getBytes(StandardCharsets.UTF_8);
     }
 
     public WebhookProvider provider() {

@@ -70,6 +70,10 @@ public final class BenchServer implements AutoCloseable {
 
     /** Runs a {@code SELECT COUNT(*)} with this FROM clause. */
     long count(String from) {
+        return count(database, from);
+    }
+
+    static long count(OpenDatabase database, String from) {
         try (var rows =
                 database.execute("SELECT COUNT(*) AS n FROM " + from, Value.Struct.EMPTY, ExecuteOptions.FLEXIBLE)) {
             var row = rows.next();

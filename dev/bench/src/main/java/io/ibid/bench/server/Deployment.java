@@ -41,6 +41,30 @@ final class Deployment implements AutoCloseable {
         return server.connect();
     }
 
+    @FunctionalInterface
+    interface Write {
+        void run(HttpConnection http) throws IOException, InterruptedException;
+    }
+
+    /** Repeats a write for some time, and returns the processor time of the server's process for each. */
+    double microsPerWrite(Duration turn, Write write) throws IOException, InterruptedException {
+        Duration before = processorTime();
+        long endNs = System.nanoTime() + turn.toNanos();
+        int count = 0;
+        try (HttpConnection http = connect()) {
+            do {
+                write.run(http);
+                count++;
+            } while (System.nanoTime() < endNs);
+        }
+        return processorTime().minus(before).toNanos() / 1e3 / count;
+    }
+
+    /** Inserts a membership of a user who has no device. */
+    void hireAbsentUser(HttpConnection http) throws IOException {
+        DeviceLogin.hire(http, "absent" + writes++, 0);
+    }
+
     /** Inserts an order that only one device selects, and waits until that device has it. */
     void writeToNextDevice(HttpConnection http) throws IOException, InterruptedException {
         insertOrder(

@@ -27,11 +27,19 @@ record DeviceLogin(PeerKey key, String jwt, Filter filter) {
             KeyPair keys = generator.generateKeyPair();
             PeerKey key = PeerKey.of(PublicPoint.of((ECPublicKey) keys.getPublic()));
             String challenge = field(server.get("/_ditto/auth/cert"), "challenge");
-            boolean isRestricted = filter == Filter.PERMISSIONS;
+            String token = switch (filter) {
+                case CONDITION -> BenchServer.SECRET;
+                case PERMISSIONS -> ownOrders(store, key);
+                case SETS -> {
+                    hire(server, key.toString(), store);
+                    yield LoginWebhook.tokenOf(key.toString(), ordersOfOwnStores(key));
+                }
+            };
+            boolean isRestricted = filter != Filter.CONDITION;
             Value.Struct request = Value.Struct.builder()
                     .put("databaseID", Value.of(BenchServer.DATABASE))
                     .put("provider", Value.of(isRestricted ? LoginWebhook.PROVIDER : Logins.DEVELOPMENT))
-                    .put("token", Value.of(isRestricted ? ownOrders(store, key) : BenchServer.SECRET))
+                    .put("token", Value.of(token))
                     .put("challenge", Value.of(challenge))
                     .put("signature", Value.of(sign(challenge, keys)))
                     .put("peerKey", Value.of(key.toString()))
@@ -45,6 +53,18 @@ record DeviceLogin(PeerKey key, String jwt, Filter filter) {
     private static String ownOrders(int store, PeerKey key) {
         return """
                 {"read": {"queriesByCollection": {"orders": ["_id.store == %d", "_id.courier == '%s'"]}}}""".formatted(store, key);
+    }
+
+    private static String ordersOfOwnStores(PeerKey key) {
+        return """
+                {"sets": [{"name": "stores", "query": "SELECT _id.store FROM staff WHERE _id.user = :user"}],
+                 "read": {"queriesByCollection": {"orders": ["_id.store IN {{stores}}", "_id.courier == '%s'"]}}}""".formatted(key);
+    }
+
+    /** Adds the store to the user's set. */
+    static void hire(HttpConnection server, String user, int store) throws IOException {
+        server.execute("INSERT INTO staff DOCUMENTS (:member)", """
+                {"member":{"_id":{"user":"%s","store":%d}}}""".formatted(user, store));
     }
 
     private static String sign(String challenge, KeyPair keys) throws GeneralSecurityException {

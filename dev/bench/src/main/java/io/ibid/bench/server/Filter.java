@@ -5,5 +5,8 @@ enum Filter {
     /** The condition of its subscription. The device may read everything. */
     CONDITION,
     /** Its permissions. The device subscribes to the whole collection. */
-    PERMISSIONS
+    PERMISSIONS,
+
+    /** The same permissions, whose store comes from a set on the collection {@code staff}. */
+    SETS
 }

@@ -91,6 +91,11 @@ final class HttpConnection implements Closeable {
                 200);
     }
 
+    /** Runs a statement as the operator. It must need no escapes in JSON. */
+    void execute(String statement, String argumentsJson) throws IOException {
+        post(BenchServer.EXECUTE_PATH, "{\"statement\":\"" + statement + "\",\"args\":" + argumentsJson + "}");
+    }
+
     /** Upgrades the connection, which then carries WebSocket frames through {@link #input} and {@link #write}. */
     void upgradeToWebSocket(String path) throws IOException {
         exchange(

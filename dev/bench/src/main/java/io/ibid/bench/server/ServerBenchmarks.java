@@ -4,7 +4,7 @@ import io.ibid.bench.Benchmark;
 import java.time.Duration;
 import java.util.List;
 
-/** The rows {@code server/*} and {@code fanout/*}. */
+/** The rows {@code server/*}, {@code fanout/*} and {@code sharing/*}. */
 public final class ServerBenchmarks {
     private static final Duration TURN = Duration.ofMillis(500);
 
@@ -31,6 +31,8 @@ public final class ServerBenchmarks {
                 new UnconcernedBenchmark("fanout/unconcerned", Filter.CONDITION, 30, 300, 10_000, KEEPALIVE),
                 new UnconcernedBenchmark("fanout/unpermitted", Filter.PERMISSIONS, 30, 300, 10_000, KEEPALIVE),
                 new BroadcastBenchmark("fanout/all", 1_000, 100),
-                new ReconnectStormBenchmark("fanout/reconnect-storm", 10_000));
+                new ReconnectStormBenchmark("fanout/reconnect-storm", 10_000),
+                new ShareBenchmark("sharing/share", 10_000, 1_000_000, 16),
+                new UnchangedSetsBenchmark("sharing/unconcerned", 1_000, Duration.ofSeconds(2)));
     }
 }

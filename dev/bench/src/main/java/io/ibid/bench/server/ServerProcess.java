@@ -6,6 +6,7 @@ import io.ibid.bench.ChildJvm;
 import io.ibid.bench.Heap;
 import io.ibid.bench.links.LoginWebhook;
 import io.ibid.core.value.Value;
+import io.ibid.runtime.statement.ExecuteOptions;
 import io.ibid.server.tls.TlsChoice;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -59,6 +60,10 @@ final class ServerProcess implements AutoCloseable {
         return new HttpConnection(port, hasTls ? HttpConnection.Kind.TLS_CHANNEL : HttpConnection.Kind.CHANNEL);
     }
 
+    String url() {
+        return (hasTls ? "https://" : "http://") + BenchServer.HOST + ":" + port;
+    }
+
     /** Returns how the devices of this server select their orders. */
     Filter filter() {
         return filter;
@@ -88,6 +93,10 @@ final class ServerProcess implements AutoCloseable {
         try (LoginWebhook webhook = new LoginWebhook(Duration.ofDays(1));
                 BenchServer server = new BenchServer(folder, tls, webhook.provider())) {
             if (server.count("orders") == 0) { // not after a restart
+                server.database()
+                        .execute(
+                                "CREATE INDEX by_user ON staff (_id.user)", Value.Struct.EMPTY, ExecuteOptions.FLEXIBLE)
+                        .close();
                 server.insertOrders(IntStream.range(0, STORES)
                         .mapToObj(store -> Value.Struct.builder()
                                 .put(

@@ -60,15 +60,6 @@ record UnconcernedBenchmark(String name, Filter filter, int few, int some, int m
 
     /** Measures writes for one device after another. Each write follows the delivery of the previous one. */
     private double microsPerWrite(Deployment deployment) throws IOException, InterruptedException {
-        Duration before = deployment.processorTime();
-        long endNs = System.nanoTime() + turn.toNanos();
-        int writes = 0;
-        try (HttpConnection http = deployment.connect()) {
-            do {
-                deployment.writeToNextDevice(http);
-                writes++;
-            } while (System.nanoTime() < endNs);
-        }
-        return deployment.processorTime().minus(before).toNanos() / 1e3 / writes;
+        return deployment.microsPerWrite(turn, deployment::writeToNextDevice);
     }
 }

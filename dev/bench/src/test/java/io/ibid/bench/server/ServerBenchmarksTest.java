@@ -36,7 +36,9 @@ final class ServerBenchmarksTest {
                         "fanout/unconcerned",
                         "fanout/unpermitted",
                         "fanout/all",
-                        "fanout/reconnect-storm");
+                        "fanout/reconnect-storm",
+                        "sharing/share",
+                        "sharing/unconcerned");
     }
 
     @Test
@@ -162,6 +164,27 @@ final class ServerBenchmarksTest {
 
         assertThat(one).extracting(Measurement::bench).containsExactly("one", "one-40");
         assertThat(one).allSatisfy(line -> assertThat(line.ratio()).isPositive().isFinite());
+    }
+
+    @Test
+    @Tag("long")
+    void a_share_reaches_a_real_device() throws IOException, InterruptedException {
+        List<Measurement> lines = new ShareBenchmark("share", 1_200, 6_000, 2).run(Settings.trial(folder));
+
+        assertThat(lines).extracting(Measurement::bench).containsExactly("share", "share-cpu");
+        assertThat(lines)
+                .allSatisfy(line -> assertThat(line.ratio()).isPositive().isFinite());
+    }
+
+    @Test
+    @Tag("long")
+    void users_with_sets_are_measured_beside_users_without() throws IOException, InterruptedException {
+        List<Measurement> lines =
+                new UnchangedSetsBenchmark("sets", 20, Duration.ofMillis(500)).run(Settings.trial(folder));
+
+        assertThat(lines).extracting(Measurement::bench).containsExactly("sets", "sets-member");
+        assertThat(lines)
+                .allSatisfy(line -> assertThat(line.ratio()).isPositive().isFinite());
     }
 
     @Test

@@ -94,7 +94,7 @@ public final class IdLookup {
             if (choices.isEmpty()) {
                 return null;
             }
-            if (choices.stream().noneMatch(missing::containsAll)) {
+            if (choices.stream().noneMatch(fields -> missing.containsAll(fields))) {
                 missing.addAll(choices.getLast());
             }
         }
@@ -160,8 +160,7 @@ public final class IdLookup {
             boolean continues = index == null
                     ? scanPrimaryKey(field, once)
                     : scanIndex(index, field, key -> visit(key, false, once))
-                            && snapshot.tombstones()
-                                    .scanWhile(snapshot, index, field, key -> visit(key, true, once));
+                            && snapshot.tombstones().scanWhile(snapshot, index, field, key -> visit(key, true, once));
             if (!continues) {
                 return false;
             }

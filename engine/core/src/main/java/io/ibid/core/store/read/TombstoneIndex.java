@@ -121,7 +121,12 @@ public final class TombstoneIndex {
             return null;
         }
         return new SortedIds(
-                index.number(), snapshot.position(), snapshot.commitId(), all.sorted(), all.bytes, all.entries.size() / 2);
+                index.number(),
+                snapshot.position(),
+                snapshot.commitId(),
+                all.sorted(),
+                all.bytes,
+                all.entries.size() / 2);
     }
 
     /** Returns null if there are too many changes. */
