@@ -100,7 +100,7 @@ class MembershipProcessesTest {
     void older_devices_log_in_once_for_each_change_and_a_regional_server_exchanges_its_token() throws Exception {
         try (LocalCluster processes = new LocalCluster(folder, "unused", Child.API_KEY, LocalCluster.SMALL_JVM)) {
             IbidProcess server =
-                    processes.startOutsider("central", "serve", "--peer=127.0.0.1:0", "--auth-timeout=60", provider());
+                    processes.startOutsider("central", "serve", "--peer=127.0.0.1:0", "--auth-timeout=25", provider());
             server.execute(INSERT);
             for (ReleasedBuild release : List.of(ReleasedBuild.V0_2_0, ReleasedBuild.V0_3_0, ReleasedBuild.V0_4_0)) {
                 IbidProcess device = processes.addOutsider(release.name(), loggingInAt(server, "peer"));

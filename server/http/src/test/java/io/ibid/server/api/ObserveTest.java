@@ -76,7 +76,8 @@ public class ObserveTest {
                     server.execute("UPDATE cars SET v = " + version);
                 }
                 int received = 1;
-                while (!String.valueOf(events.line()).contains("\"v\":30}")) {
+                for (String line = events.line(); !line.contains("\"v\":30}"); line = events.line()) {
+                    assertThat(line).doesNotContain("\"error\":{\"");
                     received++;
                 }
                 assertThat(received).isLessThan(10);
