@@ -387,10 +387,11 @@ public final class DeviceCredentials {
                 // A RENEW must keep the session's permissions, and the session evaluates the new sets itself.
                 signed = new Signed(text, verifySignature(text), () -> admitted);
             }
-            Token token = requireValid(signed.token(), device);
-            if (token.development() != null && developmentRejection != null) {
+            Token shown = signed.token();
+            if (shown != null && shown.development() != null && developmentRejection != null) {
                 throw new IbidException(ErrorCode.AUTHENTICATION_FAILED, developmentRejection);
             }
+            Token token = requireValid(shown, device);
             SetsClaim sets = token.sets();
             admitted = sets == null
                     ? token.grant().permissions()
