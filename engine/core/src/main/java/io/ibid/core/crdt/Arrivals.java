@@ -76,6 +76,15 @@ public final class Arrivals {
         return restrictedTo(distinctDots(slots), commit);
     }
 
+    /** Returns the table in which each pending dot has its commit of the other table, if that has one. */
+    Arrivals completedBy(Arrivals other) {
+        long[] arrived = new long[dots.length];
+        for (int i = 0; i < dots.length; i++) {
+            arrived[i] = commits[i] == PENDING ? other.get(dots[i]) : commits[i];
+        }
+        return new Arrivals(dots, arrived);
+    }
+
     /** Returns the table of exactly these dots, which may repeat. New dots are {@link #PENDING}. */
     public Arrivals of(Dot[] cells) {
         return restrictedTo(cells.length == 1 ? cells : distinctDots(cells, NO_SLOTS), PENDING);

@@ -325,6 +325,12 @@ public final class Document {
         return Merge.merge(this, delta, commit);
     }
 
+    /** Joins another version of the same store into this document. Its events keep the commits at which they arrived. */
+    public void mergeStored(Document other) {
+        merge(other.extract(Known.NOTHING), Arrivals.PENDING);
+        arrivals = arrivals.completedBy(other.arrivals);
+    }
+
     @Override
     public String toString() {
         return "Document" + slots + vv;

@@ -13,6 +13,7 @@ import io.ibid.DittoQueryResultItem;
 import io.ibid.DittoSyncSubscription;
 import io.ibid.DittoTransaction;
 import io.ibid.core.auth.Permissions;
+import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.server.RealServer;
@@ -287,6 +288,30 @@ final class RefusalsTest {
         run("UPDATE jobs SET seen = true WHERE _id = 1");
         logIn("ben", "_id == 2", "_id == 2");
         assertThat(run(FIELDS)).isEqualTo("[{fields:{seen:true}}]");
+
+        run("INSERT INTO jobs DOCUMENTS ({'_id': 1, 'evicted': true})");
+        run("EVICT FROM jobs WHERE true");
+        assertThat(run(FIELDS)).isEqualTo("[{fields:{evicted:true,seen:true}}]");
+
+        run("INSERT INTO jobs DOCUMENTS ({'_id': 1, 'hidden': true})");
+        logIn("cai", "_id == 2", "_id == 2");
+        logIn("ben", "_id == 2", "_id == 2");
+        assertThat(run(FIELDS)).isEqualTo("[{fields:{evicted:true,hidden:true,seen:true}}]");
+    }
+
+    @Test
+    void an_insert_does_not_reveal_a_document_that_the_former_user_has_often_evicted_and_rewritten() {
+        allJobs.cancel();
+        for (int i = 0; i <= StoreThreshold.CROWDED_DOCUMENT_ACTORS.value(); i++) {
+            run("INSERT INTO jobs DOCUMENTS ({'_id': 1, 'note': 'private'}) ON ID CONFLICT DO UPDATE");
+            run("EVICT FROM jobs WHERE true");
+        }
+        Wait.until(() -> run(FIELDS).equals("[]"));
+        logIn("ben", "_id == 2", "true");
+        write("INSERT INTO jobs DOCUMENTS ({'_id': 1, 'seen': true})").join();
+        assertThat(run("SELECT * FROM jobs")).isEqualTo("[{_id:1,seen:true}]");
+        assertThat(plain(rows(server, "SELECT note, seen FROM jobs WHERE _id = 1")))
+                .isEqualTo("[{note:private,seen:true}]");
     }
 
     @Test

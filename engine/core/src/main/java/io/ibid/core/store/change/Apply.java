@@ -220,6 +220,8 @@ public final class Apply {
                 Record record = base.record(evict.key());
                 if (record != null || evict.retained() != null || retained.hasReleased(evict.key())) {
                     evict(collection, evict.key(), record, evict.stub());
+                } else if (evict.stub().copy() == null) {
+                    tables.dropCopy(collection, evict.key().id());
                 }
                 retain(evict);
                 recordVersion(collection, evict);

@@ -14,6 +14,7 @@ import io.ibid.core.store.image.LoginTable.ReadRules;
 import io.ibid.core.store.image.LoginTable.User;
 import io.ibid.core.store.image.RetainedDocuments;
 import io.ibid.core.store.image.SidePut;
+import io.ibid.core.store.image.Stubs;
 import io.ibid.core.store.image.Suspension;
 import io.ibid.core.store.read.ReadSettings;
 import io.ibid.core.store.record.DocumentKey;
@@ -143,6 +144,11 @@ public final class LoginDecision {
         Image image = head.image();
         Transaction transaction = transaction(head);
         hideWork(head, transaction, leftAt);
+        Stubs.forEachWithCopy(image, key -> {
+            if (!permissions.mayRead(key.collection(), key.id())) {
+                transaction.dropStubCopy(key); // an INSERT of this id would show the copy's values
+            }
+        });
         int number = chooseNumber(image, former, puts);
         puts.add(new User(number, userId, permissions.toValue(), loggedOutAt).put());
         puts.add(LoginTable.presentNumber(number));

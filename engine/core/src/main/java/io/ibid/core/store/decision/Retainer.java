@@ -1,9 +1,7 @@
 package io.ibid.core.store.decision;
 
 import io.ibid.core.auth.Permissions;
-import io.ibid.core.crdt.Arrivals;
 import io.ibid.core.crdt.Document;
-import io.ibid.core.crdt.Known;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.store.change.Change;
@@ -87,7 +85,7 @@ final class Retainer {
         Record earlier = earlierCopy(pending);
         Document copy = record.document();
         if (earlier != null) {
-            copy.merge(earlier.document().extract(Known.NOTHING), Arrivals.PENDING);
+            copy.mergeStored(earlier.document()); // an event's commit tells which user has written it
         } else if (stored.count() + added < retention.documentsMax()) {
             added++;
         } else {

@@ -421,6 +421,14 @@ public final class Transaction implements Target {
         }
     }
 
+    /** Drops the copy in an evicted document's stub. For a stored document, {@link #hide} does that. */
+    void dropStubCopy(DocumentKey key) {
+        Pending pending = load(key);
+        if (pending.base == null && pending.evicted() == null) {
+            evictWithoutTrace(pending, null, null);
+        }
+    }
+
     /**
      * Evicts a document without keeping a copy in its stub, from which the next write would bring the evicted changes
      * back.

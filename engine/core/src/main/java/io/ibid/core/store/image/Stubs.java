@@ -4,8 +4,10 @@ import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.Cursor;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.store.record.Corruption;
+import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Keys;
 import io.ibid.core.value.ByteReader;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** Operations on all {@link Stub stubs} of a store. Stateless. */
@@ -23,6 +25,17 @@ public final class Stubs {
             }
         }
         return count;
+    }
+
+    /** Visits the documents whose stubs keep a copy. */
+    public static void forEachWithCopy(Image image, Consumer<DocumentKey> visitor) {
+        try (Cursor cursor = scan(image.snapshot())) {
+            while (cursor.next()) {
+                if (eviction(cursor).stub().copy() != null) {
+                    visitor.accept(image.documentKey(cursor.key(), 1));
+                }
+            }
+        }
     }
 
     /** Removes all stubs, for a store with a new id. Returns how many entries were removed with them. */

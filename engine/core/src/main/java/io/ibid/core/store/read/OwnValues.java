@@ -5,7 +5,6 @@ import io.ibid.core.crdt.Arrivals;
 import io.ibid.core.crdt.Author;
 import io.ibid.core.crdt.Document;
 import io.ibid.core.crdt.Dot;
-import io.ibid.core.crdt.Known;
 import io.ibid.core.query.data.SystemTarget;
 import io.ibid.core.store.image.Absences;
 import io.ibid.core.store.image.Eviction;
@@ -92,10 +91,10 @@ public final class OwnValues {
                 events.add(arrivals.dot(i));
             }
         }
-        joined.merge(document.extract(Known.NOTHING), Arrivals.PENDING);
+        joined.mergeStored(document);
     }
 
-    /** An absence begins with the commit that hides the user's work, and may add earlier events of it to a copy. */
+    /** An absence begins with the commit that hides the user's work. Release 0.4.0 dated earlier events of a copy to it. */
     private boolean isOfUser(long commit) {
         return !absences.contains(commit) || (commit > 1 && !absences.contains(commit - 1));
     }
