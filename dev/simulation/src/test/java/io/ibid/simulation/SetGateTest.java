@@ -8,6 +8,7 @@ import io.ibid.core.attachment.store.Blob;
 import io.ibid.core.auth.Grant;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.database.Database;
+import io.ibid.core.membership.FilledSets;
 import io.ibid.core.membership.Membership;
 import io.ibid.core.membership.PermissionsTemplate;
 import io.ibid.core.store.change.Change;
@@ -174,6 +175,38 @@ class SetGateTest {
         assertThat(List.of(Shops.text(device, "down"), Shops.text(server, "up")))
                 .containsOnly("sent");
         assertThat(lab.errors()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void a_new_token_syncs_once_although_its_sets_grow_unless_they_also_lose_a_value(boolean losesValue) {
+        Membership membership = membership("SELECT shop FROM members", "ann", 0);
+        database.sync().setMemberships((peer, grant, credential) -> membership);
+        lab.write(server, t -> Lab.insert(t, MEMBERS, "first", "shop", "a"));
+        SimulatedPeer device = lab.peer(false);
+        try (Published now = database.published()) {
+            FilledSets issued = membership.at(now);
+            membership.onIssued(issued);
+            shops.logIn(device, issued.permissions());
+        }
+        lab.write(server, t -> Lab.insert(t, MEMBERS, "second", "shop", "b"));
+        shops.put(server, "down", "sent");
+        lab.write( // the link needs more than a second for these
+                device,
+                t -> IntStream.range(0, 300).forEach(i -> Lab.insert(t, PHOTOS, "p" + i, "text", "x".repeat(5_000))));
+        lab.start(device, List.of(server), ALL_PHOTOS);
+        lab.run(700);
+        assertThat(Shops.text(device, "down")).isEqualTo("sent");
+        assertThat(lab.errors()).isEmpty();
+
+        lab.write(server, t -> {
+            Lab.set(t, MEMBERS, losesValue ? "first" : "second", "shop", "c");
+            Lab.insert(t, PHOTOS, "later", "text", "secret");
+        });
+        lab.run(5_000);
+        assertThat(Lab.knows(server, PHOTOS, "p299")).isEqualTo(!losesValue);
+        assertThat(shops.wasSent(device, "secret")).isEqualTo(!losesValue);
+        assertThat(lab.errors()).isNotEmpty().allMatch(error -> error.endsWith(Membership.CHANGED));
     }
 
     @Test

@@ -16,6 +16,7 @@ import io.ibid.core.threshold.TransportThreshold;
 import io.ibid.core.value.Value;
 import io.ibid.core.value.ValueOrder;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -88,6 +89,20 @@ public final class FilledSets {
 
     public List<SetValues> sets() {
         return List.copyOf(sets);
+    }
+
+    /**
+     * Returns whether no value of the same login's earlier sets is missing. A set stands only after a positive IN, so no
+     * right has then ended.
+     */
+    public boolean includes(FilledSets earlier) {
+        for (int i = 0; i < sets.size(); i++) {
+            if (!new HashSet<>(sets.get(i).values())
+                    .containsAll(earlier.sets.get(i).values())) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Estimates the heap size, for a cache. */

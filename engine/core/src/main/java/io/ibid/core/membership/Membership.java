@@ -1,6 +1,7 @@
 package io.ibid.core.membership;
 
 import io.ibid.core.auth.Grant;
+import io.ibid.core.auth.Permissions;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.store.read.Published;
@@ -40,6 +41,9 @@ public final class Membership {
     /** Every value is true for its own position, so a race between two threads can only cost time. */
     private volatile @Nullable Verified newest;
 
+    /** The sets of the newest token, until a session has synced under them. A race can only cost an exchange. */
+    private volatile @Nullable FilledSets issued;
+
     /** @param nowMs the time of the login */
     public Membership(PermissionsTemplate template, String user, long nowMs) {
         this.template = template;
@@ -69,6 +73,40 @@ public final class Membership {
         } catch (IbidException failure) {
             throw new SetsUnavailableException("the sets", failure);
         }
+    }
+
+    /** Records the sets of a new token. It may then sync once although they grow, so that new shares cannot starve a device. */
+    public void onIssued(FilledSets sets) {
+        issued = sets;
+    }
+
+    /** Returns whether these are the permissions of the newest token, and no session has synced under them yet. */
+    public boolean awaitsSync(Permissions permissions) {
+        FilledSets sets = issued;
+        return sets != null && sets.permissions().equals(permissions);
+    }
+
+    /** Estimates the heap size of the newest token's sets, unless they are the given ones. */
+    public long issuedBytesBeside(FilledSets counted) {
+        FilledSets sets = issued;
+        return sets == null || sets.equals(counted) ? 0 : sets.memoryBytes();
+    }
+
+    public void onSynced(Permissions permissions) {
+        if (awaitsSync(permissions)) {
+            issued = null;
+        }
+    }
+
+    /** Returns the permissions of the token that awaits its sync, if none of its rights has ended, and else the present ones. */
+    public Permissions leastAdmitted(FilledSets present) {
+        FilledSets sets = issued;
+        return (sets != null && present.includes(sets) ? sets : present).permissions();
+    }
+
+    /** Returns whether a session may have these permissions under the present sets. */
+    public boolean admits(Permissions permissions, FilledSets present) {
+        return permissions.equals(present.permissions()) || permissions.equals(leastAdmitted(present));
     }
 
     /** Reads about as many changes as a new evaluation would read documents, at most. */

@@ -4,7 +4,7 @@ import io.ibid.core.auth.Permissions;
 import io.ibid.core.store.read.Published;
 import org.jspecify.annotations.Nullable;
 
-/** Follows one login's sets through the commits, for as long as they give the same permissions. Loop only. */
+/** Follows one login's sets through the commits, for as long as they {@linkplain Membership#admits admit} its permissions. Loop only. */
 public final class SetWatch {
 
     /** Called on the loop. The watch is closed before {@link #onChanged} and {@link #onFailed}. */
@@ -12,7 +12,7 @@ public final class SetWatch {
         /** Called when {@link SetWatch#seenCommit} may have grown after it was behind. */
         default void onAdvanced() {}
 
-        /** Called when the sets give other permissions. */
+        /** Called when the sets no longer admit the permissions. */
         void onChanged();
 
         /** Called when the sets cannot be evaluated. */
@@ -37,7 +37,7 @@ public final class SetWatch {
         this.listener = listener;
     }
 
-    /** Returns the newest commit at which the sets are known to give the permissions, or -1 if there is none yet. */
+    /** Returns the newest commit at which the sets are known to admit the permissions, or -1 if there is none yet. */
     public long seenCommit() {
         return verified == null ? -1 : seenSince(verified.position()).commit();
     }
@@ -56,6 +56,11 @@ public final class SetWatch {
 
     public Permissions permissions() {
         return permissions;
+    }
+
+    /** Returns whether the sets give more than the permissions. */
+    public boolean hasGrown() {
+        return verified != null && !verified.sets().permissions().equals(permissions);
     }
 
     /** Idempotent. */

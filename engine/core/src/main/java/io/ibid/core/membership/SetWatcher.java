@@ -262,7 +262,7 @@ public final class SetWatcher {
             if (result == null) {
                 watch.close();
                 watch.listener().onFailed(Objects.requireNonNull(failure));
-            } else if (!result.sets().permissions().equals(watch.permissions())) {
+            } else if (!membership.admits(watch.permissions(), result.sets())) {
                 watch.close();
                 watch.listener().onChanged();
             } else {

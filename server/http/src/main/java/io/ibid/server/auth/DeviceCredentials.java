@@ -268,10 +268,7 @@ public final class DeviceCredentials {
         try {
             Grant grant = template == null
                     ? login.grant()
-                    : login.grant()
-                            .withPermissions(memberships
-                                    .evaluate(template, login.grant())
-                                    .permissions());
+                    : login.grant().withPermissions(memberships.issue(template, login.grant()));
             Token token = template == null ? login : login.withSets(SetsClaim.of(template, grant.permissions()));
             Value.Struct.Builder response = Value.Struct.builder()
                     .put("caCertificates", Value.Array.EMPTY)
@@ -345,7 +342,7 @@ public final class DeviceCredentials {
          * The result of checking a signature.
          *
          * @param token null if this database did not sign the text
-         * @param present returns the token's permissions with the present sets, or throws why they are unknown
+         * @param present returns the result of {@link Memberships#admit}, or throws why the sets are unknown
          */
         private record Signed(String text, @Nullable Token token, Supplier<Permissions> present) {}
 
@@ -370,7 +367,7 @@ public final class DeviceCredentials {
             try {
                 Permissions present = token == null || sets == null || whyEnded(token) != null
                         ? Permissions.NONE
-                        : memberships.evaluate(sets.template(), token.grant()).permissions();
+                        : memberships.admit(sets, token.grant());
                 return () -> present;
             } catch (SetsUnavailableException failure) {
                 return () -> {

@@ -3,6 +3,7 @@ package io.ibid.server.auth;
 import static io.ibid.core.threshold.TransportThreshold.CACHED_SETS_BYTES;
 
 import io.ibid.core.auth.Grant;
+import io.ibid.core.auth.Permissions;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.membership.FilledSets;
 import io.ibid.core.membership.Membership;
@@ -73,6 +74,21 @@ final class Memberships {
         }
     }
 
+    /** Evaluates the sets, and returns the permissions of a new token. */
+    Permissions issue(PermissionsTemplate template, Grant login) {
+        FilledSets sets = evaluate(template, login);
+        of(template, login).onIssued(sets);
+        return sets.permissions();
+    }
+
+    /** Evaluates the sets. Returns the token's permissions if a session may have them, and otherwise different ones. */
+    Permissions admit(SetsClaim token, Grant login) {
+        FilledSets present = evaluate(token.template(), login);
+        return token.wasFilledAs(present.permissions())
+                ? present.permissions()
+                : of(token.template(), login).leastAdmitted(present);
+    }
+
     /** Logs a cause once for each user. */
     void logFailure(Grant login, SetsUnavailableException failure) {
         if (failures.isNew(login.userId(), String.valueOf(failure.getMessage()))) {
@@ -92,7 +108,10 @@ final class Memberships {
             }
         }
         long templateBytes = Cbor.encode(key.template().toValue()).length;
-        Cached entry = new Cached(membership, sets, sets.memoryBytes() + HEAP_PER_BYTE * templateBytes);
+        Cached entry = new Cached(
+                membership,
+                sets,
+                membership.issuedBytesBeside(sets) + sets.memoryBytes() + HEAP_PER_BYTE * templateBytes);
         synchronized (cached) {
             Cached replaced = cached.put(key, entry);
             cachedBytes += entry.bytes() - (replaced == null ? 0 : replaced.bytes());

@@ -8,7 +8,6 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.membership.FilledSets;
 import io.ibid.core.membership.Membership;
 import io.ibid.core.membership.PermissionsTemplate;
-import io.ibid.core.membership.SetValues;
 import io.ibid.core.membership.SetsUnavailableException;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.value.Value;
@@ -16,10 +15,8 @@ import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.server.http.Failure;
 import io.ibid.server.http.Rejection;
 import io.ibid.server.routing.RequestSets;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** The sets of a token, as they were when an HTTP request began to use them. */
@@ -96,7 +93,7 @@ final class TokenSets implements RequestSets {
     private @Nullable String problemAt(Published state) {
         try {
             FilledSets present = membership.at(state);
-            if (!present.permissions().equals(newest) && hasShrunk(present)) {
+            if (!present.permissions().equals(newest) && !present.includes(used)) {
                 return "a membership of the user " + login.userId() + " has ended during the request";
             }
             newest = present.permissions();
@@ -105,15 +102,6 @@ final class TokenSets implements RequestSets {
             memberships.logFailure(login, failure);
             return Membership.UNAVAILABLE;
         }
-    }
-
-    /** A set stands only after a positive IN, so a right can end only with one of its values. */
-    private boolean hasShrunk(FilledSets present) {
-        List<SetValues> before = used.sets();
-        List<SetValues> after = present.sets();
-        return IntStream.range(0, before.size())
-                .anyMatch(i -> !new HashSet<>(after.get(i).values())
-                        .containsAll(before.get(i).values()));
     }
 
     @Override

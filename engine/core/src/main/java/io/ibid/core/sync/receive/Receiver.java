@@ -522,6 +522,14 @@ public final class Receiver {
         }
     }
 
+    /** Returns whether the lanes are not open yet, or a backfill or a unit is unfinished. */
+    public boolean isCatchingUp() {
+        return !(phase instanceof Phase.Streaming)
+                || unit.hasPendingCut()
+                || lanes.liveBytes() != 0
+                || lanes.hasBackfill();
+    }
+
     /** Called every few seconds: starts the retries and the anti-entropy round that are due. */
     public void onTick() {
         if (!(phase instanceof Phase.Streaming)) {
@@ -531,7 +539,7 @@ public final class Receiver {
         reschedule();
         evictions.continueReport(tokens.arrivedUpTo());
         retainedCopies.onTick();
-        if (!unit.hasPendingCut() && lanes.liveBytes() == 0 && !lanes.hasBackfill()) {
+        if (!isCatchingUp()) {
             antiEntropy.startIfDue(this::completeQueries);
         }
     }

@@ -141,6 +141,11 @@ public final class Sender {
         return phase != Phase.AWAITING_RESUME && phase != Phase.CLOSED_BEFORE_RESUME;
     }
 
+    /** Returns whether the lanes are not open yet, or a backfill is unfinished. */
+    public boolean isCatchingUp() {
+        return !isStreaming() || lanes.hasBackfill();
+    }
+
     public boolean isStreaming() {
         return phase == Phase.STREAMING;
     }

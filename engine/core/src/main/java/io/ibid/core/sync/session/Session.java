@@ -389,7 +389,11 @@ public final class Session implements Link.Handler, SessionContext {
         }
         if (membership != null) {
             gate = new SetGate(
-                    this, owner.setWatcher(), membership, peer.grant().permissions());
+                    this,
+                    host.env().timers(),
+                    owner.setWatcher(),
+                    membership,
+                    peer.grant().permissions());
         }
         handshake.compareClocks(hello, peer);
         if (owner.hasWorseLink(this, peer)) {
@@ -513,6 +517,11 @@ public final class Session implements Link.Handler, SessionContext {
         } else {
             gate.submit(writer, decision, done);
         }
+    }
+
+    /** Returns whether a direction has yet to transfer what was waiting when the session began. */
+    boolean isCatchingUp() {
+        return !isOpen() || sender().isCatchingUp() || receiver().isCatchingUp();
     }
 
     void onSetsChanged() {

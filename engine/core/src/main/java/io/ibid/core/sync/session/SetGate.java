@@ -1,6 +1,7 @@
 package io.ibid.core.sync.session;
 
 import io.ibid.core.auth.Permissions;
+import io.ibid.core.env.Timers;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.membership.Membership;
@@ -15,6 +16,7 @@ import io.ibid.core.store.decision.Head;
 import io.ibid.core.threshold.Ablation;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Stands between the link and a session whose remote peer has permissions with sets. It has two rules:
@@ -22,31 +24,60 @@ import java.util.function.Consumer;
  * <ul>
  *   <li>A frame of any channel, in either direction, passes once the sets have seen the commit that was the newest when
  *       the frame reached the gate. Later commits do not hold it back.
- *   <li>Received changes are decided only if the sets give the same permissions under the write lock.
+ *   <li>Received changes are decided only if the sets admit the permissions under the write lock.
  * </ul>
  *
- * Held frames are bounded as the link's own are: outgoing ones count as queued, and an incoming one pauses the reading.
+ * The session of a new token has a grace period, in which only the loss of a right ends it.
+ *
+ * <p>Held frames are bounded as the link's own are: outgoing ones count as queued, and an incoming one pauses the reading.
  * Loop only.
  */
 final class SetGate implements SetWatch.Listener {
+    /** A device exchanges its token at most once a second, so the first step of the grace period delays no share. */
+    private static final long GRACE_STEP_MS = 500;
+
+    /** Further steps follow while the session has not caught up, as on a slow link. */
+    private static final int GRACE_STEPS_MAX = 60;
+
     private final Session session;
+    private final Timers timers;
     private final SetWatcher watcher;
     private final ArrayDeque<HeldFrame> held = new ArrayDeque<>();
     private SetWatch watch;
     private long outgoingBytes;
     private int incomingFrames;
 
+    /** Null outside the grace period. */
+    private Timers.@Nullable Timer grace;
+
     private record HeldFrame(long commit, Runnable pass) {}
 
-    SetGate(Session session, SetWatcher watcher, Membership membership, Permissions permissions) {
+    SetGate(Session session, Timers timers, SetWatcher watcher, Membership membership, Permissions permissions) {
         this.session = session;
+        this.timers = timers;
         this.watcher = watcher;
         this.watch = watcher.watch(membership, permissions, this);
+        if (membership.awaitsSync(permissions)) {
+            extendGrace(1);
+        }
+    }
+
+    private void extendGrace(int step) {
+        grace = timers.after(GRACE_STEP_MS, () -> {
+            if (step < GRACE_STEPS_MAX && session.isCatchingUp()) {
+                extendGrace(step + 1);
+                return;
+            }
+            grace = null;
+            watch.membership().onSynced(watch.permissions());
+            onAdvanced();
+        });
     }
 
     /** Follows the sets of a later login, which has the same permissions. */
     void renew(Membership membership) {
         watch.close();
+        membership.onSynced(watch.permissions());
         watch = watcher.watch(membership, watch.permissions(), this);
     }
 
@@ -80,6 +111,10 @@ final class SetGate implements SetWatch.Listener {
 
     @Override
     public void onAdvanced() {
+        if (grace == null && watch.hasGrown()) {
+            onChanged();
+            return;
+        }
         if (held.isEmpty()) {
             return;
         }
@@ -111,6 +146,9 @@ final class SetGate implements SetWatch.Listener {
     void close() {
         watch.close();
         held.clear();
+        if (grace != null) {
+            grace.cancel();
+        }
     }
 
     /** The head includes the commits that wait for their fsync, which no watch has seen yet. */
@@ -129,8 +167,7 @@ final class SetGate implements SetWatch.Listener {
         /** An empty change is reported only after the commit that has changed the sets, which a new token must see. */
         @Override
         public Proposal decide(Head head) {
-            isOutdated = !Ablation.UNGATEDWRITE.isOn()
-                    && !membership.at(head.newest()).permissions().equals(permissions);
+            isOutdated = !Ablation.UNGATEDWRITE.isOn() && !membership.admits(permissions, membership.at(head.newest()));
             return isOutdated ? Change.NOTHING : decision.decide(head);
         }
 
