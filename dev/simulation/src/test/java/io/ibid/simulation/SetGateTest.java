@@ -191,10 +191,10 @@ class SetGateTest {
         }
         lab.write(server, t -> Lab.insert(t, MEMBERS, "second", "shop", "b"));
         shops.put(server, "down", "sent");
+        lab.start(device, List.of(server), ALL_PHOTOS);
         lab.write( // the link needs more than a second for these
                 device,
                 t -> IntStream.range(0, 300).forEach(i -> Lab.insert(t, PHOTOS, "p" + i, "text", "x".repeat(5_000))));
-        lab.start(device, List.of(server), ALL_PHOTOS);
         lab.run(700);
         assertThat(Shops.text(device, "down")).isEqualTo("sent");
         assertThat(lab.errors()).isEmpty();

@@ -3,6 +3,7 @@ package io.ibid.simulation.team;
 import io.ibid.core.auth.Grant;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.database.Database;
+import io.ibid.core.membership.FilledSets;
 import io.ibid.core.membership.Membership;
 import io.ibid.core.membership.PermissionsTemplate;
 import io.ibid.core.membership.SetsUnavailableException;
@@ -95,9 +96,10 @@ final class TeamServer {
                 : logIn(((Value.Text) request.get("token")).value());
         Membership membership = Objects.requireNonNull(memberships.get(login.issuedAtMs()));
         try (Published state = database.published()) {
-            Permissions filled = membership.at(state).permissions();
+            FilledSets filled = membership.at(state);
+            membership.onIssued(filled);
             checks.count(isExchange ? "exchanges" : "logins of " + device.release);
-            return grant(login.userId(), filled, login.issuedAtMs());
+            return grant(login.userId(), filled.permissions(), login.issuedAtMs());
         } catch (SetsUnavailableException failure) {
             fleet.trace(address(), "failed", String.valueOf(failure.getMessage()));
             return null;

@@ -7,6 +7,11 @@ import static io.ibid.server.auth.ShopFixture.rows;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.Ditto;
+import io.ibid.core.auth.Grant;
+import io.ibid.core.auth.Permissions;
+import io.ibid.core.membership.PermissionsTemplate;
+import io.ibid.core.value.Json;
+import io.ibid.core.value.Value;
 import io.ibid.server.RealServer;
 import io.ibid.testkit.LogLines;
 import io.ibid.testkit.Wait;
@@ -94,6 +99,18 @@ final class MemberDevicesTest {
         awaitJobs(device, "b");
         awaitNotes(1);
         assertThat(webhook.logins()).isOne();
+    }
+
+    @Test
+    void a_new_token_is_admitted_after_a_share_but_not_after_a_removal() {
+        Memberships memberships = new Memberships(server.database);
+        PermissionsTemplate template = PermissionsTemplate.parse((Value.Struct) Json.parse(JobsWebhook.PERMISSIONS));
+        Grant login = new Grant("ann", Permissions.NONE, Value.Struct.EMPTY, /* isServer= */ false, 0, Grant.NEVER);
+        SetsClaim token = SetsClaim.of(template, memberships.issue(template, login));
+        rows(server, share("b", "ann"));
+        assertThat(memberships.admit(token, login)).matches(token::wasFilledAs);
+        rows(server, remove("a", "ann"));
+        assertThat(token.wasFilledAs(memberships.admit(token, login))).isFalse();
     }
 
     @Test
