@@ -17,18 +17,30 @@ final class NegatedLists {
     private final Set<Value> literals = new LinkedHashSet<>();
     private final Set<String> parameters = new LinkedHashSet<>();
 
-    private NegatedLists() {}
+    /** Whether a list may lose only some of its elements, which shifts the indexes of the others. */
+    private final boolean mayShift;
+
+    private NegatedLists(boolean mayShift) {
+        this.mayShift = mayShift;
+    }
 
     /** Finds all literals and parameters of the condition, except the lists that can only grant access. */
     static NegatedLists of(Expression condition) {
-        NegatedLists found = new NegatedLists();
+        NegatedLists found = new NegatedLists(/* mayShift= */ true);
+        found.visit(condition, false);
+        return found;
+    }
+
+    /** As {@link #of(Expression)}, for lists that are either complete or empty, as those of claims are. */
+    static NegatedLists ofWholeLists(Expression condition) {
+        NegatedLists found = new NegatedLists(/* mayShift= */ false);
         found.visit(condition, false);
         return found;
     }
 
     /** As {@link #of(Expression)}, for the query of a set. Only its condition can have such lists. */
     static NegatedLists of(Command.Select select) {
-        NegatedLists found = select.where() == null ? new NegatedLists() : of(select.where());
+        NegatedLists found = select.where() == null ? new NegatedLists(/* mayShift= */ true) : of(select.where());
         found.addAll(((Command.Projection.Column) select.projections().getFirst()).expression());
         select.range().order().forEach(term -> found.addAll(term.key()));
         return found;
@@ -49,11 +61,11 @@ final class NegatedLists {
             case Expression.Or or -> or.operands().forEach(operand -> visit(operand, isNegated));
             case Expression.InArray in when in.negated() == isNegated && isList(in.array()) -> addAll(in.operand());
             case Expression.Quantified quantified -> {
-                // More elements make ANY true more often, and EVERY less often. They also shift the indexes.
+                // More elements make ANY true more often, and EVERY less often.
                 Expression source = quantified.loop().source();
                 if (isNegated
                         || quantified.quantifier() != Expression.Quantifier.ANY
-                        || quantified.loop().index() != null
+                        || (mayShift && quantified.loop().index() != null)
                         || !isList(source)) {
                     addAll(source);
                 }

@@ -6,6 +6,7 @@ import io.ibid.core.auth.Permissions;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.ColumnQuery;
+import io.ibid.core.query.syntax.Expression;
 import io.ibid.core.query.syntax.Parser;
 import io.ibid.core.query.syntax.QueryException;
 import io.ibid.core.threshold.SyncThreshold;
@@ -85,9 +86,10 @@ final class TemplateCheck {
         if (lists.isEmpty()) {
             return; // the rule may be in the legacy language, which has no IN
         }
-        NegatedLists negated = NegatedLists.of(Parser.parseExpression(text));
+        Expression condition = Parser.parseExpression(text);
         for (String name : lists) {
             uses.computeIfPresent(name, (set, count) -> count + 1);
+            NegatedLists negated = uses.containsKey(name) ? NegatedLists.of(condition) : NegatedLists.ofWholeLists(condition);
             if (negated.hasLiteral(marker(name))) {
                 if (uses.containsKey(name)) {
                     throw misplaced(name, rule);

@@ -78,6 +78,7 @@ final class PermissionsTemplateTest {
                 "false OR 'manager' IN {{shops}}",
                 "NOT (_id.shop NOT IN {{shops}})",
                 "ANY s IN {{shops}} SATISFIES s = _id.shop END",
+                "ANY i:s IN {{shops}} SATISFIES i = 0 AND s = _id.shop END",
                 "ANY s IN [_id.shop] SATISFIES s IN {{shops}} END"
             })
     void a_missing_list_is_empty(String rule) {
