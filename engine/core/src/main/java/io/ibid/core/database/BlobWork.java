@@ -75,7 +75,7 @@ final class BlobWork implements UndeliveredSource {
             return Undelivered.BLOB_TOO_BIG;
         }
         Record record = now.recordOrRetained(entry.document());
-        String refusal = record != null && sync.deliveries().awaitsToken(record, entry)
+        String refusal = record != null && sync.deliveries().awaitsToken(now.retained(), record, entry)
                 ? sync.deliveries().refusal(record)
                 : null;
         return Objects.requireNonNullElse(refusal, Undelivered.WAITING);

@@ -37,6 +37,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** How an app avoids refusals and recovers from them, through the public SDK and with a real server. */
 @Tag("slow")
@@ -279,6 +281,22 @@ final class RefusalsTest {
         logIn("ben", "true", "_id == 2");
         run("DELETE FROM system:undelivered WHERE kind = 'content'");
         assertThat(run("SELECT kind FROM system:undelivered")).isEqualTo("[{kind:change}]");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"_id == 2", "true"})
+    void a_refused_photo_stays_with_its_change_after_another_user_has_synced(String readRule) throws IOException {
+        workOffline();
+        logIn("ben", "_id == 2", "_id == 2");
+        app.sync.start();
+        write("UPDATE jobs SET done = true").join();
+        logIn("ann", readRule, "_id == 2");
+        Wait.until(() -> run(REFUSED).contains("change"));
+        assertThat(rows(app, REFUSED)).hasSize(2);
+
+        run("DELETE FROM system:undelivered WHERE kind = 'change'");
+        assertThat(run("SELECT kind FROM system:undelivered")).isEqualTo("[]");
+        Wait.until(write("UPDATE jobs SET done = false WHERE _id = 2")::isDone);
     }
 
     @Test

@@ -1,5 +1,7 @@
 package io.ibid.core.store.decision;
 
+import io.ibid.core.store.image.RetainedDocuments;
+import io.ibid.core.store.image.Suspension;
 import io.ibid.core.store.image.UndeliveredBlobTable;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
@@ -104,8 +106,14 @@ public interface DeliveryStatus {
      * Whether a blob's token belongs to the undelivered changes of its document. A token that was relayed, or delivered
      * before them, does not.
      */
-    default boolean awaitsToken(Record record, UndeliveredBlobTable.Entry content) {
-        return content.commit() == 0 ? !content.author().isEmpty() : !isSettled(record, content.commit());
+    default boolean awaitsToken(RetainedDocuments retained, Record record, UndeliveredBlobTable.Entry content) {
+        if (content.commit() == 0) {
+            return !content.author().isEmpty();
+        }
+        // While another user was logged in, acknowledgements have passed a suspended copy.
+        Suspension suspension = retained.suspension(retained.presentUser(), record.key());
+        return !isSettled(record, content.commit())
+                || (suspension != null && content.commit() > suspension.after() && content.commit() <= suspension.upTo());
     }
 
     /**

@@ -180,7 +180,7 @@ final class Retainer {
     Predicate<UndeliveredBlobTable.Entry> addedByChanges(Pending pending, int user) {
         if (user == presentUser()) {
             Record newest = newest(pending);
-            return content -> newest != null && retention.delivery().awaitsToken(newest, content);
+            return content -> newest != null && retention.delivery().awaitsToken(stored, newest, content);
         }
         // Acknowledgements pass the commits of other users, so only the suspension tells where their changes begin.
         Suspension suspension = user < 0 ? null : stored.suspension(user, pending.key);
