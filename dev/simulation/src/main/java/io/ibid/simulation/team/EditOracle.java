@@ -41,8 +41,23 @@ final class EditOracle {
         this.checks = checks;
     }
 
-    void onAcknowledged(SimulatedPeer device, String user, TeamEdits.Write write) {
-        pending.add(new Edit(device, user, write));
+    void onAcknowledged(SimulatedPeer device, Grant login, TeamEdits.Write write) {
+        pending.add(new Edit(device, login.userId(), write));
+        onLogin(device, login);
+    }
+
+    /** Exempts the edits that this login forbids, if the device's protocol cannot tell a refusal from a delivery. */
+    void onLogin(SimulatedPeer device, Grant login) {
+        if (device.release.isAtLeast(Release.V0_2_0)) {
+            return;
+        }
+        for (Edit edit : List.copyOf(pending)) {
+            DocumentKey key = edit.write().key();
+            if (edit.device() == device && !login.permissions().mayWrite(key.collection(), key.id())) {
+                pending.remove(edit);
+                checks.count("M3 exempt as refused silently");
+            }
+        }
     }
 
     /** Exempts the edits that a device's backup does not show. */
@@ -69,7 +84,8 @@ final class EditOracle {
             for (Edit edit : List.copyOf(pending)) {
                 if (edit.device() == device
                         && edit.user().equals(login.userId())
-                        && model.mayWrite(edit.write().key(), login.issuedAtMs())) {
+                        && model.mayWrite(edit.write().key(), login.issuedAtMs())
+                        && (!needsRequest(edit) || model.mayRead(edit.write().key()))) {
                     String outcome =
                             outcomeOf(edit, server, state.record(edit.write().key()));
                     if (outcome == null) {
@@ -81,6 +97,12 @@ final class EditOracle {
             }
         }
         return null;
+    }
+
+    /** A device without receipts cannot offer a photo, and the server requests one only from readers of its document. */
+    private static boolean needsRequest(Edit edit) {
+        return !edit.device().release.isAtLeast(Release.V0_3_0)
+                && AttachmentToken.idOf(edit.write().value()) != null;
     }
 
     /** Returns the count to which a settled edit belongs, or null if the edit must still arrive. */

@@ -31,12 +31,20 @@ final class TeamApp implements App {
     private final Fleet fleet;
     private final SplittableRandom random;
     private final SimulatedLoginFile file;
+    private final EditOracle edits;
     private String user;
 
     /** Null while the device has no process. */
     private @Nullable Running running;
 
-    TeamApp(SimulatedPeer device, String user, TeamServer server, Fleet fleet, SplittableRandom random) {
+    TeamApp(
+            SimulatedPeer device,
+            String user,
+            TeamServer server,
+            Fleet fleet,
+            EditOracle edits,
+            SplittableRandom random) {
+        this.edits = edits;
         this.device = device;
         this.user = user;
         this.server = server;
@@ -121,6 +129,7 @@ final class TeamApp implements App {
             listener.accept(present);
             if (present != null && !present.equals(before)) {
                 fleet.trace(device.address(), "logged in", present.userId() + " " + present.permissions());
+                edits.onLogin(device, present);
                 fleet.network().renewed(device.address());
             }
         }

@@ -171,7 +171,7 @@ public final class TeamDay {
                 },
                 isAcknowledged -> {
                     if (isAcknowledged) {
-                        writes.forEach(write -> editOracle.onAcknowledged(device, login.userId(), write));
+                        writes.forEach(write -> editOracle.onAcknowledged(device, login, write));
                     }
                     done.run();
                 });

@@ -92,7 +92,7 @@ final class TeamFleet implements Fleet {
             device.release = Release.values()[random.nextInt(Release.values().length)];
         }
         String user = TeamSchema.USERS.get(apps.size() % TeamSchema.USERS.size());
-        TeamApp app = new TeamApp(device, user, server, this, random.split());
+        TeamApp app = new TeamApp(device, user, server, this, edits, random.split());
         device.install(app);
         apps.add(app);
     }
