@@ -41,14 +41,16 @@ public final class Logins {
             System.exit(2);
         }
         ObjectMapper json = new ObjectMapper();
-        Optional<Object> permissions = args.length == 2 ? Optional.of(json.readTree(new File(args[1]))) : Optional.empty();
+        Optional<Object> permissions =
+                args.length == 2 ? Optional.of(json.readTree(new File(args[1]))) : Optional.empty();
         HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", Integer.parseInt(args[0])), 0);
         server.createContext("/login", call -> {
             var login = json.readTree(call.getRequestBody());
             boolean isOurDatabase = login.path("databaseID").asText().equals("notes");
             User user = isOurDatabase ? USERS.get(login.path("token").asText()) : null;
             call.sendResponseHeaders(200, 0);
-            json.writeValue(call.getResponseBody(), user == null ? Map.of("authenticated", false) : accept(user, permissions));
+            json.writeValue(
+                    call.getResponseBody(), user == null ? Map.of("authenticated", false) : accept(user, permissions));
         });
         server.start();
         System.out.println("The webhook is listening");

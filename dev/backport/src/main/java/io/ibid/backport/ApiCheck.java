@@ -131,7 +131,7 @@ final class ApiCheck {
     private boolean isLibrary(String type) {
         return !api.has(type)
                 && Stream.of("java/", "javax/", "jdk/", "sun/", "com/sun/", "android/", "dalvik/")
-                                .noneMatch(type::startsWith);
+                        .noneMatch(type::startsWith);
     }
 
     private void report(String missing) {

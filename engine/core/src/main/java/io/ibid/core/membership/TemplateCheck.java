@@ -89,7 +89,8 @@ final class TemplateCheck {
         Expression condition = Parser.parseExpression(text);
         for (String name : lists) {
             uses.computeIfPresent(name, (set, count) -> count + 1);
-            NegatedLists negated = uses.containsKey(name) ? NegatedLists.of(condition) : NegatedLists.ofWholeLists(condition);
+            NegatedLists negated =
+                    uses.containsKey(name) ? NegatedLists.of(condition) : NegatedLists.ofWholeLists(condition);
             if (negated.hasLiteral(marker(name))) {
                 if (uses.containsKey(name)) {
                     throw misplaced(name, rule);

@@ -1,6 +1,5 @@
 package io.ibid.runtime.login;
 
-import java.util.concurrent.Executor;
 import static io.ibid.core.threshold.TransportThreshold.LOGIN_WAIT_MS;
 
 import io.ibid.core.env.ConnectionFailure;
@@ -17,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -38,7 +38,7 @@ final class Account {
     private final @Nullable Predicate<PeerKey> isObeyed;
 
     private final Runnable onChanged;
-private final Executor whenApplied;
+    private final Executor whenApplied;
     private final Renewal renewal;
     private final ExpirationHandlers handlers;
     private final TokenExchange exchange;
@@ -67,13 +67,14 @@ private final Executor whenApplied;
             KeptLogins kept,
             ServerAddress server,
             @Nullable Predicate<PeerKey> isObeyed,
-            Runnable onChanged, Executor whenApplied) {
+            Runnable onChanged,
+            Executor whenApplied) {
         this.context = context;
         this.kept = kept;
         this.server = server;
         this.isObeyed = isObeyed;
         this.onChanged = onChanged;
-this.whenApplied = whenApplied;
+        this.whenApplied = whenApplied;
         this.renewal = new Renewal(context.timers(), this::current, this::renew);
         this.handlers =
                 new ExpirationHandlers(context.timers(), this::current, () -> !attempts.isEmpty(), renewal::endPause);
@@ -358,8 +359,8 @@ this.whenApplied = whenApplied;
                 return;
             }
             if (phase == Phase.EXCHANGING) {
-// An earlier session could offer documents that the new login is about to evict.
-whenApplied.execute(this::finish);
+                // An earlier session could offer documents that the new login is about to evict.
+                whenApplied.execute(this::finish);
             } else if (secret != null) {
                 phase = Phase.LOGGING_IN;
                 withSecret(this::logInIfNeeded, this::fail);

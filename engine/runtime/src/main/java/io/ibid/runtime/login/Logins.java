@@ -136,7 +136,13 @@ public final class Logins {
     private Account accountAt(ServerAddress server, boolean isGuest) {
         Account account = accounts.get(server);
         if (account == null) {
-            account = new Account(context, kept, server, isGuest ? null : key -> obeys(server, key), this::onChanged, task -> whenApplied(failure -> task.run()));
+            account = new Account(
+                    context,
+                    kept,
+                    server,
+                    isGuest ? null : key -> obeys(server, key),
+                    this::onChanged,
+                    task -> whenApplied(failure -> task.run()));
             accounts.put(server, account);
             onChanged();
             account.setDialled(dialled.contains(server.toString()));

@@ -113,7 +113,9 @@ public interface DeliveryStatus {
         // While another user was logged in, acknowledgements have passed a suspended copy.
         Suspension suspension = retained.suspension(retained.presentUser(), record.key());
         return !isSettled(record, content.commit())
-                || (suspension != null && content.commit() > suspension.after() && content.commit() <= suspension.upTo());
+                || (suspension != null
+                        && content.commit() > suspension.after()
+                        && content.commit() <= suspension.upTo());
     }
 
     /**

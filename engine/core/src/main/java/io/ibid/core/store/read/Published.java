@@ -68,7 +68,11 @@ public final class Published implements AutoCloseable {
 
     /** Creates the first state of an opening. */
     public Published(Image image, SystemRows systemRows, TombstoneIndex tombstones) {
-        this(image, systemRows, tombstones, new Position(new Object(), image.head().commit()));
+        this(
+                image,
+                systemRows,
+                tombstones,
+                new Position(new Object(), image.head().commit()));
     }
 
     private Published(Image image, SystemRows systemRows, TombstoneIndex tombstones, Position purged) {
