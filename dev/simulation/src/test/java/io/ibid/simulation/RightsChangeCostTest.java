@@ -40,15 +40,6 @@ class RightsChangeCostTest {
     private static final int MANY_JOBS = 600;
     private static final int NOTES_PER_JOB = 5;
 
-    /** The lists are the offices, the readable jobs and the writable jobs. The rule of the prices follows. */
-    private static final String RULES = """
-            {"read": {"queriesByCollection": {
-               "jobs": ["_id.company IN %1$s", "_id IN %2$s"],
-               "notes": ["_id.job.company IN %1$s", "_id.job IN %2$s"],
-               "shares": ["_id.job.company IN %1$s"],
-               "prices": ["%4$s"]}},
-             "write": {"queriesByCollection": {"notes": ["_id.job IN %3$s"]}}}""";
-
     /** What one step has cost, and the versions that the device has afterwards. */
     private record Outcome(long serverRows, long deviceRows, long sentDocuments, List<String> held) {}
 
@@ -178,7 +169,14 @@ class RightsChangeCostTest {
         }
 
         private void logIn(SimulatedPeer peer, List<Integer> offices, List<Integer> read, List<Integer> write) {
-            Permissions permissions = Permissions.parse(RULES.formatted(
+            String rules = """
+                    {"read": {"queriesByCollection": {
+                       "jobs": ["_id.company IN %1$s", "_id IN %2$s"],
+                       "notes": ["_id.job.company IN %1$s", "_id.job IN %2$s"],
+                       "shares": ["_id.job.company IN %1$s"],
+                       "prices": ["%4$s"]}},
+                     "write": {"queriesByCollection": {"notes": ["_id.job IN %3$s"]}}}""";
+            Permissions permissions = Permissions.parse(rules.formatted(
                     offices,
                     read.stream().map(Inspections::job).toList(),
                     write.stream().map(Inspections::job).toList(),

@@ -115,10 +115,10 @@ public final class Engine {
         this.attachments = new AttachmentDriver(database, loop, env);
         this.logUploads = new LogUploads(runner, env, attachments, host::logArchive);
         this.diagnosis = new SyncDiagnosis(database, host::syncState, refusedSubscriptions, isServer, host.remedies());
-        this.systemInfo = registerSystemCollections(isServer);
+        this.systemInfo = registerSystemCollections();
     }
 
-    private SystemInfo registerSystemCollections(boolean isServer) {
+    private SystemInfo registerSystemCollections() {
         Machine machine = host.machine();
         SystemInfo info =
                 new SystemInfo(database, machine, () -> host.syncState().listening());
