@@ -79,14 +79,14 @@ final class TokenExchange {
 
         /**
          * A rejection does not end the login, since it may concern only the challenge. The next dial shows the old token,
-         * and learns whether that was revoked.
+         * and learns whether that was revoked. A success may bring the same token, if the sets have changed back.
          */
         private void onEnded(LoginOutcome outcome) {
             if (!equals(run)) {
                 return;
             }
             run = null;
-            if (outcome instanceof LoginOutcome.Failed failed && failed.error() instanceof LoginRejectedException) {
+            if (!(outcome instanceof LoginOutcome.Failed failed) || failed.error() instanceof LoginRejectedException) {
                 outdated = null;
             }
             done.accept(outcome);

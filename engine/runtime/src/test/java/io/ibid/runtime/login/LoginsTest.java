@@ -75,6 +75,7 @@ class LoginsTest {
         private int loginRequests;
         private final List<Long> exchangesAtMs = new ArrayList<>();
         private int status = 200;
+        private String suffix = "+";
         private byte @Nullable [] stored;
 
         void advance(long ms) {
@@ -140,7 +141,7 @@ class LoginsTest {
             }
             if (((Value.Struct) Json.parse(json)).get("exchange") instanceof Value.Text(String former)) {
                 exchangesAtMs.add(nowMs);
-                return "{'jwt': '%s+', 'certificate': 'ann', 'expirationSeconds': 60}".formatted(former);
+                return "{'jwt': '%s', 'certificate': 'ann', 'expirationSeconds': 60}".formatted(former + suffix);
             }
             String user = ((Value.Text) ((Value.Struct) Json.parse(json)).get("token")).value();
             return "{'jwt': 'jwt-%d', 'userID': '%s', 'certificate': '%s', 'expirationSeconds': 60}"
@@ -285,6 +286,16 @@ class LoginsTest {
         assertThat(host.exchangesAtMs).containsExactly(1_110L, 2_110L);
         assertThat(logins.view().current(MAIN)).isEqualTo(before.with("jwt-1++", before.certified(), null));
         assertThat(open().view().current(MAIN).credential()).isEqualTo("jwt-1++");
+    }
+
+    @Test
+    void a_dial_continues_if_the_exchange_brings_the_same_token() {
+        outdateLogin();
+        host.suffix = "";
+        dial(MAIN);
+        host.advance(5_000);
+        assertThat(events).contains("jwt-1");
+        assertThat(host.exchangesAtMs).hasSize(1);
     }
 
     @Test
