@@ -269,7 +269,15 @@ final class CommandPrinter {
     }
 
     private void assignment(Assignment assignment) {
-        Notation.path(out, assignment.names());
+        String dot = "";
+        for (Command.Step step : assignment.steps()) {
+            switch (step) {
+                case Command.Step.Name(String name) -> Notation.name(out.append(dot), name);
+                case Expression.Parameter key ->
+                    out.append("[:").append(key.name()).append(']');
+            }
+            dot = ".";
+        }
         switch (assignment) {
             case Assignment.Set set -> clause(" = ", set.value());
             case Assignment.Unset unset -> {}
