@@ -25,7 +25,7 @@ class PermissionTest {
                 seed -> SimulationRun.run(Bias.plan(seed, 0, Rule.NOREVOKE.ablation(), Ablation.NONE)),
                 report -> {
                     assertThat(report.violation()).as("seed %d", report.seed()).isNull();
-                    assertThat(report.messages()).as("seed %d", report.seed()).contains("RESET FILTER");
+                    assertThat(report.messages()).as("seed %d", report.seed()).contains("RESET RIGHTS");
                     return true;
                 });
     }

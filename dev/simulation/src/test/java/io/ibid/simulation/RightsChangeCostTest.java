@@ -71,6 +71,16 @@ class RightsChangeCostTest {
     }
 
     @Test
+    void an_unchanged_catalogue_costs_nothing_in_either_direction() {
+        try (Tuning.Scope scope = smallThresholds()) {
+            // Both sizes leave the read-ahead of the server's signer in the same state.
+            List<Outcome> small = new Inspections(new Lab(), FEW_JOBS, true).changeRightsBesideCatalogue(256);
+            List<Outcome> large = new Inspections(new Lab(), FEW_JOBS, true).changeRightsBesideCatalogue(2_048);
+            assertThat(large).isEqualTo(small);
+        }
+    }
+
+    @Test
     void an_interrupted_backfill_resumes_without_a_scan() {
         try (Tuning.Scope scope = smallThresholds()) {
             Outcome small = new Inspections(Lab.slow(20_000), FEW_JOBS, true).resumeBackfill();
@@ -174,6 +184,7 @@ class RightsChangeCostTest {
                        "jobs": ["_id.company IN %1$s", "_id IN %2$s"],
                        "notes": ["_id.job.company IN %1$s", "_id.job IN %2$s"],
                        "shares": ["_id.job.company IN %1$s"],
+                       "products": ["true"],
                        "prices": ["%4$s"]}},
                      "write": {"queriesByCollection": {"notes": ["_id.job IN %3$s"]}}}""";
             Permissions permissions = Permissions.parse(rules.formatted(
@@ -214,13 +225,37 @@ class RightsChangeCostTest {
             lab.write(device, t -> t.delete("notes", id(note(20, 2))));
             lab.run(1_000);
             steps.put("write", measure(() -> logIn(device, List.of(), List.of(7, 20, 41), List.of(7, 20))));
-            assertThat(lab.resets()).containsExactly(Message.Reset.Reason.FILTER, Message.Reset.Reason.FILTER);
+            assertThat(lab.resets()).containsExactly(Message.Reset.Reason.RIGHTS, Message.Reset.Reason.RIGHTS);
             assertThat(held(server)).contains("notes " + id(note(20, 2)) + " deleted");
 
             steps.put("office", measure(() -> logIn(device, List.of(2), List.of(7, 20, 41), List.of(7))));
             steps.put("removal", measure(() -> logIn(device, List.of(), List.of(7), List.of(7))));
             steps.put("no rights", measure(() -> logIn(device, List.of(), List.of(), List.of())));
             assertThat(held(device)).singleElement().asString().startsWith("prices");
+            return steps;
+        }
+
+        List<Outcome> changeRightsBesideCatalogue(int products) {
+            lab.write(server, t -> IntStream.range(0, products).forEach(n -> Lab.insert(t, "products", "p" + n)));
+            logIn(device, List.of(), List.of(), List.of());
+            measure(() -> lab.start(
+                    device, List.of(server), "SELECT * FROM jobs", "SELECT * FROM notes", "SELECT * FROM products"));
+            assertThat(Lab.knows(device, "products", "p" + (products - 1))).isTrue();
+
+            List<Outcome> steps = new ArrayList<>();
+            steps.add(measure(() -> logIn(device, List.of(), List.of(7, 20), List.of(7))));
+            steps.add(measure(() -> logIn(device, List.of(), List.of(7, 20, 41), List.of(7))));
+
+            lab.write(device, t -> t.delete("notes", id(note(20, 2))));
+            lab.run(1_000);
+            steps.add(measure(() -> logIn(device, List.of(), List.of(7, 20, 41), List.of(7, 20))));
+            assertThat(held(server)).contains("notes " + id(note(20, 2)) + " deleted");
+
+            steps.add(measure(() -> logIn(device, List.of(), List.of(7, 20, 41), List.of(7, 20, 41))));
+            assertThat(lab.resets()).containsExactly(Message.Reset.Reason.RIGHTS, Message.Reset.Reason.RIGHTS);
+            assertThat(steps.getLast().sentDocuments).isZero();
+
+            steps.add(measure(() -> logIn(device, List.of(), List.of(), List.of())));
             return steps;
         }
 

@@ -26,6 +26,7 @@ public final class MessageLog {
             "RESET REAPED",
             "RESET OLD",
             "RESET FILTER",
+            "RESET RIGHTS",
             "RECON",
             "HELD",
             "CHUNK",

@@ -288,8 +288,10 @@ public final class LoginDecision {
             StoreThreshold batch = StoreThreshold.FORBIDDEN_EVICTION_DOCUMENTS;
             long evictedBefore = evicted;
             ChangeEntry from = position;
-            try (ChangeScan scan =
-                    head.newest().changes(null, from == null ? 0 : from.commit(), from == null ? null : from.key())) {
+            SortedSet<String> restricted = new TreeSet<>(head.image().existing(null));
+            restricted.removeIf(permissions::mayReadAll);
+            try (ChangeScan scan = head.newest()
+                    .changes(restricted, from == null ? 0 : from.commit(), from == null ? null : from.key())) {
                 for (long read = 0; read < ENTRIES_PER_EVICTION * batch.value(); read++) {
                     ChangeEntry entry = scan.next();
                     if (entry == null) {

@@ -74,6 +74,11 @@ public record RemotePeer(
         return has(Message.Hello.BASELINES);
     }
 
+    /** Returns whether it lets the unchanged collections continue from its token after a change of rights. */
+    public boolean supportsPartialResets() {
+        return has(Message.Hello.PARTIAL_RESETS);
+    }
+
     /** Returns whether it can be asked to send digests instead of changes. */
     public boolean supportsLazyPush() {
         return has(Message.Hello.LAZY);

@@ -39,6 +39,8 @@ final class EvictionReporter {
     private long confirmedForget = -1;
 
     private final Queue<EvictionPosition> backlog = new ArrayDeque<>(0);
+    /** The collections of the whole backlog, including the pages that are sent. */
+    private final Set<String> backlogCollections = new TreeSet<>();
     /** The FORGET that ends the last page; 0 stands for RESUME. */
     private long pageForget = NO_PAGE;
 
@@ -95,6 +97,12 @@ final class EvictionReporter {
         evictions.stream()
                 .filter(eviction -> access.mayRead(context.remote(), documentOf(eviction)))
                 .forEach(backlog::add);
+        backlog.forEach(eviction -> backlogCollections.add(documentOf(eviction).collection()));
+    }
+
+    /** Returns whether all evictions from before the session were in these collections. */
+    boolean isBacklogWithin(List<String> collections) {
+        return collections.containsAll(backlogCollections);
     }
 
     private static DocumentKey documentOf(EvictionPosition eviction) {

@@ -67,6 +67,9 @@ final class ReceiveReconciliation {
     /** The collections in which the sender may have purged tombstones; null for all collections. */
     private @Nullable Set<String> purgedCollections = new TreeSet<>();
 
+    /** The collections in which the query for all collections has lost its position; null for all. */
+    private @Nullable List<String> wildcardCollections;
+
     /** The queries that the current anti-entropy round has not finished, and what follows the last of them. */
     private final Set<Long> round = new TreeSet<>();
 
@@ -102,6 +105,15 @@ final class ReceiveReconciliation {
         } else if (purgedCollections != null) {
             purgedCollections.addAll(collections);
         }
+    }
+
+    /** Makes the query for all collections compare only these, except in anti-entropy. */
+    void restrictWildcardTo(List<String> collections) {
+        wildcardCollections = queries.isWanted(Message.Query.EVERYTHING) ? collections : null;
+    }
+
+    boolean isWildcardRestricted() {
+        return wildcardCollections != null;
     }
 
     /**
@@ -212,6 +224,9 @@ final class ReceiveReconciliation {
     private void start(long id) {
         Published snapshot = context.published();
         Selection selection = Selection.of(queries.query(id), snapshot);
+        if (id == Message.Query.EVERYTHING && wildcardCollections != null && !round.contains(id)) {
+            selection = selection.within(wildcardCollections::contains);
+        }
         QueryReconciliation.Purpose purpose = purposeOf(id, selection);
         long own = selection.documents(snapshot, context.comparable());
         if (own == 0 || (purpose == QueryReconciliation.Purpose.FIRST_SYNC && isCheaperWhole(selection, own))) {

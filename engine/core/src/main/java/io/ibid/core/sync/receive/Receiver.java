@@ -108,7 +108,7 @@ public final class Receiver {
     /** Whether new subscriptions wait for RESUME_OK or the next unit; see {@link #onSubscriptionsChanged}. */
     private boolean defersNewQueries;
 
-    /** The last revision of SUBS that was sent before an eviction of this session; 0 for none. */
+    /** The last revision of SUBS whose queries may continue from a position before an eviction; 0 for none. */
     private long revisionAtEviction;
 
     public Receiver(
@@ -354,12 +354,22 @@ public final class Receiver {
         if (reset.reason().provesRestore() && !context.remote().survivesRollbacks()) {
             context.reportUnrepairedRollback();
         }
-        tokens.invalidate(reset.collections());
+        switch (reset.reason()) {
+            case RIGHTS -> {
+                tokens.invalidateKeepingAntiEntropy();
+                reconciliation.restrictWildcardTo(reset.collections());
+                if (!evictions.isBacklogWithin(reset.collections())) {
+                    revisionAtEviction = queries.revision();
+                }
+            }
+            case FILTER -> tokens.invalidate(reset.collections());
+            default -> {
+                tokens.invalidate(reset.collections());
+                reconciliation.offerSurplusOf(reset.collections());
+            }
+        }
         if (reset.reason().provesRestore()) {
             context.host().deliveries().onRollback(context.remote(), 0);
-        }
-        if (reset.reason() != Message.Reset.Reason.FILTER) {
-            reconciliation.offerSurplusOf(reset.collections());
         }
         context.refreshStatus();
     }
@@ -377,7 +387,8 @@ public final class Receiver {
         if (!Collections.disjoint(ok.returning(), completeQueries())) {
             lane.forbidResume(NoResume.PARTLY_LIVE);
         }
-        if (!ok.returning().isEmpty() && ok.revision() <= revisionAtEviction) {
+        boolean hasPosition = !ok.returning().isEmpty() || reconciliation.isWildcardRestricted();
+        if (hasPosition && ok.lane() != ReceiveLanes.LIVE && ok.revision() <= revisionAtEviction) {
             lane.forbidResume(NoResume.POSITION_BEFORE_EVICTION);
         }
         InterruptedLane accepted = offers.takeAccepted(ok);

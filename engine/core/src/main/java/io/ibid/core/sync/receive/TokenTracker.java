@@ -55,6 +55,9 @@ final class TokenTracker {
     /** Our commit up to which the remote peer has received our changes. */
     private long arrivedUpTo;
 
+    /** The {@link #lastAntiEntropyMs} of a token that a change of rights has invalidated. */
+    private long inheritedAntiEntropyMs = Long.MAX_VALUE;
+
     TokenTracker(ReceiveContext context) {
         this.context = context;
         this.saveTimer = new CoalescingTimer(context.env().timers(), () -> {
@@ -175,6 +178,12 @@ final class TokenTracker {
         unsaved = null;
     }
 
+    /** Invalidates the token without postponing anti-entropy, because only some collections are reconciled now. */
+    void invalidateKeepingAntiEntropy() {
+        inheritedAntiEntropyMs = lastAntiEntropyMs();
+        invalidate(List.of());
+    }
+
     /** Keeps only these queries in the token, and parks the others. */
     void restrictTo(SortedSet<QueryKey> wanted) {
         if (current != null) {
@@ -220,8 +229,10 @@ final class TokenTracker {
     ResumeToken after(Message.Cut cut, EvictionPosition unreported, SortedSet<QueryKey> complete) {
 
         long nowMs = context.wallMs();
+        long comparedMs = Math.min(nowMs, inheritedAntiEntropyMs);
         ResumeToken next = current == null
-                ? new ResumeToken(cut.commit(), cut.chain(), unreported, complete, tags, new TreeMap<>(), nowMs, null)
+                ? new ResumeToken(
+                        cut.commit(), cut.chain(), unreported, complete, tags, new TreeMap<>(), comparedMs, null)
                 : dropParkedIfEvicted(
                         current, current.advanced(cut.commit(), cut.chain(), unreported, complete, tags, nowMs));
         // Another session may have committed a progressive batch since this one loaded the token.

@@ -58,7 +58,10 @@ final class BackfillOrder {
                 shared = context.staging().baseline().orElseGet(() -> newBaseline(snapshot, documents));
             }
             // Only the change index shows which later versions came from the remote peer, and need not go back.
-            return Math.min(shared, subscriptions.originsTrustedAfter());
+            long baseline = Math.min(shared, subscriptions.originsTrustedAfter());
+            // The scan reads all of a collection whose position is not after the baseline.
+            KeptPosition kept = subscriptions.kept();
+            return kept == null ? baseline : Math.min(baseline, kept.commit() - 1);
         }
     }
 

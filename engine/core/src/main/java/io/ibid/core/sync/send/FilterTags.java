@@ -116,9 +116,14 @@ final class FilterTags {
 
     /** Returns whether these collections (null: all) still have the earlier tags. */
     boolean areUnchanged(SortedMap<String, Long> earlier, @Nullable SortedSet<String> collections) {
-        earlier.keySet().forEach(this::include);
-        return differing(earlier, current()).stream()
+        return changedSince(earlier).stream()
                 .noneMatch(changed -> collections == null || collections.contains(changed));
+    }
+
+    /** Returns the collections that no longer have the earlier tags. */
+    SortedSet<String> changedSince(SortedMap<String, Long> earlier) {
+        earlier.keySet().forEach(this::include);
+        return differing(earlier, current());
     }
 
     long tagOf(String collection) {

@@ -300,8 +300,9 @@ final class LaneSubscriptions {
      * document.
      */
     boolean backfills(Record record) {
-        return on(record.key().collection()).stream()
-                .anyMatch(subscription -> subscription.isInFullBackfill() && subscription.selects(record));
+        String collection = record.key().collection();
+        return on(collection).stream()
+                .anyMatch(subscription -> subscription.isInFullBackfill(collection) && subscription.selects(record));
     }
 
     /** Returns a test for the documents that the present subscriptions select. Any thread may run it. */
@@ -321,20 +322,42 @@ final class LaneSubscriptions {
      * subscription has a position.
      */
     long since() {
-        return hasReopenedCollection() ? 0 : earliest(all);
+        return hasReopenedCollection()
+                ? 0
+                : all.stream().mapToLong(RemoteSubscription::since).min().orElse(Long.MAX_VALUE);
     }
 
     /** Like {@link #since()}, for one collection. */
     long since(String collection) {
-        return reopened.contains(collection) ? 0 : earliest(on(collection));
-    }
-
-    private static long earliest(List<RemoteSubscription> subscriptions) {
-        long since = Long.MAX_VALUE;
-        for (RemoteSubscription subscription : subscriptions) {
-            since = Math.min(since, subscription.since());
+        long since = reopened.contains(collection) ? 0 : Long.MAX_VALUE;
+        for (RemoteSubscription subscription : on(collection)) {
+            since = Math.min(since, subscription.since(collection));
         }
         return since;
+    }
+
+    /** Returns the position that subscriptions of this lane have kept through a change of rights, if any. */
+    @Nullable
+    KeptPosition kept() {
+        for (RemoteSubscription subscription : all) {
+            if (subscription.kept() != null) {
+                return subscription.kept();
+            }
+        }
+        return null;
+    }
+
+    /** Returns the {@link #scannedCollections} without those in which all subscriptions have kept their position. */
+    @Nullable
+    SortedSet<String> restartedCollections() {
+        SortedSet<String> collections = scannedCollections();
+        KeptPosition kept = kept();
+        if (kept == null) {
+            return collections;
+        }
+        SortedSet<String> restarted = new TreeSet<>(collections == null ? kept.changed() : collections);
+        restarted.removeIf(name -> on(name).stream().allMatch(subscription -> subscription.keepsPositionOf(name)));
+        return restarted;
     }
 
     /**
@@ -344,8 +367,8 @@ final class LaneSubscriptions {
     long baseCommit(String collection, Record record) {
         long base = NOT_SELECTED;
         for (RemoteSubscription subscription : on(collection)) {
-            if (subscription.since() > base && subscription.selects(record)) {
-                base = subscription.since();
+            if (subscription.since(collection) > base && subscription.selects(record)) {
+                base = subscription.since(collection);
             }
         }
         return base > 0 && reopened.contains(collection) ? 0 : base;

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * covered by the resume token:     NEW, RESUMED, LIVE
  * parked, or backfill interrupted: NEW, BACKFILLING, LIVE
+ * unchanged by new rights:         NEW, BACKFILLING, LIVE
  * no known position:               NEW, RECONCILING, RECONCILED or BACKFILLING, LIVE
  * our store is empty:              NEW, UNRECONCILED, LIVE
  * </pre>
@@ -73,6 +74,12 @@ final class RemoteSubscription {
      */
     private long originTrustedAfter;
 
+    /**
+     * Set from a change of rights until the next CUT, if the position covers a collection of this subscription. For the
+     * wildcard, the phase and {@link #since} then describe only the changed collections.
+     */
+    private @Nullable KeptPosition kept;
+
     private long nextAntiEntropyMs = Long.MIN_VALUE;
 
     /** @param query null for all user collections */
@@ -104,6 +111,16 @@ final class RemoteSubscription {
         }
         since = 0;
         originTrustedAfter = head;
+    }
+
+    /** Follows {@link #reset} if the token covered this subscription, and only filter tags have changed. */
+    void keep(KeptPosition position) {
+        if (query == null) {
+            kept = position;
+        } else if (position.covers(query.collection())) {
+            kept = position;
+            since = position.commit();
+        }
     }
 
     /**
@@ -142,6 +159,7 @@ final class RemoteSubscription {
         if (phase != Phase.LIVE) {
             transitionTo(Phase.LIVE);
         }
+        kept = null;
         since = commit;
     }
 
@@ -189,9 +207,18 @@ final class RemoteSubscription {
         return phase == Phase.RESUMED || phase == Phase.LIVE;
     }
 
+    @Nullable
+    KeptPosition kept() {
+        return kept;
+    }
+
+    boolean keepsPositionOf(String collection) {
+        return kept != null && kept.covers(collection);
+    }
+
     /** Returns whether its backfill brings every selected document that the remote peer lacks, however old. */
-    boolean isInFullBackfill() {
-        return phase == Phase.RECONCILED || (since == 0 && !isComplete());
+    boolean isInFullBackfill(String collection) {
+        return !keepsPositionOf(collection) && (phase == Phase.RECONCILED || (since == 0 && !isComplete()));
     }
 
     /**
@@ -199,6 +226,15 @@ final class RemoteSubscription {
      * subscription.
      */
     long since() {
+        return kept == null ? sinceUnlessReconciling() : Math.min(kept.commit(), sinceUnlessReconciling());
+    }
+
+    /** Like {@link #since()}, for one of the subscription's collections. */
+    long since(String collection) {
+        return kept != null && kept.covers(collection) ? kept.commit() : sinceUnlessReconciling();
+    }
+
+    private long sinceUnlessReconciling() {
         return isReconciling() ? Long.MAX_VALUE : since;
     }
 

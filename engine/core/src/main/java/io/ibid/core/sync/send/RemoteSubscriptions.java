@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -211,6 +212,17 @@ final class RemoteSubscriptions {
             resumed.add(subscription);
         }
         return resumed;
+    }
+
+    /** Resets all subscriptions, but lets those that the token covers keep its position in the other collections. */
+    void resetCollections(List<String> changed, Message.Resume token, long head) {
+        KeptPosition position = new KeptPosition(token.commit(), new TreeSet<>(changed));
+        for (RemoteSubscription subscription : all) {
+            subscription.reset(head);
+            if (token.queries().contains(subscription.id())) {
+                subscription.keep(position);
+            }
+        }
     }
 
     void distrustOriginsUpTo(long head, boolean lacksOwnToken) {

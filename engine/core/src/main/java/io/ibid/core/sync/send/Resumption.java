@@ -1,6 +1,7 @@
 package io.ibid.core.sync.send;
 
 import io.ibid.core.store.read.Published;
+import io.ibid.core.sync.peer.RemotePeer;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.threshold.Ablation;
 import java.util.Collections;
@@ -20,12 +21,15 @@ final class Resumption {
     private Resumption() {}
 
     /**
-     * Returns the RESET that rejects the token; null if the token is valid or there is none. It names collections only
-     * if the token covers no query on them. Otherwise the token's other queries would stay live, and show changes
-     * before those that they depend on.
+     * Returns the RESET that rejects the token; null if the token is valid or there is none. If it affects a query
+     * that the token covers, no other query stays live, since that would show changes before those that they depend on.
      */
     static Message.@Nullable Reset checkToken(
-            Message.Resume resume, List<RemoteSubscription> subscriptions, FilterTags tags, Published snapshot) {
+            Message.Resume resume,
+            RemotePeer remote,
+            List<RemoteSubscription> subscriptions,
+            FilterTags tags,
+            Published snapshot) {
         if (resume.commit() == 0) {
             return null;
         }
@@ -44,6 +48,11 @@ final class Resumption {
                 .filter(subscription -> resume.queries().contains(subscription.id()))
                 .toList());
         boolean sparesToken = collections != null && covered != null && Collections.disjoint(covered, rejected);
+        // After RESET(rights), a server reconciles only the named collections, so the token must cover the others.
+        boolean hasNewWildcard = collections == null && covered != null;
+        if (!sparesToken && purged.isEmpty() && !hasNewWildcard && remote.supportsPartialResets()) {
+            return new Message.Reset(Message.Reset.Reason.RIGHTS, List.copyOf(tags.changedSince(resume.tags())));
+        }
         return new Message.Reset(
                 purged.isEmpty() ? Message.Reset.Reason.FILTER : Message.Reset.Reason.REAPED,
                 sparesToken ? List.copyOf(rejected) : List.of());

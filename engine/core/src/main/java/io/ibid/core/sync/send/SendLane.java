@@ -374,6 +374,9 @@ final class SendLane {
      */
     private void addSources(LaneScan scan, Published snapshot, @Nullable Shortlist shortlist) {
         SortedSet<String> scanned = subscriptions.scannedCollections();
+        if (scanned == null && subscriptions.kept() != null) {
+            scanned = new TreeSet<>(snapshot.image().existing(null)); // their positions differ
+        }
         if (shortlist != null && scanned != null) {
             scanned.removeAll(shortlist.collections());
             scan.addListed(shortlist.entries(), commit, document);

@@ -202,8 +202,9 @@ final class SendReconciliation {
         Access access = context.access();
         RemotePeer remote = context.remote();
         Published snapshot = context.published();
-        Selection selection =
-                Selection.of(subscription.query(), snapshot).within(collection -> access.isInScope(remote, collection));
+        Selection selection = Selection.of(subscription.query(), snapshot)
+                .within(collection ->
+                        access.isInScope(remote, collection) && !subscription.keepsPositionOf(collection));
         Run run = new Run(subscription, selection, snapshot.commitId());
         current = run;
         if (selection.collections().stream().allMatch(collection -> access.mayReadAll(remote, collection))

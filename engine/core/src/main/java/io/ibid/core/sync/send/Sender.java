@@ -255,10 +255,11 @@ public final class Sender {
      * is invalid, wholly or in part.
      */
     private boolean applyToken(Message.Resume resume, Published snapshot) {
-        Message.Reset reset = Resumption.checkToken(resume, subscriptions.withoutLane(), context.tags(), snapshot);
+        Message.Reset reset =
+                Resumption.checkToken(resume, remote, subscriptions.withoutLane(), context.tags(), snapshot);
         boolean mustReconcile = context.setAside().onResume();
         if (mustReconcile && resume.commit() > 0) {
-            reset = new Message.Reset(reset == null ? Message.Reset.Reason.REFUSALS : reset.reason(), List.of());
+            reset = reset == null ? new Message.Reset(Message.Reset.Reason.REFUSALS, List.of()) : reset.forAll();
         }
         if (reset != null) {
             session.send(reset);
@@ -274,6 +275,8 @@ public final class Sender {
                         .request("remote peer " + remote.peerKey() + " has seen commits that this store does not have");
             }
             subscriptions.withoutLane().forEach(subscription -> subscription.reset(snapshot.commitId()));
+        } else if (reset != null && reset.reason() == Message.Reset.Reason.RIGHTS) {
+            subscriptions.resetCollections(reset.collections(), resume, snapshot.commitId());
         } else if (resume.commit() > 0) {
             lanes.live().subscriptions().addAll(subscriptions.resume(resume));
             unit.resumeAt(resume.commit());
@@ -284,6 +287,13 @@ public final class Sender {
 
     private void startLane(SendLane lane, ResumePlan.Start start, Message.Resume resume, Published snapshot) {
         lane.subscriptions().addAll(start.joining());
+        KeptPosition kept = lane.subscriptions().kept();
+        if (kept != null) {
+            // No reconciliation finds these evicted documents.
+            resume.evicted().stream()
+                    .filter(key -> kept.covers(key.collection()))
+                    .forEach(lane::enqueueEvicted);
+        }
         if (start.reason() == ResumePlan.Reason.CHECKPOINT) {
             start.joining().forEach(RemoteSubscription::resumeBackfill);
             int resumedBackfill = lane == lanes.live() ? 0 : start.offer();
@@ -373,7 +383,7 @@ public final class Sender {
         }
         BacklogEstimate.Position start = toReconcile.isEmpty()
                 ? lane.scanPosition()
-                : new BacklogEstimate.Position(members.scannedCollections(), 0);
+                : new BacklogEstimate.Position(members.restartedCollections(), 0);
         // Receivers use only the estimates of backfills, and this one costs as much as sending the changes.
         boolean isEstimateSkipped = lane == lanes.live() && session.isCrowded();
         BacklogEstimate backlog = members.isEmpty() || isEstimateSkipped

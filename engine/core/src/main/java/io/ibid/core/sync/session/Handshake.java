@@ -103,6 +103,7 @@ final class Handshake {
                 | Message.Hello.RECEIPTS
                 | Message.Hello.RESUMES
                 | Message.Hello.BASELINES
+                | Message.Hello.PARTIAL_RESETS
                 | Message.Hello.RENEWALS
                 | Message.Hello.LOSSES
                 | Message.Hello.OPENING_ACTORS

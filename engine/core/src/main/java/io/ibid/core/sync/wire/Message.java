@@ -98,6 +98,8 @@ public sealed interface Message {
         public static final long OPENING_ACTORS = 524_288;
         /** A {@link Checkpoint} and {@link Staged} may have a baseline, so a backfill may run in id order. */
         public static final long BASELINES = 16_384;
+        /** {@link Reset.Reason#RIGHTS} is understood. */
+        public static final long PARTIAL_RESETS = 131_072;
 
         public static final int PEER_KEY_BYTES = 33;
         public static final int NONCE_BYTES = 16;
@@ -280,6 +282,11 @@ public sealed interface Message {
             collections = List.copyOf(collections);
         }
 
+        /** Returns the RESET that has the same cause, and leaves no collection its position. */
+        public Reset forAll() {
+            return new Reset(reason == Reason.RIGHTS ? Reason.FILTER : reason, List.of());
+        }
+
         /** The code on the wire is the ordinal plus 1. */
         public enum Reason {
             /** The token is for another store. */
@@ -295,7 +302,12 @@ public sealed interface Message {
             /** The sender may have lost track of documents that are set aside. */
             REFUSALS,
             /** The receiver's permissions have changed. */
-            FILTER;
+            FILTER,
+            /**
+             * The filters of the named collections have changed. No query stays live, but the other collections
+             * continue from the token's commit.
+             */
+            RIGHTS;
 
             /**
              * Returns whether the receiver has seen commits that the sender does not have, which means that the sender
