@@ -225,8 +225,8 @@ public final class InlineStatementsTest {
                 LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1));
             }
         };
-        ExecuteOptions options =
-                new ExecuteOptions(false, 0, () -> false, ExecuteOptions.FLEXIBLE.caller(), Permissions.ALL, share);
+        ExecuteOptions options = new ExecuteOptions(
+                false, 0, () -> false, ExecuteOptions.FLEXIBLE.caller(), Permissions.ALL, share, state -> {});
         long fsyncs = database.syncs();
         database.executeThrough(delegate, "INSERT INTO c DOCUMENTS ({'a': 1})", Value.Struct.EMPTY, options)
                 .close();

@@ -87,8 +87,8 @@ class UndurableWritesTest {
                 reports.incrementAndGet();
             }
         };
-        ExecuteOptions options =
-                new ExecuteOptions(false, 0, () -> false, ExecuteOptions.FLEXIBLE.caller(), Permissions.ALL, share);
+        ExecuteOptions options = new ExecuteOptions(
+                false, 0, () -> false, ExecuteOptions.FLEXIBLE.caller(), Permissions.ALL, share, state -> {});
         try (OpenDatabase database = OpenDatabase.open(DatabaseOptions.peer(null, "demo"))) {
             database.execute("SELECT * FROM c", Value.Struct.EMPTY, options).close();
             assertThat(reports).hasValue(0);
