@@ -179,19 +179,18 @@ class RightsChangeCostTest {
         }
 
         private void logIn(SimulatedPeer peer, List<Integer> offices, List<Integer> read, List<Integer> write) {
-            String rules = """
+            Permissions permissions = Permissions.parse("""
                     {"read": {"queriesByCollection": {
                        "jobs": ["_id.company IN %1$s", "_id IN %2$s"],
                        "notes": ["_id.job.company IN %1$s", "_id.job IN %2$s"],
                        "shares": ["_id.job.company IN %1$s"],
                        "products": ["true"],
                        "prices": ["%4$s"]}},
-                     "write": {"queriesByCollection": {"notes": ["_id.job IN %3$s"]}}}""";
-            Permissions permissions = Permissions.parse(rules.formatted(
-                    offices,
-                    read.stream().map(Inspections::job).toList(),
-                    write.stream().map(Inspections::job).toList(),
-                    priceRule));
+                     "write": {"queriesByCollection": {"notes": ["_id.job IN %3$s"]}}}""".formatted(
+                            offices,
+                            read.stream().map(Inspections::job).toList(),
+                            write.stream().map(Inspections::job).toList(),
+                            priceRule));
             peer.logIn(new Grant(peer.address(), permissions, Value.Struct.EMPTY, false, 0, Grant.NEVER));
             if (peer.process() != null) {
                 Lab.process(peer).database().sync().stop();
