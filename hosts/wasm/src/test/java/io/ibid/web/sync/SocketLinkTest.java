@@ -57,6 +57,11 @@ class SocketLinkTest {
         public void onRejected(String token) {
             events.add("refused");
         }
+
+        @Override
+        public void onOutdated(String token) {
+            events.add("outdated");
+        }
     }
 
     private SocketLink dial(long allowanceMs) {
