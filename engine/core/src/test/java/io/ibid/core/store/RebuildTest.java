@@ -107,6 +107,16 @@ class RebuildTest {
 
         assertThat(entries(rebuild(store.storage.fork(), false), Keys.DOCUMENTS))
                 .isEqualTo(documents);
+
+        MemoryStorage damaged = store.storage.fork();
+        Batch lost = new Batch();
+        for (String entry : entries(damaged, Keys.CHANGES)) {
+            lost.remove(HexFormat.of().parseHex(entry, 0, entry.indexOf('=')));
+        }
+        damaged.write(lost);
+        assertThat(entries(rebuild(damaged, false), Keys.DOCUMENTS))
+                .as("without the change index")
+                .isEqualTo(documents);
     }
 
     private static List<String> entries(MemoryStorage storage, byte table) {

@@ -91,11 +91,14 @@ final class DocumentRebuild {
 
     /**
      * Whether the document itself was evicted. Releasing a retained copy also leaves an eviction entry, but keeps the
-     * stored document and its place in the change index.
+     * stored document and its place in the change index. If that index is damaged too, the document stays, since it may
+     * be the only copy of a write.
      */
     private boolean wasEvicted(Owner owner, long commit, long evictedAt) {
         return tables.snapshot().get(owner.changeKey(evictedAt)) != null
-                || (tables.mayHaveLost(Keys.DOCUMENTS) && tables.snapshot().get(owner.changeKey(commit)) == null);
+                || (tables.mayHaveLost(Keys.DOCUMENTS)
+                        && !tables.mayHaveLost(Keys.CHANGES)
+                        && tables.snapshot().get(owner.changeKey(commit)) == null);
     }
 
     private void requireWritten(byte[] key, byte[] change) {
