@@ -147,7 +147,9 @@ class ManualCodeTest {
     @Test
     void the_examples_on_subscriptions_evict_the_old_day() throws Exception {
         try (Ditto ditto = open()) {
-            ditto.store.execute("INSERT INTO orders DOCUMENTS ({'day': '2026-03-15'}), ({'day': '2026-03-16'})");
+            ditto.store.execute(
+                    "INSERT INTO orders DOCUMENTS ({'_id': {'shop': 'north', 'n': 1}, 'day': '2026-03-15'}),"
+                            + " ({'_id': {'shop': 'north', 'n': 2}, 'day': '2026-03-16'})");
             run(ditto, javaGuide("EVICT"));
             assertThat(rows(ditto, "SELECT day FROM orders")).containsExactly("{\"day\":\"2026-03-16\"}");
             assertThat(ditto.getSync().getSubscriptions()).hasSize(1);

@@ -350,7 +350,7 @@ class ExpressionCases extends Dice {
 
     private String navigated(int depth) {
         return maybe(2)
-                ? join("(", expression('O', depth - 1), ")", ".", pick("a", "b", "`a b`"))
+                ? join("(", expression('O', depth - 1), ")", pick(join(".", "a"), "[:key]", join(".", "`a b`")))
                 : join("(", expression('A', depth - 1), ")", pick("[0]", "[1]", "[-1]", "[- 2]", "[7]"));
     }
 }
