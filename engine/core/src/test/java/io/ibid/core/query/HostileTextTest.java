@@ -184,7 +184,10 @@ class HostileTextTest {
             String text = seed % 2 == 0 ? writer.select() : writer.mutation();
             Value.Struct.Builder builder = Value.Struct.builder();
             for (int i = 0; i < OracleStore.ARGUMENTS.size(); i++) {
-                builder.put(OracleStore.ARGUMENTS.name(i), Json.parse(writer.pick(hostile)));
+                String name = OracleStore.ARGUMENTS.name(i);
+                String json = writer.pick(hostile);
+                // Only a string can be the key of a map.
+                builder.put(name, name.equals("key") ? Value.of(json) : Json.parse(json));
             }
             Value.Struct arguments = builder.build();
             Dql dql = new Dql().with("d", "[{\"_id\":\"kept\"}]").with("c", "[{\"_id\":\"1\",\"a\":\"x\"}]");
