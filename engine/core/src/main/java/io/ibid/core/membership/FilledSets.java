@@ -16,7 +16,7 @@ import io.ibid.core.threshold.TransportThreshold;
 import io.ibid.core.value.Value;
 import io.ibid.core.value.ValueOrder;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -97,7 +97,7 @@ public final class FilledSets {
      */
     public boolean includes(FilledSets earlier) {
         for (int i = 0; i < sets.size(); i++) {
-            if (!new HashSet<>(sets.get(i).values())
+            if (!new LinkedHashSet<>(sets.get(i).values())
                     .containsAll(earlier.sets.get(i).values())) {
                 return false;
             }
