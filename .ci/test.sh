@@ -218,7 +218,7 @@ run_part() {
 # --- Which sources are checked --------------------------------------------------------------------------------------
 
 # All sources of this commit have passed the formatter and Error Prone. Any later commit that has passed the suite may replace it.
-checked_commit=4eec783083860c33e127d3304120b9528267c5d6
+checked_commit=fd177ffb10796a1711774dee705f2d64915813f0
 
 # Prints the files that differ from the checked commit. Fails if the clone lacks that commit.
 changed_files() {

@@ -39,9 +39,8 @@ test('examples/inspections follows its README in two browsers', { skip: browsers
   const root = copyExample('inspections');
   const read = (name) => readFileSync(join(root, name), 'utf8');
   const server = await startServer(t, { database: 'notes', permissions: JSON.parse(read('permissions.json')) });
-  for (const statement of read('setup.dql').split(';').slice(0, -1)) {
-    await server.execute(statement);
-  }
+  const [, command, script] = /^ibid (\w+) --url .* < (\S+)$/m.exec(read('README.md'));
+  await server.runCommand(command, read(script));
   runTool(root, ['vite', 'build', '--base', './'], { VITE_SERVER: server.url });
   const url = `${await serve(t, { root })}/dist/`;
   const office = await (await launch(t, browsers.at(-1))).tab(url);

@@ -64,8 +64,10 @@ function spawnIbid(args) {
   return child;
 }
 
-async function runIbid(...args) {
-  const [code] = await once(spawnIbid(args), 'exit');
+async function runIbid(args, input = '') {
+  const child = spawnIbid(args);
+  child.stdin.end(input);
+  const [code] = await once(child, 'exit');
   if (code !== 0) {
     throw new Error(`ibid ${args[0]} has ended with ${code}`);
   }
@@ -89,7 +91,7 @@ export async function startIbid(t, args) {
 export async function startServer(t, { tls = false, database = 'demo', args = [], backup, permissions } = {}) {
   const data = temporaryFolder();
   if (backup) {
-    await runIbid('restore', backup, '--data', data);
+    await runIbid(['restore', backup, '--data', data]);
   }
   const webhook = await listen(
     t,
@@ -111,6 +113,11 @@ export class Server {
 
   urlAt(port) {
     return `${this.ca ? 'https' : 'http'}://127.0.0.1:${port}`;
+  }
+
+  /** Runs a command of the command line against this server, with this standard input. */
+  runCommand(command, input) {
+    return runIbid([command, '--url', this.url, '--api-key', KEY], input);
   }
 
   /** Calls the HTTP API as the operator, with POST if there is a body, and returns the bytes of the response. */
@@ -136,7 +143,7 @@ export class Server {
   /** Returns the path of the file. */
   async backUp() {
     const file = join(temporaryFolder(), 'backup');
-    await runIbid('backup', file, '--url', this.url, '--api-key', KEY);
+    await runIbid(['backup', file, '--url', this.url, '--api-key', KEY]);
     return file;
   }
 
