@@ -52,7 +52,6 @@ public final class FilledSets {
         long freeBytes =
                 TransportThreshold.PERMISSIONS_BYTES.value() - Placeholders.jsonBytes(template.fill(name -> List.of()));
         List<List<Value>> kept = Truncation.fit(evaluated, freeBytes);
-        Map<String, List<Value>> sorted = new TreeMap<>();
         for (int i = 0; i < kept.size(); i++) {
             SetDefinition definition = template.sets().get(i);
             EvaluatedSet set = evaluated.get(i);
@@ -66,10 +65,22 @@ public final class FilledSets {
                     values,
                     isTruncated,
                     set.skipped()));
-            sorted.put(
-                    definition.name(), values.stream().sorted(ValueOrder.TOTAL).toList());
         }
-        this.permissions = Permissions.parse(template.fill(name -> Objects.requireNonNull(sorted.get(name))));
+        this.permissions = fill(template, sortedValues());
+    }
+
+    static Permissions fill(PermissionsTemplate template, Map<String, List<Value>> values) {
+        return Permissions.parse(template.fill(name -> Objects.requireNonNull(values.get(name))));
+    }
+
+    /** Returns the values of each set by its name, as the rules list them. */
+    Map<String, List<Value>> sortedValues() {
+        Map<String, List<Value>> sorted = new TreeMap<>();
+        for (SetValues set : sets) {
+            sorted.put(
+                    set.name(), set.values().stream().sorted(ValueOrder.TOTAL).toList());
+        }
+        return sorted;
     }
 
     private static EvaluatedSet evaluate(

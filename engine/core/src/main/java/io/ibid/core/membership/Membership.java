@@ -35,6 +35,9 @@ public final class Membership {
     /** Sets, and a state that is known to have them. */
     record Verified(FilledSets sets, Published.Position position) {}
 
+    /** @param isRetry whether the token replaces one under which no session has synced */
+    private record Issued(FilledSets sets, boolean isRetry) {}
+
     private final PermissionsTemplate template;
     private final Value.Struct arguments;
 
@@ -42,7 +45,7 @@ public final class Membership {
     private volatile @Nullable Verified newest;
 
     /** The sets of the newest token, until a session has synced under them. A race can only cost an exchange. */
-    private volatile @Nullable FilledSets issued;
+    private volatile @Nullable Issued issued;
 
     /** @param nowMs the time of the login */
     public Membership(PermissionsTemplate template, String user, long nowMs) {
@@ -56,7 +59,7 @@ public final class Membership {
 
     /**
      * Returns the sets in any state of any store, including the head under the write lock. It may run queries, so the
-     * loop must not call it.
+     * loop calls it only within the budget of {@link NarrowingWatches}.
      *
      * @throws SetsUnavailableException if a set cannot be evaluated
      */
@@ -75,21 +78,25 @@ public final class Membership {
         }
     }
 
-    /** Records the sets of a new token. It may then sync once although they grow, so that new shares cannot starve a device. */
+    /** Records the sets of a new token. It may then sync once although they change, so that changes cannot starve a device. */
     public void onIssued(FilledSets sets) {
-        issued = sets;
+        issued = new Issued(sets, issued != null);
     }
 
-    /** Returns whether these are the permissions of the newest token, and no session has synced under them yet. */
+    /** Returns the permissions of the newest token; null once a session has synced under them. */
+    public @Nullable Permissions awaitingSync() {
+        Issued token = issued;
+        return token == null ? null : token.sets.permissions();
+    }
+
     public boolean awaitsSync(Permissions permissions) {
-        FilledSets sets = issued;
-        return sets != null && sets.permissions().equals(permissions);
+        return permissions.equals(awaitingSync());
     }
 
     /** Estimates the heap size of the newest token's sets, unless they are the given ones. */
     public long issuedBytesBeside(FilledSets counted) {
-        FilledSets sets = issued;
-        return sets == null || sets.equals(counted) ? 0 : sets.memoryBytes();
+        Issued token = issued;
+        return token == null || token.sets.equals(counted) ? 0 : token.sets.memoryBytes();
     }
 
     public void onSynced(Permissions permissions) {
@@ -98,15 +105,25 @@ public final class Membership {
         }
     }
 
-    /** Returns the permissions of the token that awaits its sync, if none of its rights has ended, and else the present ones. */
-    public Permissions leastAdmitted(FilledSets present) {
-        FilledSets sets = issued;
-        return (sets != null && present.includes(sets) ? sets : present).permissions();
+    /**
+     * Returns the sets of the token with these permissions if changes outpace its device: the token before it never
+     * synced, or it has lost a value already. Otherwise returns null.
+     */
+    @Nullable
+    FilledSets outpacedSets(Permissions permissions) {
+        Issued token = issued;
+        Verified known = newest;
+        if (token == null || !token.sets.permissions().equals(permissions)) {
+            return null;
+        }
+        return token.isRetry || (known != null && !known.sets.includes(token.sets)) ? token.sets : null;
     }
 
-    /** Returns whether a session may have these permissions under the present sets. */
+    /** Returns whether a session may use all of these permissions under the present sets. */
     public boolean admits(Permissions permissions, FilledSets present) {
-        return permissions.equals(present.permissions()) || permissions.equals(leastAdmitted(present));
+        Issued token = issued;
+        return permissions.equals(present.permissions())
+                || (token != null && permissions.equals(token.sets.permissions()) && present.includes(token.sets));
     }
 
     /** Reads about as many changes as a new evaluation would read documents, at most. */

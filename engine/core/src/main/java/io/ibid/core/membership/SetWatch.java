@@ -23,6 +23,7 @@ public final class SetWatch {
     private final Membership membership;
     private final Permissions permissions;
     private final Listener listener;
+    private final @Nullable RemainingRights remaining;
 
     /** Null until the first evaluation has given the expected permissions. */
     private Membership.@Nullable Verified verified;
@@ -30,11 +31,17 @@ public final class SetWatch {
     /** Whether the sets are in the watcher's index, so that they hold wherever the watcher has got to. */
     private boolean isIndexed;
 
-    SetWatch(SetWatcher watcher, Membership membership, Permissions permissions, Listener listener) {
+    SetWatch(
+            SetWatcher watcher,
+            Membership membership,
+            Permissions permissions,
+            Listener listener,
+            @Nullable RemainingRights remaining) {
         this.watcher = watcher;
         this.membership = membership;
         this.permissions = permissions;
         this.listener = listener;
+        this.remaining = remaining;
     }
 
     /** Returns the newest commit at which the sets are known to admit the permissions, or -1 if there is none yet. */
@@ -58,8 +65,13 @@ public final class SetWatch {
         return permissions;
     }
 
-    /** Returns whether the sets give more than the permissions. */
-    public boolean hasGrown() {
+    /** Returns null unless a loss narrows the rights, instead of ending the watch. */
+    public @Nullable RemainingRights remaining() {
+        return remaining;
+    }
+
+    /** Returns whether the sets give other permissions by now. */
+    public boolean isOutdated() {
         return verified != null && !verified.sets().permissions().equals(permissions);
     }
 

@@ -36,6 +36,7 @@ public final class SetWatcher {
     private final Set<SetWatch> watches = new LinkedHashSet<>();
     private final Set<SetWatch> waiting = new LinkedHashSet<>();
     private final Set<SetWatch> evaluating = new LinkedHashSet<>();
+    private final NarrowingWatches narrowing = new NarrowingWatches();
 
     /** The newest published commit. */
     private long head;
@@ -67,14 +68,30 @@ public final class SetWatcher {
 
     /** Starts to check that the sets give these permissions. It never calls the listener from within this call. */
     public SetWatch watch(Membership membership, Permissions permissions, SetWatch.Listener listener) {
-        SetWatch watch = new SetWatch(this, membership, permissions, listener);
+        SetWatch watch = new SetWatch(this, membership, permissions, listener, null);
         watches.add(watch);
         waiting.add(watch);
         startEvaluations();
         return watch;
     }
 
+    /** Like {@link #watch}, but if changes outpace the device, a loss only narrows {@link SetWatch#remaining}. */
+    public SetWatch watchNewSession(Membership membership, Permissions permissions, SetWatch.Listener listener) {
+        FilledSets issued = membership.outpacedSets(permissions);
+        if (issued != null) {
+            RemainingRights remaining = new RemainingRights(membership.template(), issued);
+            SetWatch watch = new SetWatch(this, membership, permissions, listener, remaining);
+            try (Published newest = published.get()) {
+                if (narrowing.tryAdd(watch, issued, newest)) {
+                    return watch;
+                }
+            }
+        }
+        return watch(membership, permissions, listener);
+    }
+
     void remove(SetWatch watch) {
+        narrowing.remove(watch);
         watch.onLeftIndex();
         index.remove(watch);
         waiting.remove(watch);
@@ -100,6 +117,7 @@ public final class SetWatcher {
     /** Called for each published commit, before any other part can send its content. */
     public void onCommit(Commit commit) {
         head = commit.id();
+        narrowing.onCommit(commit.after());
         if (backlog != null) {
             return;
         }
@@ -200,6 +218,7 @@ public final class SetWatcher {
 
     /** Checks every watch anew, because changes may have been missed. Idempotent. */
     public void restart() {
+        narrowing.endAll();
         dropBacklog();
         watches.forEach(SetWatch::onLeftIndex);
         index.clear();

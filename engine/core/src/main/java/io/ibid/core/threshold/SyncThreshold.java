@@ -351,6 +351,8 @@ public enum SyncThreshold implements Threshold {
     SET_CHECKED_CHANGES(Range.tunable(256, 1, 4)),
     /** Changed documents and tests of sets in one task of the loop. Later tasks examine the rest. */
     SET_TURN_TESTS(Range.tunable(2_048, 1, 8)),
+    /** Documents that the loop may read after one commit, for the sets of all narrowing sessions. */
+    SET_NARROWING_DOCUMENTS(Range.limit(32_768)),
     /** Logins whose sets the watcher evaluates at the same time. */
     SET_CONCURRENT_EVALUATIONS(Range.tunable(2, 1, 1));
 

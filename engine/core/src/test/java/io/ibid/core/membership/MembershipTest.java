@@ -234,6 +234,16 @@ final class MembershipTest {
             assertThat(watches).allMatch(watching -> watching.hasChanged);
             assertThat(values(ann)).isEqualTo(numbers.subList(0, 4_096));
             assertThat(reads(store.sets(ann), Value.of(4_095))).isTrue();
+
+            ann.onIssued(store.sets(ann));
+            ann.onIssued(store.sets(ann));
+            List<SetWatch> outpaced = Stream.generate(() -> store.new Watching(ann).watch)
+                    .limit(8)
+                    .toList();
+            assertThat(outpaced.getFirst().remaining()).isNotNull();
+            assertThat(outpaced.getLast().remaining()).isNull();
+            outpaced.getFirst().close();
+            assertThat(store.new Watching(ann).watch.remaining()).isNotNull();
         }
         assertThat(tuning.coverage().gaps(ThresholdGroup.MEMBERSHIP.members())).isEmpty();
     }

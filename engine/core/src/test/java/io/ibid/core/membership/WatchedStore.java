@@ -42,7 +42,7 @@ final class WatchedStore implements AutoCloseable {
         boolean hasChanged;
 
         Watching(Membership membership) {
-            watch = watcher.watch(membership, sets(membership).permissions(), this);
+            watch = watcher.watchNewSession(membership, sets(membership).permissions(), this);
         }
 
         @Override

@@ -81,12 +81,11 @@ final class Memberships {
         return sets.permissions();
     }
 
-    /** Evaluates the sets. Returns the token's permissions if a session may have them, and otherwise different ones. */
+    /** Evaluates the sets. Returns the token's permissions if a session may begin with them, and otherwise different ones. */
     Permissions admit(SetsClaim token, Grant login) {
         FilledSets present = evaluate(token.template(), login);
-        return token.wasFilledAs(present.permissions())
-                ? present.permissions()
-                : of(token.template(), login).leastAdmitted(present);
+        Permissions newest = of(token.template(), login).awaitingSync();
+        return newest != null && token.wasFilledAs(newest) ? newest : present.permissions();
     }
 
     /** Logs a cause once for each user. */

@@ -17,6 +17,8 @@ import io.ibid.testkit.LogLines;
 import io.ibid.testkit.Wait;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -102,7 +104,7 @@ final class MemberDevicesTest {
     }
 
     @Test
-    void a_new_token_is_admitted_after_a_share_but_not_after_a_removal() {
+    void an_outdated_token_is_admitted_only_until_it_has_synced() {
         Memberships memberships = new Memberships(server.database);
         PermissionsTemplate template = PermissionsTemplate.parse((Value.Struct) Json.parse(JobsWebhook.PERMISSIONS));
         Grant login = new Grant("ann", Permissions.NONE, Value.Struct.EMPTY, /* isServer= */ false, 0, Grant.NEVER);
@@ -110,7 +112,41 @@ final class MemberDevicesTest {
         rows(server, share("b", "ann"));
         assertThat(memberships.admit(token, login)).matches(token::wasFilledAs);
         rows(server, remove("a", "ann"));
+        assertThat(memberships.admit(token, login)).matches(token::wasFilledAs);
+        memberships.of(template, login).onSynced(memberships.admit(token, login));
         assertThat(token.wasFilledAs(memberships.admit(token, login))).isFalse();
+    }
+
+    @Test
+    void a_device_syncs_both_ways_while_every_commit_takes_a_right() {
+        webhook.permissions = """
+                {"sets": [{"name": "mine", "query": "SELECT coalesce(job, _id.job) AS job FROM members"}],
+                 "read": {"queriesByCollection": {"jobs": ["_id IN {{mine}}"]}},
+                 "write": {"queriesByCollection": {"jobs": ["_id IN {{mine}}"]}}}""";
+        rows(server, share("moving", "ann"));
+        device.sync.stop();
+        logIn("ann");
+        rows(server, share("b", "ann"));
+        AtomicBoolean isDone = new AtomicBoolean();
+        CompletableFuture<Void> removals = CompletableFuture.runAsync(
+                () -> {
+                    for (int i = 0; !isDone.get(); i++) {
+                        rows(server, "UPDATE members SET job = 'j" + i + "' WHERE _id.job = 'moving'");
+                    }
+                },
+                task -> new Thread(task).start());
+        try {
+            device.sync.start();
+            awaitJobs(device, "a", "b");
+            rows(device, "UPDATE jobs SET note = 'done'");
+            awaitNotes(2);
+            rows(server, remove("a", "ann"));
+            rows(server, share("c", "ann"));
+            awaitJobs(device, "b", "c");
+        } finally {
+            isDone.set(true);
+            removals.join();
+        }
     }
 
     @Test

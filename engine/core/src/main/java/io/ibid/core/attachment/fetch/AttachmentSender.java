@@ -5,6 +5,7 @@ import io.ibid.core.attachment.store.ChunkLayout;
 import io.ibid.core.attachment.store.DiagnosticArchives;
 import io.ibid.core.attachment.store.Inventory;
 import io.ibid.core.attachment.store.TreeHash;
+import io.ibid.core.auth.Permissions;
 import io.ibid.core.channel.ChannelLink;
 import io.ibid.core.env.Logs;
 import io.ibid.core.store.image.ReferenceTrust.Reference;
@@ -66,6 +67,7 @@ final class AttachmentSender {
     private record Served(
             AttachmentId id,
             long atMs,
+            Permissions permissions,
             @Nullable Blob blob,
             @Nullable PartialDownload download,
             boolean withholdsArchive) {
@@ -286,14 +288,17 @@ final class AttachmentSender {
     /** Checks the access again whenever the cached decision is old, because the document may be gone by then. */
     private Served served(AttachmentId id) {
         Served known = served;
+        Permissions permissions = link.grant().permissions();
         if (known == null
+                || !known.permissions().equals(permissions)
                 || !known.id().equals(id)
                 || ChannelThreshold.ATTACHMENT_ACCESS_CACHE_MS.isExceededBy(now() - known.atMs())) {
             boolean isServed = isAllowed(id);
             boolean withholdsArchive = isServed && fetches.sharing.withholdsArchive(link, id);
             // A partial download may lack the first bytes, by which an archive is recognized.
             PartialDownload download = isServed && !withholdsArchive ? fetches.download(id) : null;
-            known = new Served(id, now(), isServed ? inventory.blob(id) : null, download, withholdsArchive);
+            known = new Served(
+                    id, now(), permissions, isServed ? inventory.blob(id) : null, download, withholdsArchive);
             served = known;
         }
         return known;

@@ -37,6 +37,14 @@ public interface Reception {
         return true;
     }
 
+    /**
+     * Whether the sender has lost the right to change the document, and does not know that yet. It would take a deletion
+     * as delivered unless the refusal is reported.
+     */
+    default boolean isNewlyForbidden(DocumentKey key) {
+        return false;
+    }
+
     /** Whether a version that a server has signed is accepted from this sender, which may not change the document. */
     default boolean admitsSigned(DocumentKey key) {
         return false;

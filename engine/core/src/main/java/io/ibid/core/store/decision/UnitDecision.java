@@ -208,7 +208,7 @@ final class UnitDecision {
     private void refuse(IncomingUnit.Staged staged, VersionVector here, Refusals.Refused refused) {
         DocumentKey key = staged.key();
         boolean isNeedless = here.isEmpty()
-                ? staged.delta().isTombstone() || unit.reception().interest(key.collection()) == Reception.Interest.NONE
+                ? isIgnorableDeletion(staged) || unit.reception().interest(key.collection()) == Reception.Interest.NONE
                 : staged.vv().isAtMost(here);
         count(staged, refused);
         if (isNeedless) {
@@ -216,6 +216,10 @@ final class UnitDecision {
         } else {
             refusals.list(key, refused);
         }
+    }
+
+    private boolean isIgnorableDeletion(IncomingUnit.Staged staged) {
+        return staged.delta().isTombstone() && !unit.reception().isNewlyForbidden(staged.key());
     }
 
     /**
@@ -233,7 +237,7 @@ final class UnitDecision {
         DocumentKey key = staged.key();
         VersionVector vv = staged.vv();
         VersionVector here = head.vv(key);
-        boolean deletesNothing = staged.delta().isTombstone()
+        boolean deletesNothing = isIgnorableDeletion(staged)
                 && IntStream.range(0, vv.size()).allMatch(i -> here.indexOf(vv.actor(i)) < 0);
         if (unit.reception().interest(key.collection()) == Reception.Interest.NONE) {
             count(staged, refused);

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides what this peer sends to a remote peer and accepts from it, by collection and id alone. Three things count:
- * this peer's sync scopes, which limit only what it sends and may change at any time; the remote peer's grant, which is
- * constant within a session; and this peer's own login.
+ * this peer's sync scopes, which limit only what it sends and may change at any time; the remote peer's permissions, which can
+ * only narrow within a session; and this peer's own login.
  *
  * <p>{@code __small_peer_info} is exempt from permissions. A device's document there goes only to servers, and from
  * there only back to that device. Only that device and servers may write it.
@@ -127,10 +127,15 @@ public final class Access {
 
     /** Returns whether the remote peer may receive the document, or learn its id. */
     public boolean mayRead(RemotePeer remote, DocumentKey key) {
+        return mayRead(remote, remote.permissions(), key);
+    }
+
+    /** Like {@link #mayRead(RemotePeer, DocumentKey)}, with the permissions that the peer has in another state. */
+    public boolean mayRead(RemotePeer remote, Permissions permissions, DocumentKey key) {
         if (isPeerInfo(key.collection())) {
             return serves(remote) ? ownsPeerInfo(remote, key) : remote.isServer() && isAbout(self, key);
         }
-        return remote.grant().permissions().mayRead(key.collection(), key.id());
+        return permissions.mayRead(key.collection(), key.id());
     }
 
     /** Returns the documents for which {@link #mayRead} is true. */
@@ -157,14 +162,19 @@ public final class Access {
 
     /** Returns the {@link Rules#tag} of the remote peer's read rules for the collection. */
     public long readTag(RemotePeer remote, String collection) {
-        return isPeerInfo(collection) ? 0 : remote.grant().permissions().read().tag(collection);
+        return isPeerInfo(collection) ? 0 : remote.permissions().read().tag(collection);
     }
 
     /** Returns whether the remote peer may change the document. */
     public boolean mayWrite(RemotePeer remote, DocumentKey key) {
+        return mayWrite(remote, remote.permissions(), key);
+    }
+
+    /** Like {@link #mayWrite(RemotePeer, DocumentKey)}, with the permissions that the peer has in another state. */
+    public boolean mayWrite(RemotePeer remote, Permissions permissions, DocumentKey key) {
         return isPeerInfo(key.collection())
                 ? ownsPeerInfo(remote, key)
-                : remote.grant().permissions().mayWrite(key.collection(), key.id());
+                : permissions.mayWrite(key.collection(), key.id());
     }
 
     /**

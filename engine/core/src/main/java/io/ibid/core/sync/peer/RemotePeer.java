@@ -1,21 +1,25 @@
 package io.ibid.core.sync.peer;
 
 import io.ibid.core.auth.Grant;
+import io.ibid.core.auth.Permissions;
 import io.ibid.core.crdt.Actor;
 import io.ibid.core.crdt.Author;
 import io.ibid.core.env.PeerKey;
+import io.ibid.core.membership.RemainingRights;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.wire.Message;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A remote peer as its HELLO and its credential describe it. Immutable.
+ * A remote peer as its HELLO and its credential describe it. Immutable, except for its remaining rights.
  *
  * @param grant what the transport has verified
  * @param claimsServer whether its HELLO says that it is a server, which earns it no rights
  * @param tombstoneTtlHours how long it keeps tombstones; 0 for ever
  * @param capabilities the capability bits of {@link Message.Hello}
  * @param isUpstream whether this peer is a regional server and has dialled it, and so acts as a device towards it
+ * @param remaining null unless its session continues when its sets lose values
  */
 public record RemotePeer(
         PeerKey peerKey,
@@ -24,7 +28,8 @@ public record RemotePeer(
         boolean claimsServer,
         long tombstoneTtlHours,
         long capabilities,
-        boolean isUpstream) {
+        boolean isUpstream,
+        @Nullable RemainingRights remaining) {
     private static final long HOUR_MS = 3_600_000;
 
     // A peer's authors are hashes of its keys. Only so many epochs are derived, and the author of any later epoch
@@ -32,13 +37,40 @@ public record RemotePeer(
     private static final int EPOCHS = 256;
     private static final int SUCCESSORS = 7;
 
+    public RemotePeer(
+            PeerKey peerKey,
+            StoreId storeId,
+            Grant grant,
+            boolean claimsServer,
+            long tombstoneTtlHours,
+            long capabilities,
+            boolean isUpstream) {
+        this(peerKey, storeId, grant, claimsServer, tombstoneTtlHours, capabilities, isUpstream, null);
+    }
+
+    public RemotePeer narrowedTo(@Nullable RemainingRights rights) {
+        return new RemotePeer(
+                peerKey, storeId, grant, claimsServer, tombstoneTtlHours, capabilities, isUpstream, rights);
+    }
+
+    /** Returns what it may do at the newest published commit, which is never more than its grant permits. */
+    public Permissions permissions() {
+        return remaining == null ? grant.permissions() : remaining.published();
+    }
+
+    /** Like {@link #permissions}, for a decision under the write lock. */
+    public Permissions permissionsAtHead() {
+        return remaining == null ? grant.permissions() : remaining.atHead();
+    }
+
     public boolean isServer() {
         return grant.isServer();
     }
 
     /** Returns the same peer after it has renewed its login. */
     public RemotePeer with(Grant renewed) {
-        return new RemotePeer(peerKey, storeId, renewed, claimsServer, tombstoneTtlHours, capabilities, isUpstream);
+        return new RemotePeer(
+                peerKey, storeId, renewed, claimsServer, tombstoneTtlHours, capabilities, isUpstream, remaining);
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.ibid.core.sync.receive;
 
 import io.ibid.core.auth.Login;
+import io.ibid.core.auth.Permissions;
 import io.ibid.core.crdt.Actor;
 import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.VersionVector;
@@ -35,6 +36,7 @@ import org.jspecify.annotations.Nullable;
 final class AcceptancePolicy implements Reception {
     private final Access access;
     private final Login loginAtStart;
+    private final Permissions remoteRightsAtStart;
     private final RemotePeer remote;
     private final VersionVerifier verifier;
     private final boolean resurrects;
@@ -56,6 +58,7 @@ final class AcceptancePolicy implements Reception {
         access = host.access();
         loginAtStart = access.login();
         remote = context.remote();
+        remoteRightsAtStart = remote.permissionsAtHead();
         verifier = host.verifier();
         skippedVersions = context.progress().skippedVersions();
 
@@ -72,12 +75,18 @@ final class AcceptancePolicy implements Reception {
 
     @Override
     public boolean admits(DocumentKey key) {
-        return access.mayWrite(remote, key) && access.mayReceive(key);
+        return access.mayWrite(remote, remote.permissionsAtHead(), key) && access.mayReceive(key);
+    }
+
+    @Override
+    public boolean isNewlyForbidden(DocumentKey key) {
+        return access.mayWrite(remote, remote.grant().permissions(), key)
+                && !access.mayWrite(remote, remote.permissionsAtHead(), key);
     }
 
     @Override
     public boolean admitsSigned(DocumentKey key) {
-        return access.mayRead(remote, key) && access.mayReceive(key);
+        return mayReveal(key) && access.mayReceive(key);
     }
 
     @Override
@@ -115,7 +124,7 @@ final class AcceptancePolicy implements Reception {
 
     @Override
     public boolean mayReveal(DocumentKey key) {
-        return access.mayRead(remote, key);
+        return access.mayRead(remote, remote.permissionsAtHead(), key);
     }
 
     @Override
@@ -154,6 +163,7 @@ final class AcceptancePolicy implements Reception {
     public boolean upholds(Reception earlier, String collection) {
         return earlier instanceof AcceptancePolicy before
                 && before.loginAtStart.equals(access.login())
+                && before.remoteRightsAtStart.equals(remote.permissionsAtHead())
                 && (interest(collection) == Interest.ALL || keysOf(collection).containsAll(before.keysOf(collection)));
     }
 

@@ -167,6 +167,11 @@ final class ReceiveLane {
         isRewound |= staging.checkpoint() != null;
     }
 
+    /** Returns whether a unit has begun to arrive, perhaps with only a part of its first entry. */
+    boolean isInUnit() {
+        return isInLargeEntry || staging.bytes() != 0;
+    }
+
     /** Makes the backfill start over if the session ends before its CUT. */
     void forbidResume(NoResume reason) {
         if (noResume == null) {
@@ -219,6 +224,7 @@ final class ReceiveLane {
 
     /** Removes and returns the changes of the live lane that the CUT closes. */
     List<Segment> cut(Message.Cut cut, SortedMap<String, Long> currentTags) {
+        isInLargeEntry = false;
         List<Segment> closed = staging.takeAll();
         staging.setCheckpoint(checkpointOf(cut));
         tags = currentTags;

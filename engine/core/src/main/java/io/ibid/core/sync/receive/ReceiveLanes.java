@@ -88,6 +88,11 @@ final class ReceiveLanes {
         return ids;
     }
 
+    boolean isInLiveUnit() {
+        ReceiveLane live = open.find(LIVE);
+        return live != null && live.isInUnit();
+    }
+
     /** Returns the bytes staged on the live lane. */
     long liveBytes() {
         ReceiveLane live = open.find(LIVE);

@@ -537,7 +537,7 @@ public final class Receiver {
     public boolean isCatchingUp() {
         return !(phase instanceof Phase.Streaming)
                 || unit.hasPendingCut()
-                || lanes.liveBytes() != 0
+                || lanes.isInLiveUnit()
                 || lanes.hasBackfill();
     }
 

@@ -274,14 +274,14 @@ final class TokenTracker {
     }
 
     /**
-     * Returns whether the token is the first to record that a sync scope withholds a collection. Such a token must be
-     * durable before the ACK, on which the sender drops its repairs and refusals of that collection.
+     * Returns whether the token is the first to record that a sync scope or a lost right withholds documents. Such a
+     * token must be durable before the ACK, on which the sender drops its repairs and refusals of these documents.
      */
-    boolean closesScope(ResumeToken token) {
+    boolean narrowsFilter(ResumeToken token) {
+        SortedMap<String, Long> before = current == null ? Message.NO_TAGS : current.tags();
         return token.tags().entrySet().stream()
-                .anyMatch(tag -> tag.getValue() == ResumeToken.TAG_OUT_OF_SCOPE
-                        && (current == null
-                                || !tag.getValue().equals(current.tags().get(tag.getKey()))));
+                .filter(tag -> tag.getValue() == ResumeToken.TAG_OUT_OF_SCOPE || before.containsKey(tag.getKey()))
+                .anyMatch(tag -> !tag.getValue().equals(before.get(tag.getKey())));
     }
 
     /** Advances to a token that was written with its changes. */

@@ -224,7 +224,7 @@ final class UnitApplier {
         ResumeToken token =
                 tokens.after(cut, unit.unreported.get(), queries.wantedAt(cut.revision(), lanes.backfillQueries()));
         List<Segment> segments = lanes.unit();
-        boolean mustSaveToken = tokens.closesScope(token);
+        boolean mustSaveToken = tokens.narrowsFilter(token);
         if (segments.isEmpty() && !mustSaveToken) {
             // All earlier units are durable, and this one adds nothing.
             unit.transitionTo(Phase.DURABLE);

@@ -55,7 +55,7 @@ final class FilterTags {
      * @return whether the collection is new, and the remote peer may read nothing of it
      */
     boolean include(String collection) {
-        long tag = access.relayPolicy(remote).tag(collection, access.readTag(remote, collection));
+        long tag = readRulesTag(collection);
         if (tag == UNRESTRICTED || readRules.put(collection, tag) != null) {
             return false;
         }
@@ -65,6 +65,10 @@ final class FilterTags {
                     FaultCode.LIMIT, "the session names more than " + max + " restricted collections");
         }
         return tag == Rules.TAG_NONE;
+    }
+
+    private long readRulesTag(String collection) {
+        return access.relayPolicy(remote).tag(collection, access.readTag(remote, collection));
     }
 
     /** Accepts the tags of a valid resume token. */
@@ -133,6 +137,9 @@ final class FilterTags {
     private SortedMap<String, Long> current() {
         if (readRules.isEmpty() && access.scopes().byCollection().isEmpty()) {
             return Message.NO_TAGS;
+        }
+        if (remote.remaining() != null) {
+            readRules.replaceAll((collection, earlier) -> readRulesTag(collection));
         }
         SortedMap<String, Long> tags = new TreeMap<>(readRules);
         for (String collection : access.scopes().byCollection().keySet()) {

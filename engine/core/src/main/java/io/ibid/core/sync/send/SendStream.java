@@ -124,6 +124,10 @@ final class SendStream {
         push = isLazy() ? push : Push.DIGESTS_UNTIL_CUT;
     }
 
+    boolean isCatchingUp() {
+        return isCatchingUp;
+    }
+
     boolean isLazy() {
         return push == Push.LAZY;
     }

@@ -141,9 +141,9 @@ public final class Sender {
         return phase != Phase.AWAITING_RESUME && phase != Phase.CLOSED_BEFORE_RESUME;
     }
 
-    /** Returns whether the lanes are not open yet, or a backfill is unfinished. */
+    /** Returns whether the lanes are not open yet, or a backfill or the backlog of an earlier session is unfinished. */
     public boolean isCatchingUp() {
-        return !isStreaming() || lanes.hasBackfill();
+        return !isStreaming() || lanes.hasBackfill() || (lanes.live().stream().isCatchingUp() && !hasDeliveredAll());
     }
 
     public boolean isStreaming() {

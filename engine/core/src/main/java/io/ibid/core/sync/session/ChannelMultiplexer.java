@@ -100,7 +100,8 @@ final class ChannelMultiplexer {
 
         @Override
         public Grant grant() {
-            return Objects.requireNonNull(session.remote()).grant();
+            Grant grant = Objects.requireNonNull(session.remote()).grant();
+            return peer.remaining() == null ? grant : grant.withPermissions(peer.permissions());
         }
 
         @Override

@@ -388,12 +388,9 @@ public final class Session implements Link.Handler, SessionContext {
             return;
         }
         if (membership != null) {
-            gate = new SetGate(
-                    this,
-                    host.env().timers(),
-                    owner.setWatcher(),
-                    membership,
-                    peer.grant().permissions());
+            gate = new SetGate(this, host.env().timers(), owner.setWatcher(), membership, peer);
+            peer = peer.narrowedTo(gate.remaining());
+            remote = peer;
         }
         handshake.compareClocks(hello, peer);
         if (owner.hasWorseLink(this, peer)) {

@@ -4,7 +4,9 @@ import io.ibid.core.auth.Permissions;
 import io.ibid.core.env.Timers;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.membership.FilledSets;
 import io.ibid.core.membership.Membership;
+import io.ibid.core.membership.RemainingRights;
 import io.ibid.core.membership.SetWatch;
 import io.ibid.core.membership.SetWatcher;
 import io.ibid.core.store.Decided;
@@ -13,6 +15,7 @@ import io.ibid.core.store.change.Change;
 import io.ibid.core.store.change.Proposal;
 import io.ibid.core.store.decision.Decision;
 import io.ibid.core.store.decision.Head;
+import io.ibid.core.sync.peer.RemotePeer;
 import io.ibid.core.threshold.Ablation;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
@@ -27,7 +30,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>Received changes are decided only if the sets admit the permissions under the write lock.
  * </ul>
  *
- * The session of a new token has a grace period, in which only the loss of a right ends it.
+ * The session of a new token has a grace period, in which only the loss of a right ends it. If changes outpace the
+ * device, the session is <i>narrowing</i>: it spends that period with its {@link RemainingRights}, and survives losses too.
  *
  * <p>Held frames are bounded as the link's own are: outgoing ones count as queued, and an incoming one pauses the reading.
  * Loop only.
@@ -37,12 +41,19 @@ final class SetGate implements SetWatch.Listener {
     private static final long GRACE_STEP_MS = 500;
 
     /** Further steps follow while the session has not caught up, as on a slow link. */
-    private static final int GRACE_STEPS_MAX = 60;
+    private static final long GRACE_MS_MAX = 30_000;
+
+    /** A narrowing session follows an attempt that failed, perhaps for lack of time. */
+    private static final long NARROWING_MS_MAX = 600_000;
 
     private final Session session;
     private final Timers timers;
     private final SetWatcher watcher;
     private final ArrayDeque<HeldFrame> held = new ArrayDeque<>();
+
+    /** Null unless the session began as a narrowing one. */
+    private final @Nullable RemainingRights remaining;
+
     private SetWatch watch;
     private long outgoingBytes;
     private int incomingFrames;
@@ -52,29 +63,69 @@ final class SetGate implements SetWatch.Listener {
 
     private record HeldFrame(long commit, Runnable pass) {}
 
-    SetGate(Session session, Timers timers, SetWatcher watcher, Membership membership, Permissions permissions) {
+    SetGate(Session session, Timers timers, SetWatcher watcher, Membership membership, RemotePeer peer) {
+        Permissions permissions = peer.grant().permissions();
         this.session = session;
         this.timers = timers;
         this.watcher = watcher;
-        this.watch = watcher.watch(membership, permissions, this);
-        if (membership.awaitsSync(permissions)) {
-            extendGrace(1);
+        // A peer that does not understand refusals would take a refused change as delivered.
+        this.watch = peer.reportsRefusals()
+                ? watcher.watchNewSession(membership, permissions, this)
+                : watcher.watch(membership, permissions, this);
+        this.remaining = watch.remaining();
+        if (remaining != null || membership.awaitsSync(permissions)) {
+            endGraceAfter(remaining == null ? GRACE_MS_MAX : NARROWING_MS_MAX);
+            checkCatchUpLater();
         }
     }
 
-    private void extendGrace(int step) {
-        grace = timers.after(GRACE_STEP_MS, () -> {
-            if (step < GRACE_STEPS_MAX && session.isCatchingUp()) {
-                extendGrace(step + 1);
-                return;
-            }
+    @Nullable
+    RemainingRights remaining() {
+        return remaining;
+    }
+
+    /** A slow link may hold a whole transfer that neither direction shows, so a round trip must confirm the catch-up. */
+    private void checkCatchUpLater() {
+        Runnable confirm = () -> session.afterRoundTrip(() -> ifCaughtUp(this::onCaughtUp));
+        timers.after(GRACE_STEP_MS, () -> session.event(() -> ifCaughtUp(confirm)));
+    }
+
+    private void ifCaughtUp(Runnable next) {
+        if (grace == null || session.isEnded()) {
+            return;
+        }
+        if (session.isCatchingUp()) {
+            checkCatchUpLater();
+        } else {
+            next.run();
+        }
+    }
+
+    private void onCaughtUp() {
+        watch.membership().onSynced(watch.permissions());
+        endGraceAfter(0);
+    }
+
+    private void endGraceAfter(long delayMs) {
+        if (grace != null) {
+            grace.cancel();
+        }
+        grace = timers.after(delayMs, () -> {
             grace = null;
-            watch.membership().onSynced(watch.permissions());
-            onAdvanced();
+            if (needsNewToken()) {
+                onChanged();
+            } else if (watch.remaining() != null) {
+                renew(watch.membership());
+            }
         });
     }
 
-    /** Follows the sets of a later login, which has the same permissions. */
+    /** Only a new session sends what was withheld and retries what was refused, also if the lost value has returned. */
+    private boolean needsNewToken() {
+        return grace == null && (watch.isOutdated() || (remaining != null && remaining.areNarrowed()));
+    }
+
+    /** Continues with an ordinary watch of these sets, whose login has the same permissions. */
     void renew(Membership membership) {
         watch.close();
         membership.onSynced(watch.permissions());
@@ -111,7 +162,7 @@ final class SetGate implements SetWatch.Listener {
 
     @Override
     public void onAdvanced() {
-        if (grace == null && watch.hasGrown()) {
+        if (needsNewToken()) {
             onChanged();
             return;
         }
@@ -155,6 +206,7 @@ final class SetGate implements SetWatch.Listener {
     private final class GatedWrite implements Decision {
         private final Membership membership = watch.membership();
         private final Permissions permissions = watch.permissions();
+        private final @Nullable RemainingRights narrowing = watch.remaining();
         private final Decision decision;
         private final Consumer<Decided> done;
         private boolean isOutdated;
@@ -167,13 +219,24 @@ final class SetGate implements SetWatch.Listener {
         /** An empty change is reported only after the commit that has changed the sets, which a new token must see. */
         @Override
         public Proposal decide(Head head) {
-            isOutdated = !Ablation.UNGATEDWRITE.isOn() && !membership.admits(permissions, membership.at(head.newest()));
+            if (Ablation.UNGATEDWRITE.isOn()) {
+                return decision.decide(head);
+            }
+            FilledSets present = membership.at(head.newest());
+            if (narrowing != null) {
+                narrowing.narrowAtHead(present);
+            } else {
+                isOutdated = !membership.admits(permissions, present);
+            }
             return isOutdated ? Change.NOTHING : decision.decide(head);
         }
 
         void report(Decided decided) {
             if (!isOutdated) {
                 done.accept(decided);
+                if (narrowing != null && needsNewToken()) {
+                    onChanged();
+                }
                 return;
             }
             try {
