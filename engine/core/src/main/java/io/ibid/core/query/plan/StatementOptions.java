@@ -1,5 +1,6 @@
 package io.ibid.core.query.plan;
 
+import io.ibid.core.query.schema.DeclaredSchema;
 import io.ibid.core.value.FieldType;
 import io.ibid.core.value.Value;
 
@@ -12,13 +13,15 @@ import io.ibid.core.value.Value;
  *     is off
  * @param restrictSubscriptions whether LIMIT and ORDER BY are rejected in subscriptions
  * @param directives the defaults that a statement's own directives override ({@code dql_default_directives})
+ * @param schema the declared collections ({@code schema})
  */
 public record StatementOptions(
         boolean strict,
         boolean selectStrict,
         FieldType objectDefault,
         boolean restrictSubscriptions,
-        Value.Struct directives) {
+        Value.Struct directives,
+        DeclaredSchema schema) {
 
     /** Strict mode off, as in version 5. */
     public static final StatementOptions FLEXIBLE = new StatementOptions(false);
@@ -33,5 +36,18 @@ public record StatementOptions(
     public StatementOptions(
             boolean strict, boolean selectStrict, FieldType objectDefault, boolean restrictSubscriptions) {
         this(strict, selectStrict, objectDefault, restrictSubscriptions, Value.Struct.EMPTY);
+    }
+
+    public StatementOptions(
+            boolean strict,
+            boolean selectStrict,
+            FieldType objectDefault,
+            boolean restrictSubscriptions,
+            Value.Struct directives) {
+        this(strict, selectStrict, objectDefault, restrictSubscriptions, directives, DeclaredSchema.NONE);
+    }
+
+    public StatementOptions withSchema(DeclaredSchema declared) {
+        return new StatementOptions(strict, selectStrict, objectDefault, restrictSubscriptions, directives, declared);
     }
 }

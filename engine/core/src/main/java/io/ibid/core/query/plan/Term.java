@@ -5,6 +5,7 @@ import static io.ibid.core.error.ErrorCode.QUERY_INVALID;
 
 import io.ibid.core.error.NearestName;
 import io.ibid.core.query.data.Typing;
+import io.ibid.core.query.schema.FieldShape;
 import io.ibid.core.query.syntax.Command;
 import io.ibid.core.query.syntax.QueryException;
 import io.ibid.core.value.FieldType;
@@ -41,7 +42,7 @@ public record Term(int at, String collection, boolean system, String alias, Typi
                 reference.name().equals(OLD_COLLECTIONS) ? "collections" : reference.name(),
                 isSystem(reference, text),
                 term.alias() == null ? reference.name() : term.alias(),
-                new Typing(declared(reference, text), options.selectStrict()),
+                typing(reference, text, options),
                 term.hints());
     }
 
@@ -53,7 +54,7 @@ public record Term(int at, String collection, boolean system, String alias, Typi
     /** Returns the typing with which a mutation of this collection writes. */
     public static Typing writeTyping(Typing read, StatementOptions options) {
         boolean maps = !options.strict() || (!options.selectStrict() && options.objectDefault() == FieldType.MAP);
-        return new Typing(read.declared(), options.strict(), maps ? FieldType.MAP : FieldType.REGISTER);
+        return new Typing(read.declared(), options.strict(), maps ? FieldType.MAP : FieldType.REGISTER, read.shape());
     }
 
     public static boolean isSystem(Command.CollectionReference reference, String text) {
@@ -72,23 +73,28 @@ public record Term(int at, String collection, boolean system, String alias, Typi
         throw QueryException.at(QUERY_EVALUATION, message, text, reference.at());
     }
 
-    private static SortedMap<Path, FieldType> declared(Command.CollectionReference reference, String text) {
+    private static Typing typing(Command.CollectionReference reference, String text, StatementOptions options) {
         SortedMap<Path, FieldType> declared = new TreeMap<>();
-        declare(reference.definitions(), Path.ROOT, declared, text);
-        return declared;
+        declare(reference.definitions(), Path.ROOT, declared);
+        FieldShape shape = isSystem(reference, text)
+                ? null
+                : options.schema().collections().get(reference.name());
+        FieldShape own = reference.shape();
+        if (own != null && shape != null) {
+            shape = shape.overriddenBy(own);
+        } else if (own != null && !own.hasOnlyCrdtTypes()) {
+            shape = own;
+        }
+        boolean strict = options.selectStrict();
+        return new Typing(declared, strict, strict ? FieldType.REGISTER : FieldType.MAP, shape);
     }
 
     private static void declare(
-            List<Command.FieldDefinition> definitions, Path parent, SortedMap<Path, FieldType> declared, String text) {
+            List<Command.FieldDefinition> definitions, Path parent, SortedMap<Path, FieldType> declared) {
         for (Command.FieldDefinition definition : definitions) {
             Path path = parent.child(definition.name());
-            if (parent.depth() == 0 && definition.name().equals("_id")) {
-                throw QueryException.at(QUERY_INVALID, "the document id has no type", text, definition.at());
-            }
-            if (declared.put(path, definition.type()) != null) {
-                throw QueryException.at(QUERY_INVALID, path + " is defined twice", text, definition.at());
-            }
-            declare(definition.children(), path, declared, text);
+            declared.put(path, definition.type());
+            declare(definition.children(), path, declared);
         }
     }
 

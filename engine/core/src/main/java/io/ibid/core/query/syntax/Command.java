@@ -1,6 +1,9 @@
 package io.ibid.core.query.syntax;
 
+import io.ibid.core.query.schema.FieldShape;
+import io.ibid.core.query.schema.ShapeKind;
 import io.ibid.core.value.FieldType;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -75,10 +78,30 @@ public sealed interface Command {
      *
      * @param at the offset of the name
      * @param namespace null if none is written
+     * @param shape the statement's own definitions, or null if it has none
      */
-    record CollectionReference(int at, @Nullable String namespace, String name, List<FieldDefinition> definitions) {}
+    record CollectionReference(
+            int at,
+            @Nullable String namespace,
+            String name,
+            @Nullable FieldShape shape) {
+        /** Returns the CRDT types of the defined fields. */
+        public List<FieldDefinition> definitions() {
+            return shape == null ? List.of() : FieldDefinition.below(shape);
+        }
+    }
 
-    record FieldDefinition(int at, String name, FieldType type, List<FieldDefinition> children) {}
+    record FieldDefinition(String name, FieldType type, List<FieldDefinition> children) {
+        private static List<FieldDefinition> below(FieldShape parent) {
+            List<FieldDefinition> children = new ArrayList<>();
+            if (parent.kind() == ShapeKind.MAP) {
+                parent.fields()
+                        .forEach((name, field) -> children.add(
+                                new FieldDefinition(name, field.kind().storedAs(), below(field))));
+            }
+            return children;
+        }
+    }
 
     /** A USE clause. */
     sealed interface Hint {

@@ -1,7 +1,6 @@
 package io.ibid.core.query.syntax;
 
 import io.ibid.core.query.syntax.Command.Projection;
-import io.ibid.core.value.FieldType;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -167,7 +166,8 @@ final class SelectParser {
         if (!typed || !in.is(TokenKind.OPEN)) {
             return name;
         }
-        return new Command.CollectionReference(name.at(), name.namespace(), name.name(), definitions(1));
+        return new Command.CollectionReference(
+                name.at(), name.namespace(), name.name(), new DefinitionParser(in, expressions, null).document());
     }
 
     /** Reads {@code [namespace:]name}. */
@@ -179,31 +179,7 @@ final class SelectParser {
             namespace = name;
             name = in.name();
         }
-        return new Command.CollectionReference(at, namespace, name, List.of());
-    }
-
-    private List<Command.FieldDefinition> definitions(int depth) {
-        in.requireLevels(depth);
-        in.expect(TokenKind.OPEN);
-        List<Command.FieldDefinition> definitions = new ArrayList<>();
-        do {
-            int at = in.at();
-            String name = in.freeName();
-            FieldType type = switch (in.kind()) {
-                case REGISTER -> FieldType.REGISTER;
-                case ATTACHMENT -> FieldType.ATTACHMENT;
-                case COUNTER -> FieldType.COUNTER;
-                case PN_COUNTER -> FieldType.PN_COUNTER;
-                case MAP -> FieldType.MAP;
-                default -> throw in.expected("REGISTER, ATTACHMENT, COUNTER, PN_COUNTER or MAP");
-            };
-            in.skip();
-            List<Command.FieldDefinition> children =
-                    type == FieldType.MAP && in.is(TokenKind.OPEN) ? definitions(depth + 1) : List.of();
-            definitions.add(new Command.FieldDefinition(at, name, type, children));
-        } while (in.accept(TokenKind.COMMA));
-        in.expect(TokenKind.CLOSE);
-        return definitions;
+        return new Command.CollectionReference(at, namespace, name, null);
     }
 
     List<Command.Hint> hints() {

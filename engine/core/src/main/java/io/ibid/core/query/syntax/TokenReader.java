@@ -245,6 +245,22 @@ final class TokenReader {
                 && text.regionMatches(true, start, word, 0, word.length());
     }
 
+    /** Returns whether the token that many positions ahead is this bare word, ignoring case. */
+    boolean isWord(int ahead, String word) {
+        int at = Math.min(index + ahead, tokens.size() - 1);
+        return tokens.end(at) - tokens.start(at) == word.length()
+                && text.regionMatches(true, tokens.start(at), word, 0, word.length());
+    }
+
+    /** Returns the text from the token with that index to the last one that was read. */
+    String sourceFrom(int first) {
+        return text.substring(tokens.start(first), tokens.end(index - 1));
+    }
+
+    QueryException errorAt(int at, String message) {
+        return QueryException.at(QUERY_INVALID, message, text, at);
+    }
+
     QueryException expected(String what) {
         return error("expected " + what + ", found " + found() + hint(what));
     }

@@ -49,7 +49,7 @@ public final class Overwrite {
 
     /** Returns null if the fast path does not apply to these modifications or this document. */
     public static @Nullable Overwrite of(Record record, List<Modification> modifications, Typing typing) {
-        if (modifications.isEmpty() || !typing.declared().isEmpty()) {
+        if (modifications.isEmpty() || typing.hasDeclarations()) {
             return null;
         }
         return record.guarded(() -> Optional.ofNullable(read(record, modifications)))

@@ -39,7 +39,7 @@ public record TypedFields(Typing typing) {
      * always so, and {@link RecordWriter#inserted} then needs no cells.
      */
     public boolean arePlain(Value.Struct document) {
-        return typing.declared().isEmpty() && isPlainMap(document, 1);
+        return !typing.hasDeclarations() && isPlainMap(document, 1);
     }
 
     private boolean isPlainMap(Value.Struct fields, int depth) {
@@ -151,7 +151,7 @@ public record TypedFields(Typing typing) {
     }
 
     private @Nullable FieldType declared(Path path) {
-        return typing.declared().isEmpty() ? null : typing.declared().get(path);
+        return typing.typeAt(path);
     }
 
     private static long integer(Value value) {

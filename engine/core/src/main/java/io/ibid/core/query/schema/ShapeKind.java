@@ -1,0 +1,40 @@
+package io.ibid.core.query.schema;
+
+import io.ibid.core.value.FieldType;
+
+/** The type that a definition gives a field. */
+public enum ShapeKind {
+    STRING(FieldType.REGISTER),
+    /** An integer, or a float that is whole and fits 64 bits, since JavaScript has only floats. */
+    INTEGER(FieldType.REGISTER),
+    NUMBER(FieldType.REGISTER),
+    BOOLEAN(FieldType.REGISTER),
+    BINARY(FieldType.REGISTER),
+    ARRAY(FieldType.REGISTER),
+    /** An object that is written as a whole: a REGISTER with fields, a composite id, or an object inside a register. */
+    OBJECT(FieldType.REGISTER),
+    /** Any value, written as a whole. */
+    REGISTER(FieldType.REGISTER),
+    MAP(FieldType.MAP),
+    /** A map that statements read and write as an array. */
+    LIST(FieldType.MAP),
+    COUNTER(FieldType.COUNTER),
+    PN_COUNTER(FieldType.PN_COUNTER),
+    ATTACHMENT(FieldType.ATTACHMENT);
+
+    private final FieldType storedAs;
+
+    ShapeKind(FieldType storedAs) {
+        this.storedAs = storedAs;
+    }
+
+    /** Returns the CRDT type of a field of this kind. */
+    public FieldType storedAs() {
+        return storedAs;
+    }
+
+    /** Returns whether a float counts as an {@link #INTEGER}. */
+    public static boolean isWhole(double number) {
+        return number == Math.rint(number) && Math.abs(number) < 0x1p63;
+    }
+}
