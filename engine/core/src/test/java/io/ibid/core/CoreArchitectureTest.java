@@ -144,7 +144,8 @@ class CoreArchitectureTest {
                         "data",
                         "function",
                         "legacy",
-                        "syntax"));
+                        "syntax",
+                        "schema"));
     }
 
     private static final JavaClasses CORE =

@@ -38,7 +38,7 @@ public record RemoteQuery(Statement peers, Statement remoteStatement) {
         }
         int at = remote.at();
         Command.FromTerm from = new Command.FromTerm(
-                at, new Command.CollectionReference(at, "system", PEERS, List.of()), null, List.of());
+                at, new Command.CollectionReference(at, "system", PEERS, null), null, List.of());
         Command.Select peers = new Command.Select(
                 at,
                 null,

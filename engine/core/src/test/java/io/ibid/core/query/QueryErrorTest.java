@@ -88,7 +88,7 @@ class QueryErrorTest {
                 INSERT INTO c DOCUMENTS ({}) ON ID CONFLICT NOTHING => query/invalid expected DO, found NOTHING (line 1, column 45)
                 INSERT INTO c DOCUMENTS {} => query/invalid expected (, found { (line 1, column 25)
                 DELETE c => query/invalid expected FROM, found c (line 1, column 8)
-                SELECT * FROM COLLECTION c (x LIST) => query/invalid expected REGISTER, ATTACHMENT, COUNTER, PN_COUNTER or MAP, found LIST (line 1, column 31)
+                SELECT * FROM COLLECTION c (x LSIT) => query/invalid expected a type, found LSIT, did you mean LIST? (line 1, column 31)
                 SELECT * FROM COLLECTION c (x MAP, x COUNTER) => query/invalid x is defined twice (line 1, column 36)
                 SELECT * FROM COLLECTION c (_id MAP) => query/invalid the document id has no type (line 1, column 29)
                 SELECT * FROM `` => query/invalid the name of a collection is empty (line 1, column 15)
