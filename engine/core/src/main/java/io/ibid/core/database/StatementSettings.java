@@ -31,7 +31,8 @@ public record StatementSettings(
                 values.get(Catalogue.DQL_RESTRICT_SUBSCRIPTIONS),
                 values.get(Catalogue.DQL_DEFAULT_DIRECTIVES) instanceof Value.Struct directives
                         ? directives
-                        : Value.Struct.EMPTY);
+                        : Value.Struct.EMPTY,
+                values.get(Catalogue.SCHEMA));
         ReadSettings reading = new ReadSettings(values.get(Catalogue.HIDE_HUSKED_DOCUMENTS));
         WriteSettings writing = new WriteSettings(
                 reading,
@@ -48,6 +49,11 @@ public record StatementSettings(
             return options;
         }
         return new StatementOptions(
-                strict, strict, options.objectDefault(), options.restrictSubscriptions(), options.directives());
+                strict,
+                strict,
+                options.objectDefault(),
+                options.restrictSubscriptions(),
+                options.directives(),
+                options.schema());
     }
 }

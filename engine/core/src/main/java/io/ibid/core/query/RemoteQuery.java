@@ -3,6 +3,7 @@ package io.ibid.core.query;
 import static io.ibid.core.error.ErrorCode.QUERY_UNSUPPORTED;
 
 import io.ibid.core.query.plan.StatementOptions;
+import io.ibid.core.query.schema.DeclaredSchema;
 import io.ibid.core.query.syntax.Command;
 import io.ibid.core.query.syntax.Parser;
 import io.ibid.core.query.syntax.QueryException;
@@ -37,8 +38,8 @@ public record RemoteQuery(Statement peers, Statement remoteStatement) {
                     0);
         }
         int at = remote.at();
-        Command.FromTerm from = new Command.FromTerm(
-                at, new Command.CollectionReference(at, "system", PEERS, null), null, List.of());
+        Command.FromTerm from =
+                new Command.FromTerm(at, new Command.CollectionReference(at, "system", PEERS, null), null, List.of());
         Command.Select peers = new Command.Select(
                 at,
                 null,
@@ -56,7 +57,8 @@ public record RemoteQuery(Statement peers, Statement remoteStatement) {
 
     private static Statement remoteStatement(String text, StatementOptions options, Command.RemoteQuery remote) {
         try {
-            return Statement.prepare(text.substring(remote.command().at()), options);
+            // The device applies its own schema.
+            return Statement.prepare(text.substring(remote.command().at()), options.withSchema(DeclaredSchema.NONE));
         } catch (QueryException refused) {
             // Planning it as part of the whole string fails in the same way, with the error's position in that string.
             Statement.of(text, options, remote.command());

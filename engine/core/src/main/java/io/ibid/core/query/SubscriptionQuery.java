@@ -19,6 +19,7 @@ import io.ibid.core.query.plan.StatementOptions;
 import io.ibid.core.query.plan.Term;
 import io.ibid.core.query.preparation.Binder;
 import io.ibid.core.query.preparation.Preparation;
+import io.ibid.core.query.schema.DeclaredSchema;
 import io.ibid.core.query.syntax.Command;
 import io.ibid.core.query.syntax.Expression;
 import io.ibid.core.query.syntax.Notation;
@@ -105,7 +106,7 @@ public final class SubscriptionQuery implements RowFilter {
 
     private static SubscriptionQuery prepare(
             String text, StatementOptions options, Value.Struct arguments, int nestingMax) {
-        return new Builder(text, options, arguments, nestingMax).query();
+        return new Builder(text, options.withSchema(DeclaredSchema.NONE), arguments, nestingMax).query();
     }
 
     /** Rebuilds a query from its {@link #canonicalText} and {@link #arguments}, on this peer or another. */

@@ -7,6 +7,7 @@ import static io.ibid.core.settings.Effect.NONE;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.data.Warning;
 import io.ibid.core.query.preparation.DirectiveReader;
+import io.ibid.core.query.schema.DeclaredSchema;
 import io.ibid.core.query.syntax.QueryException;
 import io.ibid.core.settings.Domain.Choice;
 import io.ibid.core.settings.Domain.Flag;
@@ -36,6 +37,7 @@ public final class Catalogue {
             added("dql_default_directives", DirectiveObject.ONLY, Value.Struct.EMPTY, AT_ONCE);
     public static final Parameter<Boolean> DQL_INDEX_DEFAULT_INCLUDE_MISSING =
             flag("dql_index_default_include_missing", true, AT_ONCE);
+    public static final Parameter<DeclaredSchema> SCHEMA = added("schema", SchemaText.ONLY, Value.of(""), AT_ONCE);
 
     // ---- statements: running
 

@@ -4,6 +4,7 @@ import io.ibid.core.value.Value;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** The values of all parameters at one moment. Immutable. */
 public final class ParameterValues {
@@ -13,16 +14,26 @@ public final class ParameterValues {
 
     /** Takes ownership of the map. Each value must have been accepted by its parameter's domain. */
     ParameterValues(TreeMap<String, Value> shown) {
+        this(shown, null);
+    }
+
+    /** @param former supplies the converted values that have not changed, so that a schema is not parsed again */
+    private ParameterValues(TreeMap<String, Value> shown, @Nullable ParameterValues former) {
         this.shown = shown;
         for (Parameter<?> parameter : Catalogue.all()) {
-            read.put(parameter.name(), parameter.domain().read(shown(parameter.name())));
+            Value value = shown(parameter.name());
+            read.put(
+                    parameter.name(),
+                    former != null && former.shown(parameter.name()).equals(value)
+                            ? former.get(parameter)
+                            : parameter.domain().read(value));
         }
     }
 
     ParameterValues with(String name, Value value) {
         TreeMap<String, Value> changed = new TreeMap<>(shown);
         changed.put(name, value);
-        return new ParameterValues(changed);
+        return new ParameterValues(changed, this);
     }
 
     /** Returns the value as statements show it. */
