@@ -611,6 +611,32 @@ class UndeliveredWorkTest {
         assertThat(Lab.knows(till, PHOTOS, "a/1")).isFalse();
     }
 
+    /** A user who leaves a team loses the right to the membership before its deletion is acknowledged. */
+    @Test
+    void a_restore_lists_a_lost_deletion_that_was_confirmed_after_its_right_had_ended() {
+        annIsOffline(Shops.of("a"));
+        PowerCutStorage backup = server.disk().copy(7);
+        lab.write(till, t -> Lab.delete(t, PHOTOS, "a/1"));
+        database().sync().disconnect(server.address());
+        SimulatedPeer relay = lab.peer(false);
+        lab.start(relay, List.of(till), ALL_PHOTOS);
+        sync();
+        logInOffline("ann", Shops.of("b"));
+        Lab.process(relay).database().sync().connect(server.address());
+        lab.run(3_000);
+        relay.die(false);
+        database().sync().connect(server.address());
+        sync();
+        assertAllSynced();
+
+        server.die(false);
+        server.restore(backup, true);
+        lab.start(server, List.of());
+        lab.run(30_000);
+
+        assertThat(RestoredServerTest.losses(till)).containsExactly("a/1");
+    }
+
     @Test
     void the_server_does_not_reveal_whether_it_has_the_changes_of_another_device() {
         annIsOffline(Shops.of("a"));

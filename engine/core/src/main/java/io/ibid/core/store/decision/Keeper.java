@@ -31,6 +31,9 @@ final class Keeper {
     /** Read on first use. */
     private @Nullable Permissions permissions;
 
+    /** Read on first use. */
+    private @Nullable WriteRightsHistory rightsHistory;
+
     private long documents;
     private long copyBytes;
     private long freeBytes;
@@ -66,8 +69,12 @@ final class Keeper {
 
     /** Returns what to keep of retained copies that a remote peer has confirmed, or null for nothing. */
     Change.@Nullable Keep ofReleased(DocumentKey key, List<Copy> copies) {
-        if (!delivery.endsAtServer(key.collection()) || copies.stream().anyMatch(this::isForbiddenDeletion)) {
+        if (!delivery.endsAtServer(key.collection())) {
             return null;
+        }
+        if (copies.stream().anyMatch(this::isForbiddenDeletion)) {
+            // An earlier login may have delivered the deletion. Its version then lets the device list a loss.
+            return rightsHistory().covers(key) ? keepVersion(head.commitId()) : null;
         }
         // The acknowledgement of a suspended copy comes later than its commit.
         return keep(
@@ -96,14 +103,32 @@ final class Keeper {
         boolean hasCopy = policy.periodMs() > 0
                 && copyBytes + bytes <= policy.bytesMax()
                 && permissions.mayRead(key.collection(), key.id());
-        long added = hasCopy ? bytes : 0;
+        if (!hasCopy) {
+            return keepVersion(commit);
+        }
+        return tryReserve(bytes) ? new Change.Keep(head.wallMs(), commit, true) : null;
+    }
+
+    private Change.@Nullable Keep keepVersion(long commit) {
+        return tryReserve(0) ? new Change.Keep(head.wallMs(), commit, false) : null;
+    }
+
+    /** Counts one more entry, with a copy of this size, if both fit. */
+    private boolean tryReserve(long bytes) {
         if (StoreThreshold.DELIVERED_EVICTION_DOCUMENTS.isReachedBy(documents)
-                || !hasSpace(policy, copyBytes + added + (documents + 1) * ENTRY_BYTES)) {
-            return null;
+                || !hasSpace(delivery.keeping(), copyBytes + bytes + (documents + 1) * ENTRY_BYTES)) {
+            return false;
         }
         documents++;
-        copyBytes += added;
-        return new Change.Keep(head.wallMs(), commit, hasCopy);
+        copyBytes += bytes;
+        return true;
+    }
+
+    private WriteRightsHistory rightsHistory() {
+        if (rightsHistory == null) {
+            rightsHistory = WriteRightsHistory.of(image);
+        }
+        return rightsHistory;
     }
 
     private boolean hasSpace(KeepingPolicy policy, long bytes) {
