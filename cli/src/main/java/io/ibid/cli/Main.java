@@ -39,6 +39,7 @@ import io.ibid.cli.terminal.Console;
 import io.ibid.cli.terminal.Installation;
 import io.ibid.cli.terminal.OutputFailure;
 import io.ibid.cli.terminal.WindowsArguments;
+import io.ibid.cli.types.TypesCommand;
 import io.ibid.core.error.IbidException;
 import io.ibid.peer.transport.stream.ForwardProxy;
 import io.ibid.runtime.version.Release;
@@ -76,6 +77,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
             ShellCommand.class,
             ImportCommand.class,
             ExportCommand.class,
+            TypesCommand.class,
             StatusCommand.class,
             DoctorCommand.class,
             SubscriptionsCommand.class,

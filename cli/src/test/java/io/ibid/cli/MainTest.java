@@ -71,6 +71,7 @@ class MainTest {
                         "status",
                         "subscriptions",
                         "test",
+                        "types",
                         "undo");
     }
 
