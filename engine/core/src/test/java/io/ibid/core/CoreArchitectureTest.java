@@ -51,9 +51,10 @@ class CoreArchitectureTest {
         IMPORTS.put("env", List.of("storage"));
         IMPORTS.put("crdt", List.of("value"));
         IMPORTS.put("search", List.of("value"));
-        IMPORTS.put("query", List.of("search", "value", "env"));
+        IMPORTS.put("list", List.of("value"));
+        IMPORTS.put("query", List.of("list", "search", "value", "env"));
         IMPORTS.put("index", List.of("query", "search", "storage", "value", "env"));
-        IMPORTS.put("store", List.of("auth", "index", "query", "search", "crdt", "storage", "value", "env"));
+        IMPORTS.put("store", List.of("auth", "index", "query", "list", "search", "crdt", "storage", "value", "env"));
         IMPORTS.put("replication", List.of("store", "storage", "value", "env"));
         IMPORTS.put("live", List.of("store", "query", "value", "env"));
         IMPORTS.put("auth", List.of("query", "value", "env"));

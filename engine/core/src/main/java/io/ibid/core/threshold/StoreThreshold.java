@@ -6,6 +6,10 @@ public enum StoreThreshold implements Threshold {
 
     /** The most keys in the path of a field. */
     FIELD_PATH_KEYS(Range.limit(64)),
+    /** The most elements to which a write may grow a list. */
+    LIST_ELEMENTS(Range.limit(10_000)),
+    /** A write renumbers a list if a position would have more numbers. */
+    LIST_POSITION_NUMBERS(Range.limit(64)),
     /** The most actors in the version vector of a document; a deletion may exceed it. */
     DOCUMENT_ACTORS(Range.limit(65_536)),
     /** The most events that have cells in one document. */

@@ -164,6 +164,24 @@ public final class View {
         return new View(bytes, BinaryLayout.start(entry), BinaryLayout.end(entry));
     }
 
+    /** Returns the elements of an array of integers, or null for any other value. */
+    public long @Nullable [] integers() {
+        if (!isArray()) {
+            return null;
+        }
+        long head = BinaryLayout.table(bytes, start, limit);
+        int width = (bytes[start] >> BinaryLayout.WIDTH_SHIFT) & 3;
+        long[] numbers = new long[(int) head];
+        for (int i = 0; i < numbers.length; i++) {
+            long entry = BinaryLayout.entry(bytes, BinaryLayout.start(head), numbers.length, width, i, limit);
+            if (bytes[BinaryLayout.start(entry)] != Tag.INT.ordinal()) {
+                return null;
+            }
+            numbers[i] = new BinaryReader(bytes, BinaryLayout.start(entry) + 1).integer(BinaryLayout.end(entry));
+        }
+        return numbers;
+    }
+
     private long entry(int index, boolean named) {
         int container = container();
         if (container < 0 || (bytes[container] & BinaryLayout.TAG_MASK) == Tag.ARRAY.ordinal() == named) {

@@ -1,0 +1,111 @@
+package io.ibid.core.list;
+
+import io.ibid.core.value.BinaryWriter;
+import io.ibid.core.value.ByteWriter;
+import io.ibid.core.value.FieldType;
+import io.ibid.core.value.Tag;
+import io.ibid.core.value.Value;
+import io.ibid.core.value.View;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A map that is read as a list: {@code {key: {at, moved, value}}}. Entries of any other form are malformed, and are
+ * neither shown nor changed.
+ *
+ * @param elements the well-formed entries, in the list's order
+ * @param remains the keys of removed elements, of which a concurrent edit or move has left some fields
+ */
+public record StoredList(List<Element> elements, List<String> remains) {
+
+    /** The position at which an element was inserted. Only an insert writes it, so a removal wins over all else. */
+    public static final String AT = "at";
+
+    /** The position of an element's last move. */
+    public static final String MOVED = "moved";
+
+    public static final String VALUE = "value";
+
+    public static final StoredList EMPTY = new StoredList(List.of(), List.of());
+
+    static final String ID = "_id";
+
+    /** A well-formed entry. If its value has a string {@code _id}, that is the key. */
+    public record Element(String key, ListPosition position, View value) {}
+
+    /** Reads a map. The values of its elements stay encoded. */
+    public static StoredList of(View map) {
+        int size = map.size();
+        Tag objects = map.tag();
+        List<Element> elements = new ArrayList<>(size);
+        List<String> remains = new ArrayList<>();
+        for (int i = 0; i < size; i++) {
+            View entry = map.child(i);
+            if (entry.tag() != objects) {
+                continue;
+            }
+            Element element = element(map.name(i), entry);
+            if (element != null) {
+                elements.add(element);
+            } else if (isRemains(entry)) {
+                remains.add(map.name(i));
+            }
+        }
+        // The sort is stable, so equal positions keep the order of their keys.
+        elements.sort((a, b) -> a.position.compareTo(b.position));
+        return new StoredList(elements, remains);
+    }
+
+    /** Reads a map that has been decoded, as by a statement without the declaration. */
+    public static StoredList of(Value.Struct map) {
+        ByteWriter bytes = new ByteWriter();
+        new BinaryWriter(bytes).opaque(map);
+        return of(new View(bytes.toByteArray()));
+    }
+
+    /** Returns whether a field is a map that has an element, and so was most likely written as a list. */
+    public static boolean resembles(View field) {
+        return field.fieldType() == FieldType.MAP && !of(field).elements.isEmpty();
+    }
+
+    private static @Nullable Element element(String key, View entry) {
+        View at = entry.field(AT);
+        View value = entry.field(VALUE);
+        if (at == null || value == null) {
+            return null;
+        }
+        View id = value.field(ID);
+        if (id != null && id.tag() == Tag.TEXT && id.compare(Value.of(key)) != 0) {
+            return null;
+        }
+        ListPosition position = ListPosition.read(at);
+        View moved = entry.size() == 2 ? null : entry.field(MOVED);
+        if (position != null && moved != null) {
+            position = ListPosition.read(moved);
+        }
+        return position == null ? null : new Element(key, position, value);
+    }
+
+    private static boolean isRemains(View entry) {
+        int known = (entry.field(MOVED) == null ? 0 : 1) + (entry.field(VALUE) == null ? 0 : 1);
+        return known > 0 && known == entry.size();
+    }
+
+    /**
+     * Returns the array that a statement sees.
+     *
+     * @param reader decodes an element, or returns MISSING to hide it
+     */
+    public Value.Array toArray(Function<View, Value> reader) {
+        List<Value> values = new ArrayList<>(elements.size());
+        for (Element element : elements) {
+            Value value = reader.apply(element.value);
+            if (!(value instanceof Value.Missing)) {
+                values.add(value);
+            }
+        }
+        return new Value.Array(values);
+    }
+}
