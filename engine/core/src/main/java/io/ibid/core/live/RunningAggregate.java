@@ -31,7 +31,7 @@ final class RunningAggregate {
             case COUNT -> count += Truth.isFalse(operand) ? 0 : sign;
             case SUM, AVG -> sum.add(operand, sign);
             case MIN, MAX -> values.add(operand, sign);
-            case MEDIAN, MID -> throw new AssertionError(kind);
+            case MEDIAN, MID, ARRAY_AGG -> throw new AssertionError(kind);
         }
     }
 
@@ -44,7 +44,7 @@ final class RunningAggregate {
             case AVG -> sum.average();
             case MIN -> values.least();
             case MAX -> values.greatest();
-            case MEDIAN, MID -> throw new AssertionError(kind);
+            case MEDIAN, MID, ARRAY_AGG -> throw new AssertionError(kind);
         };
     }
 

@@ -55,7 +55,10 @@ public final class LiveGrouping {
         List<@Nullable Compiled> expressions = new ArrayList<>(groups.keys());
         for (Plan.Aggregation aggregation : groups.aggregations()) {
             AggregateKind kind = aggregation.kind();
-            if (aggregation.distinct() || kind == AggregateKind.MEDIAN || kind == AggregateKind.MID) {
+            if (aggregation.distinct()
+                    || kind == AggregateKind.MEDIAN
+                    || kind == AggregateKind.MID
+                    || kind == AggregateKind.ARRAY_AGG) {
                 return false;
             }
             expressions.add(aggregation.operand());

@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * <li>If the condition reads the clock, nothing is known, and every change of the query's collections may change the
  *     result.
  * <li>Otherwise every document that contributes to the result meets a known condition. A join has one condition for
- *     each of its {@link #terms}.
+ *     each of its {@link #terms}, and a query with subqueries counts as a join.
  * <li>If, in addition, the query is no join and each such document yields one row by itself, the query
  *     {@link #isRowWise()}. The result is then the rows of these documents, ordered by {@link LiveReading#keys} and
  *     then by id, from {@link #offset()} on and at most {@link #limit()}.
@@ -82,17 +82,19 @@ public final class LiveSelect {
         Preparation preparation = new Preparation(statement.text(), statement.options());
         Term term = select.from() == null ? Term.dual() : preparation.term(select.from());
         Binder binder = preparation.binder(List.of(term));
-        boolean single = !term.system() && select.joins().isEmpty();
+        boolean hasOneTerm = select.joins().isEmpty() && statement.subqueries().isEmpty();
+        boolean single = !term.system() && hasOneTerm;
         Expression where = !single || select.where() == null ? null : binder.bind(select.where(), "WHERE");
         collection = term.collection();
         typing = term.typing();
         testable = single && (where == null || !Compiler.readsTheClock(where));
         condition = !testable || where == null ? null : preparation.compiled(where);
         ObservedArguments observed = new ObservedArguments(statement, arguments);
-        terms = select.joins().isEmpty() ? List.of() : LiveTerm.of(observed, select);
+        terms = hasOneTerm ? List.of() : LiveTerm.of(observed, select);
         RowWise rowWise = testable ? RowWise.of(preparation, binder, term, select) : null;
         projector = rowWise == null ? null : rowWise.projector();
-        Plan.Bounds bounds = preparation.bounds(select.range(), binder);
+        boolean rangeReadsData = select.range().expressions().stream().anyMatch(Trees::hasSubquery);
+        Plan.Bounds bounds = preparation.bounds(rangeReadsData ? Command.Range.ALL : select.range(), binder);
         layout = preparation.compiler().layout(1);
         parameters = observed.of(preparation.compiler());
         Scope scope = new Scope(layout, parameters, new FilterLimits());

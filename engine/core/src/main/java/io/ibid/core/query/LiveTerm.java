@@ -4,6 +4,7 @@ import io.ibid.core.query.data.Row;
 import io.ibid.core.query.data.Typing;
 import io.ibid.core.query.expression.Compiled;
 import io.ibid.core.query.expression.Scope;
+import io.ibid.core.query.preparation.PlannedSubquery;
 import io.ibid.core.query.preparation.Preparation;
 import io.ibid.core.query.preparation.TermCondition;
 import io.ibid.core.query.syntax.Command;
@@ -15,8 +16,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A collection in an observed join. Determines which of its documents may contribute to the result. Immutable and
- * thread-safe.
+ * A collection in an observed query that has joins or subqueries. Determines which of its documents may contribute to
+ * the result. Immutable and thread-safe.
  */
 public final class LiveTerm {
     private final Statement statement;
@@ -41,11 +42,17 @@ public final class LiveTerm {
         this.parameters = parameters;
     }
 
-    /** Returns the user collections of a join, or an empty list if their documents cannot be tested. */
+    /** Returns the user collections of a query, or an empty list if their documents cannot be tested. */
     static List<LiveTerm> of(ObservedArguments arguments, Command.Select select) {
         Preparation preparation = new Preparation(
                 arguments.statement().text(), arguments.statement().options());
-        List<TermCondition> terms = TermCondition.of(preparation, select);
+        List<TermCondition> terms = new ArrayList<>(TermCondition.of(preparation, select));
+        for (PlannedSubquery subquery : arguments.statement().subqueries()) {
+            if (terms.isEmpty() || subquery.termConditions().isEmpty()) {
+                return List.of();
+            }
+            terms.addAll(subquery.termConditions());
+        }
         List<@Nullable Compiled> conditions = new ArrayList<>();
         for (TermCondition term : terms) {
             conditions.add(term.condition() == null ? null : preparation.compiled(term.condition()));
@@ -53,12 +60,12 @@ public final class LiveTerm {
         Scope.Layout layout = preparation.compiler().layout(terms.size());
         Value[] parameters = arguments.of(preparation.compiler());
         List<LiveTerm> live = new ArrayList<>();
-        for (TermCondition term : terms) {
+        for (int i = 0; i < terms.size(); i++) {
+            TermCondition term = terms.get(i);
             Expression condition = term.condition();
             List<Criterion> criteria = condition == null ? null : new Criteria(arguments::constant).of(condition);
             if (!term.term().system()) {
-                live.add(new LiveTerm(
-                        arguments.statement(), term, conditions.get(term.number()), criteria, layout, parameters));
+                live.add(new LiveTerm(arguments.statement(), term, conditions.get(i), criteria, layout, parameters));
             }
         }
         return live;

@@ -37,6 +37,7 @@ public record RemoteQuery(Statement peers, Statement remoteStatement) {
                     text,
                     0);
         }
+        Parser.rejectSubqueries(remote.peers(), text);
         int at = remote.at();
         Command.FromTerm from =
                 new Command.FromTerm(at, new Command.CollectionReference(at, "system", PEERS, null), null, List.of());

@@ -33,6 +33,7 @@ import io.ibid.core.query.plan.Plan;
 import io.ibid.core.query.plan.StatementKind;
 import io.ibid.core.query.plan.StatementOptions;
 import io.ibid.core.query.plan.Term;
+import io.ibid.core.query.preparation.PlannedSubquery;
 import io.ibid.core.query.preparation.Preparation;
 import io.ibid.core.query.preparation.Program;
 import io.ibid.core.query.syntax.Command;
@@ -47,6 +48,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,6 +59,7 @@ public final class Statement {
     private final String text;
     private final StatementOptions options;
     private final Program program;
+    private final List<PlannedSubquery> subqueries;
     private final StatementKind kind;
     private final StatementKind innerKind;
     private final boolean forServers;
@@ -79,6 +82,7 @@ public final class Statement {
         this.text = text;
         this.options = options;
         program = preparation.program(command);
+        subqueries = preparation.subqueries();
         StatementKind written = StatementKind.of(command);
         kind = preparation.isProfiled() ? written.profiled() : written;
         innerKind = StatementKind.of(command.inner());
@@ -95,8 +99,8 @@ public final class Statement {
         peerFunctions = preparation.compiler().peerFunctions();
         warnings = preparation.warnings();
         arrayWarnings = preparation.arrayWarnings();
-        collections = collections(program, false);
-        systemCollections = collections(program, true);
+        collections = collections(program, subqueries, false);
+        systemCollections = collections(program, subqueries, true);
         access = null;
     }
 
@@ -104,6 +108,7 @@ public final class Statement {
         text = prepared.text;
         options = prepared.options;
         program = prepared.program;
+        subqueries = prepared.subqueries;
         kind = prepared.kind;
         innerKind = prepared.innerKind;
         forServers = prepared.forServers;
@@ -177,6 +182,10 @@ public final class Statement {
         return program.selections().getFirst();
     }
 
+    List<PlannedSubquery> subqueries() {
+        return subqueries;
+    }
+
     Source restricted(Source source, Limits limits) {
         return access == null ? source : new RestrictedSource(source, access, limits);
     }
@@ -184,13 +193,16 @@ public final class Statement {
     /** Returns whether the statement joins collections. It can then be executed only if suitable indexes exist. */
     public boolean isJoin() {
         return program.selections().stream()
-                .anyMatch(selection -> !selection.joins().isEmpty());
+                        .anyMatch(selection -> !selection.joins().isEmpty())
+                || subqueries.stream()
+                        .anyMatch(subquery -> !subquery.selection().joins().isEmpty());
     }
 
     /** Returns whether the statement is a SELECT that looks up one id in a user collection. */
     public boolean isReadById() {
         return program instanceof Program.Select(Selection selection)
                 && selection.joins().isEmpty()
+                && subqueries.isEmpty()
                 && !selection.access().term().system()
                 && selection.access().ids() instanceof Plan.Ids.One;
     }
@@ -242,9 +254,10 @@ public final class Statement {
         return systemCollections;
     }
 
-    private static List<String> collections(Program program, boolean system) {
+    private static List<String> collections(Program program, List<PlannedSubquery> subqueries, boolean system) {
         List<Term> terms = new ArrayList<>();
         program.selections().forEach(selection -> terms.addAll(selection.terms()));
+        subqueries.forEach(subquery -> terms.addAll(subquery.selection().terms()));
         Term written = program.inner().target();
         if (written != null) {
             terms.add(written);
@@ -303,13 +316,13 @@ public final class Statement {
                             "A mutating DQL query was attempted using a read-only transaction.");
         }
         Scope scope = scope(arguments, limits);
-        Execution execution = execution(arguments, scope);
         Source readable = restricted(source, limits);
+        Execution execution = execution(arguments, scope, () -> readable);
         try {
             return switch (program) {
                 case Program.Select select -> execution.select(select, readable);
                 case Program.Explain(Program shown) -> execution.explain(shown, readable);
-                case Program.Advise advise -> new Adviser(kind, scope, readable).advise(advise, null);
+                case Program.Advise advise -> new Adviser(kind, scope, readable, subqueries, text).advise(advise, null);
                 default -> throw new AssertionError(program);
             };
         } catch (RuntimeException failure) {
@@ -318,9 +331,10 @@ public final class Statement {
         }
     }
 
-    private Execution execution(Value.Struct arguments, Scope scope) {
+    private Execution execution(Value.Struct arguments, Scope scope, Supplier<Source> source) {
         boolean profiled = kind == StatementKind.PROFILE || kind == StatementKind.PROFILED_MUTATION;
-        return new Execution(text, arguments, scope, kind, profiled ? new Profile(scope.limits, text) : null);
+        return new Execution(
+                text, arguments, scope, kind, profiled ? new Profile(scope.limits, text) : null, subqueries, source);
     }
 
     /** Runs a SELECT or a mutation inside a transaction. If it throws, the caller must undo the statement's writes. */
@@ -329,8 +343,8 @@ public final class Statement {
             return execute(target.source(), arguments, limits);
         }
         Scope scope = scope(arguments, limits);
-        Execution execution = execution(arguments, scope);
         Target writable = access == null ? target : new RestrictedTarget(target, access, limits);
+        Execution execution = execution(arguments, scope, writable::source);
         try {
             return switch (program) {
                 case Program.Insert insert -> execution.insert(insert, writable);
@@ -352,7 +366,7 @@ public final class Statement {
         }
         Scope scope = scope(arguments, limits);
         try {
-            return new Adviser(kind, scope, restricted(source, limits)).advise(advise, schema);
+            return new Adviser(kind, scope, restricted(source, limits), subqueries, text).advise(advise, schema);
         } finally {
             scope.releaseMemory();
         }

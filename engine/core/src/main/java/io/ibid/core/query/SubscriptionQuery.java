@@ -198,6 +198,7 @@ public final class SubscriptionQuery implements RowFilter {
                     }
                 }
             }
+            select.range().expressions().forEach(ignored -> Parser.rejectSubqueries(ignored, text));
             if (options.restrictSubscriptions() && !select.range().equals(Command.Range.ALL)) {
                 throw unsupported(
                         "Limit or Order by; remove the clause, or let subscriptions ignore it with"

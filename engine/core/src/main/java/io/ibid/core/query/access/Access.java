@@ -181,6 +181,11 @@ public final class Access {
         return new Plan.Filter(rows, new Compiled(all, OperatorCompiler.conjunction(evaluators)), share);
     }
 
+    /** Returns an access that tests all conditions on the documents with these ids. This one must not be settled. */
+    Access narrowedTo(Plan.Ids ids) {
+        return new Access(term, index, new Plan.IdScan(term, index, ids), true, conditions, directives);
+    }
+
     /** Returns the plan that uses no index. */
     Plan plain() {
         List<Integer> all = new ArrayList<>(conditions.size());

@@ -62,10 +62,21 @@ public record Selection(
     }
 
     public Plan plan(Source source, Scope scope) {
-        if (settled != null) {
-            return settled;
-        }
-        AccessChooser.Choice choice = AccessChooser.choose(access, requirements, source, scope);
+        return settled != null ? settled : plan(choose(null, source, scope), source, scope);
+    }
+
+    /**
+     * Chooses the access path of the first term.
+     *
+     * @param candidates ids among which all of its matching documents are, or null if none are known
+     */
+    public AccessChooser.Choice choose(Plan.@Nullable Ids candidates, Source source, Scope scope) {
+        return AccessChooser.choose(
+                candidates == null ? access : access.narrowedTo(candidates), requirements, source, scope);
+    }
+
+    /** Returns the whole plan above an access path of the first term. */
+    public Plan plan(AccessChooser.Choice choice, Source source, Scope scope) {
         Plan rows = choice.rows();
         for (JoinStep join : joins) {
             rows = join.over(rows, source, scope);

@@ -29,8 +29,11 @@ interface Accumulator {
             case MAX -> new Extreme(1, scope);
             case MEDIAN -> new Median(scope);
             case MID -> new Middle(scope);
+            case ARRAY_AGG -> new ArrayAccumulator(aggregation, scope);
         };
-        return aggregation.distinct() ? new Once(accumulator, scope) : accumulator;
+        return aggregation.distinct() && !(accumulator instanceof ArrayAccumulator)
+                ? new Once(accumulator, scope)
+                : accumulator;
     }
 
     /** COUNT, which skips FALSE. */

@@ -3,6 +3,7 @@ package io.ibid.core.query.cursor;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.NearestName;
 import io.ibid.core.query.access.IndexSpans;
+import io.ibid.core.query.access.Selection;
 import io.ibid.core.query.data.Source;
 import io.ibid.core.query.data.Span;
 import io.ibid.core.query.data.StructRow;
@@ -38,21 +39,36 @@ public final class Cursors {
     /**
      * The rows of system collections, cached so that a statement sees one state of each, however often a join reads it.
      */
-    private final SortedMap<String, List<Value.Struct>> systemRows = new TreeMap<>();
+    private final SortedMap<String, List<Value.Struct>> systemRows;
 
     private UnaryOperator<Value.Struct> undeliveredExtension = UnaryOperator.identity();
 
     /** @param profiler records the work of the operators */
     public Cursors(Source source, Scope scope, String text, Profiler profiler) {
+        this(source, scope, text, profiler, new TreeMap<>());
+    }
+
+    /** @param systemRows the cache of system collections, which all plans of one statement share */
+    public Cursors(
+            Source source,
+            Scope scope,
+            String text,
+            Profiler profiler,
+            SortedMap<String, List<Value.Struct>> systemRows) {
+        this.systemRows = systemRows;
         this.source = source;
         this.scope = scope;
         this.text = text;
         this.profiler = profiler;
     }
 
-    /** Sets the function through which each row of {@code system:undelivered} passes when it is read. */
-    public void extendUndelivered(UnaryOperator<Value.Struct> extension) {
-        undeliveredExtension = extension;
+    /** Opens a selection's plan. Rows of {@code system:undelivered} get their written values if it reads those. */
+    public Cursor open(Selection selection, Plan plan) {
+        if (selection.readsSystemField(SystemTarget.UNDELIVERED, SystemTarget.OWN_FIELDS)
+                && scope.limits.peer().isApplication()) {
+            undeliveredExtension = source.ownFields(scope.limits.peer().userId());
+        }
+        return open(plan);
     }
 
     public Cursor open(Plan plan) {

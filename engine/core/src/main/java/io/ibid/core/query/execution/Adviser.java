@@ -12,6 +12,7 @@ import io.ibid.core.query.data.Source;
 import io.ibid.core.query.expression.Scope;
 import io.ibid.core.query.plan.Plan;
 import io.ibid.core.query.plan.StatementKind;
+import io.ibid.core.query.preparation.PlannedSubquery;
 import io.ibid.core.query.preparation.Program;
 import io.ibid.core.query.syntax.Notation;
 import io.ibid.core.value.Value;
@@ -32,11 +33,13 @@ public final class Adviser {
     private final StatementKind kind;
     private final Scope scope;
     private final Source source;
+    private final Subqueries subqueries;
 
-    public Adviser(StatementKind kind, Scope scope, Source source) {
+    public Adviser(StatementKind kind, Scope scope, Source source, List<PlannedSubquery> subqueries, String text) {
         this.kind = kind;
         this.scope = scope;
         this.source = source;
+        this.subqueries = Subqueries.attach(subqueries, () -> source, scope, text, false);
     }
 
     /**
@@ -55,7 +58,11 @@ public final class Adviser {
             collect(now.rows(), used);
             List<IndexProposals.Proposal> proposals = new IndexProposals(part.access, part.requirements).list();
             proposed |= !proposals.isEmpty();
-            suggested.addAll(worthwhile(part, now, proposals));
+            for (IndexProposals.Proposal proposal : worthwhile(part, now, proposals)) {
+                if (suggested.stream().noneMatch(earlier -> earlier.index().equals(proposal.index()))) {
+                    suggested.add(proposal);
+                }
+            }
         }
         List<Value> created = new ArrayList<>();
         List<Value> failed = new ArrayList<>();
@@ -86,17 +93,23 @@ public final class Adviser {
         return new FinishedResult(kind, List.of(new ComputedRow(row)), List.of(), scope.warnings());
     }
 
-    /** One FROM term of the inner statement. */
-    private record Part(Access access, RowRequirements requirements) {}
+    /** One FROM term of the inner statement, or of the given subquery of it. */
+    private record Part(
+            Access access,
+            RowRequirements requirements,
+            @Nullable SubqueryRunner subquery) {}
 
-    private static List<Part> parts(Program advised) {
-        List<Part> parts = new ArrayList<>();
-        for (Selection selection : advised.selections()) {
-            if (selection.settled() == null) {
-                parts.add(new Part(selection.access(), selection.requirements()));
-                selection.joins().forEach(join -> parts.add(new Part(join.access(), join.requirements())));
-            }
+    private static void addParts(List<Part> parts, Selection selection, @Nullable SubqueryRunner subquery) {
+        if (selection.settled() == null) {
+            parts.add(new Part(selection.access(), selection.requirements(), subquery));
+            selection.joins().forEach(join -> parts.add(new Part(join.access(), join.requirements(), subquery)));
         }
+    }
+
+    private List<Part> parts(Program advised) {
+        List<Part> parts = new ArrayList<>();
+        advised.selections().forEach(selection -> addParts(parts, selection, null));
+        subqueries.runners().forEach(runner -> addParts(parts, runner.subquery().selection(), runner));
         parts.removeIf(part -> part.access.isSettled());
         return parts;
     }
@@ -111,7 +124,10 @@ public final class Adviser {
     }
 
     private AccessChooser.Choice choice(Part part, Source with) {
-        return AccessChooser.price(part.access, part.requirements, with, scope);
+        return part.subquery == null
+                ? AccessChooser.price(part.access, part.requirements, with, scope)
+                : part.subquery.withoutOuterRow(
+                        inner -> AccessChooser.price(part.access, part.requirements, with, inner));
     }
 
     /** Plans with all proposals, and returns those that the plan uses, or none if the plan is not cheap enough. */

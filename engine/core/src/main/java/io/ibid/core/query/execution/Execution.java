@@ -31,6 +31,7 @@ import io.ibid.core.query.plan.Projector;
 import io.ibid.core.query.plan.StatementKind;
 import io.ibid.core.query.plan.Term;
 import io.ibid.core.query.preparation.AssignedPaths;
+import io.ibid.core.query.preparation.PlannedSubquery;
 import io.ibid.core.query.preparation.Program;
 import io.ibid.core.query.syntax.Expression;
 import io.ibid.core.query.syntax.QueryException;
@@ -58,17 +59,29 @@ public final class Execution {
     private final StatementKind kind;
     private final @Nullable Profile profile;
     private final Profiler profiler;
+    private final Subqueries subqueries;
     private @Nullable Plan plan;
     private long planNs;
 
-    /** @param profile null unless the statement is profiled */
-    public Execution(String text, Value.Struct arguments, Scope scope, StatementKind kind, @Nullable Profile profile) {
+    /**
+     * @param profile null unless the statement is profiled
+     * @param source the source of the subqueries, which must be that of the statement
+     */
+    public Execution(
+            String text,
+            Value.Struct arguments,
+            Scope scope,
+            StatementKind kind,
+            @Nullable Profile profile,
+            List<PlannedSubquery> subqueries,
+            Supplier<Source> source) {
         this.text = text;
         this.arguments = arguments;
         this.scope = scope;
         this.kind = kind;
         this.profile = profile;
         this.profiler = new Profiler(profile == null ? null : scope.limits);
+        this.subqueries = Subqueries.attach(subqueries, source, scope, text, profile != null);
     }
 
     public Result select(Program.Select select, Source source) {
@@ -77,23 +90,27 @@ public final class Execution {
     }
 
     public Result explain(Program shown, Source source) {
-        Value.Struct tree = Operator.sequence(new ProgramText(source, scope, null, null).operators(shown));
+        Value.Struct tree =
+                Operator.sequence(subqueries.before(new ProgramText(source, scope, null, null).operators(shown)));
+        scope.releaseMemory();
         ResultRow row = new ComputedRow(Value.Struct.builder().put("plan", tree).build());
         return new FinishedResult(kind, List.of(row), List.of(), scope.warnings());
     }
 
     private Cursor open(Program program, Selection selection, Source source) {
         long start = scope.limits.nanoTime();
+        subqueries.runners().forEach(SubqueryRunner::requireJoinIndexes);
         Plan chosen = selection.plan(source, scope);
         planNs = scope.limits.nanoTime() - start;
         plan = chosen;
         reportPlan(program, chosen);
-        Cursors cursors = new Cursors(source, scope, text, profiler);
-        if (selection.readsSystemField(SystemTarget.UNDELIVERED, SystemTarget.OWN_FIELDS)
-                && scope.limits.peer().isApplication()) {
-            cursors.extendUndelivered(source.ownFields(scope.limits.peer().userId()));
-        }
-        return cursors.open(chosen);
+        return new Cursors(source, scope, text, profiler, subqueries.systemRows()).open(selection, chosen);
+    }
+
+    /** Prepares a mutation's writes, so that its subqueries see the state before the statement. */
+    private PendingWrites writesTo(Term target) {
+        return new PendingWrites(
+                scope, subqueries.runBeforeWritesTo(target), "A mutation whose subquery reads its target");
     }
 
     private void reportPlan(Program program, @Nullable Plan chosen) {
@@ -113,33 +130,23 @@ public final class Execution {
         String does = program instanceof Program.Select
                 ? "select"
                 : operators.getLast().name();
-        return profile.row(does, operators, rows, planNs);
+        return profile.row(does, subqueries.before(operators), rows, planNs);
     }
 
     public Result insert(Program.Insert insert, Target target) {
         requireUnreservedName(insert.target(), target);
         Inserting inserting = new Inserting(insert, target);
+        PendingWrites writes = writesTo(insert.target());
         if (insert.select() == null) {
             reportPlan(insert, null);
         } else {
-            addSelected(insert, insert.select().selection(), target, inserting);
+            addSelected(insert, insert.select().selection(), target, inserting, writes);
         }
         for (Compiled document : insert.documents()) {
-            switch (document.evaluate(scope)) {
-                case Value.Struct struct -> inserting.add(struct, document.at());
-                case Value.Array(List<Value> elements) -> {
-                    for (int i = 0; i < elements.size(); i++) {
-                        if (i % EXPECTED == 0 && !insert.target().system()) {
-                            target.expect(
-                                    insert.target().collection(),
-                                    elements.subList(i, Math.min(i + EXPECTED, elements.size())));
-                        }
-                        inserting.add(elements.get(i), document.at());
-                    }
-                }
-                case Value other -> inserting.add(other, document.at());
-            }
+            Value value = document.evaluate(scope);
+            writes.submit(() -> inserting.addAll(value, document.at()), () -> Sizes.of(value));
         }
+        writes.flush();
         return inserting.written.result();
     }
 
@@ -162,11 +169,12 @@ public final class Execution {
      * Inserts the rows of a SELECT. One that reads the target collection is read to its end first, or it would see its
      * own inserts.
      */
-    private void addSelected(Program.Insert insert, Selection selection, Target target, Inserting inserting) {
+    private void addSelected(
+            Program.Insert insert, Selection selection, Target target, Inserting inserting, PendingWrites pending) {
         boolean own = selection.terms().stream()
                 .anyMatch(term -> !term.system()
                         && term.collection().equals(insert.target().collection()));
-        List<Value> collected = new ArrayList<>();
+        PendingWrites writes = own ? new PendingWrites(scope, true, "INSERT of a SELECT") : pending;
         Source source = target.source();
         try (Cursor rows = open(insert, selection, source)) {
             while (rows.next()) {
@@ -174,17 +182,11 @@ public final class Execution {
                 if (row == null) {
                     throw new AssertionError("a plan without a projection");
                 }
-                if (own) {
-                    scope.memory().grow(Sizes.of(row.value()), "INSERT of a SELECT", "narrow its WHERE clause");
-                    collected.add(row.value());
-                } else {
-                    inserting.add(row.value(), insert.target().at());
-                }
+                Value document = row.value();
+                writes.submit(() -> inserting.add(document, insert.target().at()), () -> Sizes.of(document));
             }
         }
-        for (Value document : collected) {
-            inserting.add(document, insert.target().at());
-        }
+        writes.flush();
     }
 
     /** The state of a running INSERT. */
@@ -205,6 +207,21 @@ public final class Execution {
             return profiler.change(() -> insert.target().system()
                     ? target.system().insert(collection, document, insert.policy())
                     : target.insert(collection, document, insert.typing(), insert.policy(), insert.initial()));
+        }
+
+        /** Inserts a document, or each element of an array. */
+        void addAll(Value value, int at) {
+            if (!(value instanceof Value.Array(List<Value> elements))) {
+                add(value, at);
+                return;
+            }
+            for (int i = 0; i < elements.size(); i++) {
+                if (i % EXPECTED == 0 && !insert.target().system()) {
+                    target.expect(
+                            insert.target().collection(), elements.subList(i, Math.min(i + EXPECTED, elements.size())));
+                }
+                add(elements.get(i), at);
+            }
         }
 
         void add(Value value, int at) {
@@ -237,7 +254,7 @@ public final class Execution {
     public Result update(Program.Update update, Target target) {
         requireSeparatePaths(update);
         Written written = new Written(update, update.returning(), target);
-        String collection = update.target().collection();
+        PendingWrites writes = writesTo(update.target());
         Source source = target.source();
         try (Cursor rows = open(update, update.rows(), source)) {
             while (rows.next()) {
@@ -247,21 +264,30 @@ public final class Execution {
                 for (Program.Change change : update.changes()) {
                     modifications.add(modification(change));
                 }
-                boolean changed;
-                try {
-                    changed = profiler.change(() -> target.update(collection, id, modifications, update.typing()));
-                } catch (IbidException failure) {
-                    int index = failure instanceof RefusedModification refused ? refused.index() : 0;
-                    throw placed(failure, update.changes().get(index).at());
-                }
-                if (changed) {
-                    written.add(
-                            id,
-                            () -> source.find(collection, id, update.target().typing()));
-                }
+                writes.submit(
+                        () -> updateDocument(update, id, modifications, target, written),
+                        () -> PendingWrites.bytesOf(id, modifications));
             }
         }
+        writes.flush();
         return written.result();
+    }
+
+    private void updateDocument(
+            Program.Update update, DocumentId id, List<Modification> modifications, Target target, Written written) {
+        String collection = update.target().collection();
+        boolean changed;
+        try {
+            changed = profiler.change(() -> target.update(collection, id, modifications, update.typing()));
+        } catch (IbidException failure) {
+            int index = failure instanceof RefusedModification refused ? refused.index() : 0;
+            throw placed(failure, update.changes().get(index).at());
+        }
+        if (changed) {
+            written.add(
+                    id,
+                    () -> target.source().find(collection, id, update.target().typing()));
+        }
     }
 
     /** Checks the paths again if arguments supply some of their keys. */
@@ -326,23 +352,32 @@ public final class Execution {
         Written removed = new Written(remove, remove.returning(), target);
         String collection = remove.target().collection();
         Source source = target.source();
-        Plan.Ids named = remove.evict() ? remove.rows().access().ids() : null;
+        PendingWrites writes = writesTo(remove.target());
+        // Naming an id gives up its refused changes, which ids that a subquery finds must not do.
+        Plan.Ids named = remove.evict() && subqueries.runners().isEmpty()
+                ? remove.rows().access().ids()
+                : null;
         try (Cursor rows = open(remove, remove.rows(), source)) {
             while (rows.next()) {
-                Row row = current();
-                DocumentId id = row.documentId();
-                boolean done = profiler.change(() -> {
-                    if (remove.target().system()) {
-                        return removeSystemRow(collection, row, target);
+                DocumentId id = current().documentId();
+                Row row = remove.target().system() || remove.returning() != null ? current() : null;
+                Runnable removal = () -> {
+                    boolean done = profiler.change(() -> {
+                        if (row != null && remove.target().system()) {
+                            return removeSystemRow(collection, row, target);
+                        }
+                        return (named != null && target.giveUpRefused(collection, id))
+                                || (remove.evict() ? target.evict(collection, id) : target.delete(collection, id));
+                    });
+                    if (done) {
+                        removed.add(id, () -> row);
                     }
-                    return (named != null && target.giveUpRefused(collection, id))
-                            || (remove.evict() ? target.evict(collection, id) : target.delete(collection, id));
-                });
-                if (done) {
-                    removed.add(id, () -> row);
-                }
+                };
+                writes.submit(
+                        removal, () -> PendingWrites.bytesOf(id, List.of()) + (row == null ? 0 : row.memoryBytes()));
             }
         }
+        writes.flush();
         // A refused deletion or a hidden copy is not a row, so only a statement that merely names ids can select one.
         if (named != null
                 && remove.rows().access().conditions().isEmpty()

@@ -3,6 +3,7 @@ package io.ibid.core.query.explain;
 import io.ibid.core.query.access.Selection;
 import io.ibid.core.query.expression.Compiled;
 import io.ibid.core.query.plan.Plan;
+import io.ibid.core.query.syntax.Command;
 import io.ibid.core.query.syntax.Expression;
 import io.ibid.core.query.syntax.Notation;
 import io.ibid.core.query.syntax.Printer;
@@ -87,7 +88,10 @@ final class PlanText {
 
     private static Expression written(Plan.Aggregation aggregation) {
         Compiled operand = aggregation.operand();
+        List<Command.OrderTerm> order = aggregation.order().stream()
+                .map(key -> new Command.OrderTerm(0, key.key().expression(), key.descending()))
+                .toList();
         return new Expression.Aggregate(
-                0, aggregation.kind(), aggregation.distinct(), operand == null ? null : operand.expression());
+                0, aggregation.kind(), aggregation.distinct(), operand == null ? null : operand.expression(), order);
     }
 }

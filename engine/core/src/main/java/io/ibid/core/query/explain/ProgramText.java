@@ -7,6 +7,7 @@ import io.ibid.core.query.data.Source;
 import io.ibid.core.query.expression.Scope;
 import io.ibid.core.query.plan.Plan;
 import io.ibid.core.query.preparation.Program;
+import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -72,6 +73,12 @@ public final class ProgramText {
 
     private @Nullable OperatorStats changes() {
         return measured == null ? null : measured.ofChanges();
+    }
+
+    /** Returns a subquery as one operator, whose child is its plan. */
+    public Operator subquery(Selection selection, Value.Struct attributes, @Nullable OperatorStats total) {
+        List<Operator> plan = operators(selection);
+        return new Operator("subquery", attributes, plan.getLast().rows(), List.of(Operator.sequenceOf(plan)), total);
     }
 
     private List<Operator> operators(Selection selection) {

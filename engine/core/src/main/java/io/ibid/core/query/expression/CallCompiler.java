@@ -12,6 +12,7 @@ import io.ibid.core.query.function.RegularExpressions;
 import io.ibid.core.query.function.Truth;
 import io.ibid.core.query.syntax.Expression;
 import io.ibid.core.query.syntax.QueryException;
+import io.ibid.core.query.syntax.Trees;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
@@ -253,7 +254,7 @@ final class CallCompiler {
             this.name = name;
             this.maker = maker;
             this.fault = fault;
-            fixed = fixedOption && Compiler.isRowIndependent(written);
+            fixed = fixedOption && Compiler.isRowIndependent(written) && !Trees.hasOuterValue(written);
             if (pattern instanceof Evaluator.Constant(Value.Text(String text))
                     && option instanceof Evaluator.Constant(Value.Text(String flags))) {
                 constant = maker.make(text, flags);

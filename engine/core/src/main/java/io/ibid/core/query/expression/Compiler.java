@@ -263,6 +263,13 @@ public final class Compiler {
             case Expression.ObjectComprehension object -> loops.object(object);
             case Expression.ArrayLiteral array -> loops.arrayLiteral(array);
             case Expression.ObjectLiteral object -> loops.objectLiteral(object);
+            case Expression.OuterValue outer -> {
+                unknowns++;
+                int slot = outer.slot();
+                yield scope -> scope.outerValues.get(slot);
+            }
+            case Expression.SubqueryCall call -> subquery(call);
+            case Expression.Subquery subquery -> throw new AssertionError("unbound " + subquery.text());
             case Expression.Names names -> throw new AssertionError("unbound " + names);
             case Expression.Aggregate aggregate -> throw new AssertionError("ungrouped " + aggregate);
         };
@@ -270,6 +277,19 @@ public final class Compiler {
 
     private static Evaluator negated(Evaluator evaluator, boolean negated) {
         return negated ? scope -> Truth.not(evaluator.evaluate(scope)) : evaluator;
+    }
+
+    private Evaluator subquery(Expression.SubqueryCall call) {
+        unknowns++;
+        int index = call.index();
+        List<Evaluator> arguments = compileAll(call.arguments());
+        return scope -> {
+            List<Value> values = new ArrayList<>(arguments.size());
+            for (Evaluator argument : arguments) {
+                values.add(argument.evaluate(scope));
+            }
+            return scope.subqueries.valueOf(index, values);
+        };
     }
 
     private Evaluator parameter(Expression.Parameter parameter) {

@@ -124,6 +124,10 @@ public final class OperatorCompiler {
     Evaluator inArray(Expression.InArray in) {
         Evaluator operand = compiler.compile(in.operand());
         Evaluator array = compiler.compile(in.array());
+        if (in.array() instanceof Expression.SubqueryCall call && call.kind() == Expression.SubqueryKind.IN) {
+            return scope -> SearchedList.searchSorted(
+                    operand.evaluate(scope), ((Value.Array) array.evaluate(scope)).elements());
+        }
         int cache = Compiler.isRowIndependent(in.array()) ? compiler.newCache() : CachedList.NONE;
         return scope -> {
             Value x = operand.evaluate(scope);

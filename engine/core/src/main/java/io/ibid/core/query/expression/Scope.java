@@ -12,6 +12,7 @@ import io.ibid.core.value.Value;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -54,6 +55,11 @@ public final class Scope implements Invocation {
 
     public Value[] aggregates = NONE;
 
+    public SubqueryValues subqueries = SubqueryValues.NONE;
+
+    /** In the scope of a subquery, the arguments of its current run. */
+    public List<Value> outerValues = List.of();
+
     /** The current result row, once a projection has computed it. */
     @Nullable
     public ResultRow output;
@@ -72,6 +78,14 @@ public final class Scope implements Invocation {
         this.caches = caches;
         this.parameters = parameters;
         this.limits = limits;
+    }
+
+    /** Returns the scope of a subquery. It has its own rows, variables and memory account, and shares all else. */
+    public Scope nested(int terms) {
+        Scope nested = new Scope(new Layout(terms, variables.length, caches.length), parameters, limits, caches);
+        nested.warnings = warnings();
+        nested.subqueries = subqueries;
+        return nested;
     }
 
     /** Returns the memory account. It is created on demand, because most executions keep no rows. */

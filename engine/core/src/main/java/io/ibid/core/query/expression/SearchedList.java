@@ -5,6 +5,7 @@ import io.ibid.core.threshold.QueryThreshold;
 import io.ibid.core.value.Value;
 import io.ibid.core.value.ValueOrder;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 
 /**
@@ -46,6 +47,20 @@ final class SearchedList {
             open |= Truth.isAbsent(element);
         }
         return open ? Value.NULL : Value.FALSE;
+    }
+
+    /** Evaluates {@code x IN (SELECT ...)} on the sorted values. As in SQL, not even NULL is in an empty result. */
+    static Value searchSorted(Value x, List<Value> sorted) {
+        if (sorted.isEmpty()) {
+            return Value.FALSE;
+        }
+        if (Truth.isAbsent(x)) {
+            return x;
+        }
+        if (Collections.binarySearch(sorted, x, ValueOrder.TOTAL) >= 0) {
+            return Value.TRUE;
+        }
+        return Truth.isAbsent(sorted.getLast()) ? Value.NULL : Value.FALSE;
     }
 
     /** Evaluates {@code x IN list}. */

@@ -173,9 +173,9 @@ public sealed interface Plan {
     /** LIMIT and OFFSET. */
     record Slice(Plan input, Bounds bounds) implements Plan {}
 
-    /** One aggregate; the operand is null for {@code COUNT(*)}. */
+    /** One aggregate. The operand is null for {@code COUNT(*)}, and only ARRAY_AGG can have an order. */
     record Aggregation(
-            AggregateKind kind, boolean distinct, @Nullable Compiled operand) {
+            AggregateKind kind, boolean distinct, @Nullable Compiled operand, List<SortKey> order) {
 
         /**
          * Returns the warning about a FALSE operand, or null for none. COUNT skips FALSE, which is surprising for a

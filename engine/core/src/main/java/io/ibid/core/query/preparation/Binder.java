@@ -11,6 +11,7 @@ import io.ibid.core.query.function.PeerFunction;
 import io.ibid.core.query.plan.Term;
 import io.ibid.core.query.syntax.Expression;
 import io.ibid.core.query.syntax.Expression.Operator;
+import io.ibid.core.query.syntax.Parser;
 import io.ibid.core.query.syntax.QueryException;
 import io.ibid.core.query.syntax.Trees;
 import io.ibid.core.value.Path;
@@ -24,9 +25,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Resolves names. The head of a path is, in this order, a variable of an enclosing loop, an alias of FROM, in ORDER BY
- * an alias of the projection, or else a field. So the same text may mean different things in two statements, and no
- * later stage resolves names again. The binder also rejects aggregates where there is no group, fields where there is
- * no row, and unknown functions.
+ * an alias of the projection, in a subquery a variable or an alias of an enclosing statement, or else a field. So the
+ * same text may mean different things in two statements, and no later stage resolves names again. The binder also
+ * rejects aggregates where there is no group, fields where there is no row, and unknown functions.
  */
 public final class Binder {
     private final String text;
@@ -34,6 +35,13 @@ public final class Binder {
     private final Warnings warnings;
     private final Map<String, String> arrayWarnings;
     private final List<String> loopVariables = new ArrayList<>();
+
+    /** Null where subqueries are not allowed. */
+    private final @Nullable SubqueryPlanner subqueries;
+
+    /** Null outside a subquery. */
+    private final @Nullable OuterNames outer;
+
     /** The number of leading terms that the current expression may refer to. */
     private int joined;
 
@@ -48,11 +56,19 @@ public final class Binder {
      * @param arrayWarnings collects the parameters for which an array argument is probably a mistake, each with its
      *     warning
      */
-    Binder(String text, List<Term> terms, Warnings warnings, Map<String, String> arrayWarnings) {
+    Binder(
+            String text,
+            List<Term> terms,
+            Warnings warnings,
+            Map<String, String> arrayWarnings,
+            @Nullable SubqueryPlanner subqueries,
+            @Nullable OuterNames outer) {
         this.text = text;
         this.terms = terms;
         this.warnings = warnings;
         this.arrayWarnings = arrayWarnings;
+        this.subqueries = subqueries;
+        this.outer = outer;
         joined = terms.size();
     }
 
@@ -102,7 +118,15 @@ public final class Binder {
 
     private Expression bind(Expression expression) {
         return switch (expression) {
-            case Expression.Names names -> names(names);
+            case Expression.Names names -> names(names, names.names().size() > 1);
+            case Expression.Keyed(int at, Expression.Names base, Expression.Parameter key) ->
+                new Expression.Keyed(at, names(base, true), key);
+            case Expression.Subquery subquery -> {
+                if (subqueries == null) {
+                    throw Parser.misplacedSubquery(subquery, text);
+                }
+                yield subqueries.bind(subquery, this);
+            }
             case Expression.Call call -> call(call);
             case Expression.Aggregate aggregate -> aggregate(aggregate);
             case Expression.Quantified quantified -> {
@@ -148,7 +172,24 @@ public final class Binder {
         };
     }
 
-    private Expression names(Expression.Names written) {
+    /**
+     * Returns whether a subquery sees this name as a variable or an alias, of this statement or of an enclosing one.
+     *
+     * @param qualifies whether a key follows the name. A name that stands alone is not an enclosing statement's alias,
+     *     because fields are often named like collections
+     */
+    boolean declares(String head, boolean qualifies) {
+        return loopVariables.contains(head)
+                || (qualifies && isAlias(head))
+                || (outer != null && outer.declares(head, qualifies));
+    }
+
+    private boolean isAlias(String name) {
+        return terms.stream().anyMatch(term -> term.alias().equals(name));
+    }
+
+    /** Binds a path. See {@link #declares} for {@code qualifies}. */
+    Expression names(Expression.Names written, boolean qualifies) {
         List<String> names = written.names();
         String head = names.getFirst();
         int at = written.at();
@@ -156,6 +197,12 @@ public final class Binder {
         int slot = loopVariables.lastIndexOf(head);
         if (slot >= 0) {
             return members(new Expression.Variable(at, slot, head), names);
+        }
+        Expression outerValue = outer == null || isAlias(head) || projectionAliases.containsKey(head)
+                ? null
+                : outer.bind(written, qualifies);
+        if (outerValue != null) {
+            return outerValue;
         }
         if (constantPlace != null) {
             throw error(
@@ -323,9 +370,9 @@ public final class Binder {
             return aggregate;
         }
         aggregateFreePlace = "an aggregate";
-        Expression operand = bind(aggregate.operand());
+        Expression bound = Trees.mapChildren(aggregate, this::bind);
         aggregateFreePlace = null;
-        return new Expression.Aggregate(aggregate.at(), aggregate.kind(), aggregate.distinct(), operand);
+        return bound;
     }
 
     private void checkKeys(Expression.ObjectLiteral object) {

@@ -162,6 +162,7 @@ final class FromClause {
                 }
                 List<Expression> parts = own.get(term).stream()
                         .filter(part -> termsOf(part).headSet(term).isEmpty())
+                        .filter(part -> !Trees.hasSubquery(part) && !Trees.hasOuterValue(part))
                         .toList();
                 conditions.add(new TermCondition(term, terms.get(term), all(parts)));
             }

@@ -4,6 +4,7 @@ import io.ibid.core.error.ErrorCode;
 import io.ibid.core.query.expression.Compiled;
 import io.ibid.core.query.expression.Compiler;
 import io.ibid.core.query.plan.Plan;
+import io.ibid.core.query.syntax.Command;
 import io.ibid.core.query.syntax.Expression;
 import io.ibid.core.query.syntax.Printer;
 import io.ibid.core.query.syntax.QueryException;
@@ -112,7 +113,11 @@ public final class Grouping {
         Expression operand = aggregate.operand();
         Compiled compiled = operand == null ? null : new Compiled(operand, compiler.compile(operand));
         aggregationsByPrint.put(Printer.print(aggregate, aliases), aggregations.size());
-        aggregations.add(new Plan.Aggregation(aggregate.kind(), aggregate.distinct(), compiled));
+        List<Plan.SortKey> order = new ArrayList<>();
+        for (Command.OrderTerm term : aggregate.order()) {
+            order.add(new Plan.SortKey(new Compiled(term.key(), compiler.compile(term.key())), term.descending()));
+        }
+        aggregations.add(new Plan.Aggregation(aggregate.kind(), aggregate.distinct(), compiled, order));
         return aggregations.size() - 1;
     }
 

@@ -11,6 +11,7 @@ import io.ibid.core.query.expression.Compiler;
 import io.ibid.core.query.expression.Warnings;
 import io.ibid.core.query.plan.Directives;
 import io.ibid.core.query.plan.Plan;
+import io.ibid.core.query.plan.StatementKind;
 import io.ibid.core.query.plan.StatementOptions;
 import io.ibid.core.query.plan.Term;
 import io.ibid.core.query.syntax.Command;
@@ -38,6 +39,9 @@ public final class Preparation {
     private boolean advised;
     private boolean forServers;
 
+    /** Null unless the text is a statement that may have subqueries. */
+    private @Nullable SubqueryPlanner subqueryPlanner;
+
     public Preparation(String text, StatementOptions options) {
         this(text, options, false);
     }
@@ -51,9 +55,28 @@ public final class Preparation {
     }
 
     public Program program(Command command) {
+        allowSubqueriesOf(command.inner());
         Program program = inner(command);
         compiler.finish();
         return program;
+    }
+
+    /** Lets the binders accept subqueries, if this kind of statement may have them. */
+    void allowSubqueriesOf(Command command) {
+        boolean mutates = StatementKind.of(command).isMutation();
+        subqueryPlanner = mutates || command instanceof Command.Select ? new SubqueryPlanner(this, mutates) : null;
+    }
+
+    /** See {@link SubqueryPlanner#beginReturning}. */
+    void beginReturning(Term target) {
+        if (subqueryPlanner != null) {
+            subqueryPlanner.beginReturning(target);
+        }
+    }
+
+    /** Returns the subqueries at all depths, by their positions. */
+    public List<PlannedSubquery> subqueries() {
+        return subqueryPlanner == null ? List.of() : subqueryPlanner.planned();
     }
 
     boolean isObserved() {
@@ -197,7 +220,12 @@ public final class Preparation {
     }
 
     public Binder binder(List<Term> terms) {
-        return new Binder(text, terms, warnings, arrayWarnings);
+        return binder(terms, null);
+    }
+
+    /** @param outer null outside a subquery */
+    Binder binder(List<Term> terms, @Nullable OuterNames outer) {
+        return new Binder(text, terms, warnings, arrayWarnings, subqueryPlanner, outer);
     }
 
     SourcePlanner sourcePlanner(Binder binder) {

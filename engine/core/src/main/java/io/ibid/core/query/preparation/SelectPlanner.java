@@ -36,20 +36,36 @@ public final class SelectPlanner {
     private final Compiler compiler;
     private final List<Term> terms;
     private final List<String> aliases;
+
+    /** Whether an observer receives the rows, and so needs their ids. */
+    private final boolean observed;
+
     private @Nullable Grouping grouping;
 
-    private SelectPlanner(Preparation preparation, Command.Select select, List<Term> terms) {
+    private SelectPlanner(
+            Preparation preparation, Command.Select select, List<Term> terms, @Nullable OuterNames outer) {
         this.preparation = preparation;
         this.select = select;
         this.compiler = preparation.compiler();
         this.terms = terms;
         this.aliases = terms.stream().map(Term::alias).toList();
-        this.binder = preparation.binder(terms);
+        this.binder = preparation.binder(terms, outer);
+        this.observed = outer == null && preparation.isObserved();
     }
 
     static Program.Select plan(Preparation preparation, Command.Select select) {
         FromClause from = new FromClause(preparation, select);
-        return new SelectPlanner(preparation, select, from.terms()).plan(from);
+        SelectPlanner planner = new SelectPlanner(preparation, select, from.terms(), null);
+        return new Program.Select(planner.selection(planner.conditions(from)));
+    }
+
+    static PlannedSubquery planSubquery(
+            Preparation preparation, Expression.SubqueryKind kind, Command.Select select, OuterNames outer) {
+        FromClause from = new FromClause(preparation, select);
+        SelectPlanner planner = new SelectPlanner(preparation, select, from.terms(), outer);
+        FromClause.Conditions conditions = planner.conditions(from);
+        Selection selection = planner.selection(conditions);
+        return new PlannedSubquery(select.at(), kind, selection, outer.paths(), conditions.byTerm());
     }
 
     /** Returns the plan of RETURNING: a projection over the documents that the mutation has touched. */
@@ -65,7 +81,8 @@ public final class SelectPlanner {
                 null,
                 null,
                 Command.Range.ALL);
-        SelectPlanner planner = new SelectPlanner(preparation, select, List.of(target));
+        SelectPlanner planner = new SelectPlanner(preparation, select, List.of(target), null);
+        preparation.beginReturning(target);
         List<Item> items = planner.items();
         Plan rows = new Plan.Given(0);
         if (items.stream().anyMatch(item -> item.bound() != null && Grouping.isAggregate(item.bound()))) {
@@ -76,9 +93,12 @@ public final class SelectPlanner {
         return new Plan.Project(rows, planner.projector(items));
     }
 
-    private Program.Select plan(FromClause from) {
+    private FromClause.Conditions conditions(FromClause from) {
         Expression where = select.where() == null ? null : binder.bind(select.where(), "WHERE");
-        FromClause.Conditions conditions = from.new Conditions(binder, where);
+        return from.new Conditions(binder, where);
+    }
+
+    private Selection selection(FromClause.Conditions conditions) {
         List<Item> items = items();
         Expression having = select.having() == null ? null : binder.bindAggregating(select.having());
         List<Expression> orderKeys = orderKeys(items);
@@ -92,7 +112,7 @@ public final class SelectPlanner {
         requireDistinctOrder(items, orderKeys);
 
         Projector projector = projector(items);
-        if (preparation.isObserved() && terms.size() > 1 && grouping == null && !select.distinct()) {
+        if (observed && terms.size() > 1 && grouping == null && !select.distinct()) {
             projector = new Projector.Identified(projector, aliases);
         }
         Compiled havingCondition = having == null
@@ -114,7 +134,7 @@ public final class SelectPlanner {
                 null);
         Term term = terms.getFirst();
         if (grouping != null
-                && where == null
+                && select.where() == null
                 && terms.size() == 1
                 && !term.system()
                 && term.hints().isEmpty()
@@ -122,18 +142,20 @@ public final class SelectPlanner {
             selection = selection.settledOn(
                     new Plan.CountScan(term, grouping.aggregations().size()));
         }
-        return new Program.Select(selection.settledIfFixed());
+        return selection.settledIfFixed();
     }
 
     /** Returns the fields that are read of each term, beyond its conditions. */
     private List<FieldUse> uses(List<Item> items, @Nullable Expression having, List<Expression> orderKeys) {
         List<Expression> read = new ArrayList<>(orderKeys);
-        read.addAll(groupKeys());
+        if (grouping != null) {
+            grouping.keys().forEach(key -> read.add(key.expression()));
+        }
         if (having != null) {
             read.add(having);
         }
         items.stream().map(Item::bound).filter(Objects::nonNull).forEach(read::add);
-        if (preparation.isObserved()) {
+        if (observed) {
             for (int i = 0; i < terms.size(); i++) {
                 read.add(new Expression.Field(select.at(), i, Term.ID));
             }

@@ -11,6 +11,7 @@ import io.ibid.core.query.plan.Restriction;
 import io.ibid.core.query.plan.Term;
 import io.ibid.core.query.syntax.Command;
 import io.ibid.core.query.syntax.Expression;
+import io.ibid.core.query.syntax.Trees;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -112,9 +113,12 @@ final class SourcePlanner {
      *     list for each outer row
      */
     private Plan.@Nullable Ids takeIds(List<Expression> conditions, Restrictions restrictions, boolean single) {
+        boolean correlated = conditions.stream().anyMatch(Trees::hasOuterValue);
         for (int i = 0; i < conditions.size(); i++) {
+            // A correlated subquery would also repeat a list that does not depend on the outer row.
+            boolean repeated = single || (correlated && !Trees.hasOuterValue(conditions.get(i)));
             Plan.Ids ids = restrictions.of(conditions.get(i)) instanceof Restriction.Test(FieldTest test)
-                            && (!single || test.kind() == FieldTest.Kind.EQUAL)
+                            && (!repeated || test.kind() == FieldTest.Kind.EQUAL)
                     ? Plan.Ids.of(test, operand -> compiled(operand.expression()))
                     : null;
             if (ids != null) {

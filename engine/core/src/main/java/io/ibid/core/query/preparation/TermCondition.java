@@ -19,6 +19,7 @@ public record TermCondition(int number, Term term, @Nullable Expression conditio
      * without a change.
      */
     public static List<TermCondition> of(Preparation preparation, Command.Select select) {
+        preparation.allowSubqueriesOf(select);
         FromClause from = new FromClause(preparation, select);
         Binder binder = preparation.binder(from.terms());
         Expression where = select.where() == null ? null : binder.bind(select.where(), "WHERE");

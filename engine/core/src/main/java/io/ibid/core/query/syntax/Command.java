@@ -43,6 +43,19 @@ public sealed interface Command {
             @Nullable Expression limit,
             @Nullable Expression offset) {
         public static final Range ALL = new Range(0, List.of(), null, null);
+
+        /** Returns the expressions of all three clauses. */
+        public List<Expression> expressions() {
+            List<Expression> all = new ArrayList<>();
+            order.forEach(term -> all.add(term.key()));
+            if (limit != null) {
+                all.add(limit);
+            }
+            if (offset != null) {
+                all.add(offset);
+            }
+            return all;
+        }
     }
 
     record Grouping(int at, List<Expression> keys) {}

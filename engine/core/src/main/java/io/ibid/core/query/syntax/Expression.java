@@ -72,6 +72,24 @@ public sealed interface Expression {
     /** The value of an aggregate of the current group. */
     record AggregateValue(int at, int index) implements Expression {}
 
+    /**
+     * {@code (SELECT ...)} as written. It has its own names, so it is a leaf for {@link Trees}.
+     *
+     * @param text the SELECT without comments, and with single spaces
+     */
+    record Subquery(int at, SubqueryKind kind, Command.Select select, String text) implements Expression {}
+
+    /**
+     * A bound subquery, which is a function of the values that it reads from the enclosing statement.
+     *
+     * @param index its position among the statement's subqueries
+     * @param arguments those values; empty unless the subquery is correlated
+     */
+    record SubqueryCall(int at, SubqueryKind kind, int index, List<Expression> arguments) implements Expression {}
+
+    /** Inside a subquery, one argument of its {@link SubqueryCall}. It is constant during one run. */
+    record OuterValue(int at, int slot, List<String> names) implements Expression {}
+
     /** {@code base.name}, where the base is not a path. */
     record Member(int at, Expression base, String name) implements Expression {}
 
@@ -141,12 +159,13 @@ public sealed interface Expression {
     /** A function call; the name is as written. */
     record Call(int at, String name, List<Expression> arguments) implements Expression {}
 
-    /** An aggregate; the operand is null for {@code COUNT(*)}. */
+    /** An aggregate. The operand is null for {@code COUNT(*)}, and only ARRAY_AGG can have an order. */
     record Aggregate(
             int at,
             AggregateKind kind,
             boolean distinct,
-            @Nullable Expression operand) implements Expression {}
+            @Nullable Expression operand,
+            List<Command.OrderTerm> order) implements Expression {}
 
     /** {@code ANY|EVERY [index:]variable IN|WITHIN source SATISFIES condition END}. */
     record Quantified(int at, Quantifier quantifier, Loop loop, Expression condition) implements Expression {}
@@ -258,7 +277,18 @@ public sealed interface Expression {
         MIN,
         MAX,
         MEDIAN,
-        MID
+        MID,
+        ARRAY_AGG
+    }
+
+    /** How the rows of a subquery become a value. */
+    enum SubqueryKind {
+        /** The value of the only row, or MISSING if there is none. */
+        SCALAR,
+        /** Whether there is a row. */
+        EXISTS,
+        /** The array of an {@link InArray}: the distinct values in the sort order, with NULL in place of MISSING. */
+        IN
     }
 
     /** How many elements have to satisfy the condition. */

@@ -4,6 +4,7 @@ import io.ibid.core.query.syntax.Expression.Operator;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,10 +24,16 @@ final class ExpressionParser {
     private static final int LEVEL_XOR = 7;
     private static final int LEVEL_OR = 5;
 
+    /** A subquery counts as this many levels of nesting, because it runs a whole plan on the stack. */
+    private static final int SUBQUERY_LEVELS = 8;
+
     private final TokenReader in;
     private final OperandParser operands;
     private int depth;
     private int height;
+
+    /** The greatest height of a tree in the clauses that {@link #clauses} is reading. */
+    private int clausesHeight;
 
     ExpressionParser(TokenReader in) {
         this.in = in;
@@ -158,8 +165,8 @@ final class ExpressionParser {
             return new Expression.Between(at, left, negated, low, high);
         }
         in.expect(TokenKind.IN);
-        if (!in.is(TokenKind.OPEN)) {
-            Expression array = parseAboveComparison();
+        if (isSubquery() || !in.is(TokenKind.OPEN)) {
+            Expression array = isSubquery() ? subquery(in.at(), Expression.SubqueryKind.IN) : parseAboveComparison();
             setHeightAbove(Math.max(highest, height));
             return new Expression.InArray(at, left, negated, array);
         }
@@ -262,6 +269,40 @@ final class ExpressionParser {
         return elements;
     }
 
+    boolean isSubquery() {
+        return in.is(TokenKind.OPEN, TokenKind.SELECT);
+    }
+
+    /** Reads {@code (SELECT ...)}. */
+    Expression subquery(int at, Expression.SubqueryKind kind) {
+        in.expect(TokenKind.OPEN);
+        int first = in.index();
+        SelectParser selects = new SelectParser(in, this);
+        depth += SUBQUERY_LEVELS - 1;
+        Command.Select select = clauses(() -> selects.select(null));
+        depth -= SUBQUERY_LEVELS - 1;
+        setHeightAbove(height + SUBQUERY_LEVELS - 1);
+        String text = in.compactTextFrom(first);
+        selects.refuseForeignClause();
+        in.expect(TokenKind.CLOSE);
+        return new Expression.Subquery(at, kind, select, text);
+    }
+
+    /** Reads the ORDER BY inside an aggregate. */
+    List<Command.OrderTerm> order() {
+        return clauses(new SelectParser(in, this)::order);
+    }
+
+    /** Reads clauses inside an expression, and leaves the greatest height of their trees in {@link #height}. */
+    private <T> T clauses(Supplier<T> reader) {
+        int enclosing = clausesHeight;
+        clausesHeight = 1;
+        T read = reader.get();
+        height = clausesHeight;
+        clausesHeight = enclosing;
+        return read;
+    }
+
     /** Returns the height of the tree that was returned last. */
     int height() {
         return height;
@@ -270,6 +311,7 @@ final class ExpressionParser {
     /** Records the height of a node whose highest child has that height, and checks it against the limit. */
     void setHeightAbove(int childrenHeight) {
         height = childrenHeight + 1;
+        clausesHeight = Math.max(clausesHeight, height);
         in.requireLevels(height);
     }
 

@@ -48,6 +48,9 @@ final class OperandParser {
                 return leaf(new Expression.Parameter(at, in.parameterName()));
             }
             case OPEN -> {
+                if (expressions.isSubquery()) {
+                    return expressions.subquery(at, Expression.SubqueryKind.SCALAR);
+                }
                 in.skip();
                 Expression inner = expressions.parse();
                 in.expect(TokenKind.CLOSE);
@@ -68,7 +71,7 @@ final class OperandParser {
             case ANY, EVERY -> {
                 return quantified(at);
             }
-            case SELECT -> throw in.unsupported("A subquery");
+            case SELECT -> throw in.error("a subquery needs its own parentheses: (SELECT ...)");
             default -> {
                 return named(at);
             }
@@ -120,9 +123,16 @@ final class OperandParser {
     }
 
     private Expression call(int at, TokenKind kind) {
+        if (kind == TokenKind.WORD && in.readsWord("ARRAY_AGG")) {
+            return aggregate(at, AggregateKind.ARRAY_AGG);
+        }
         switch (kind) {
             case COUNT, SUM, AVG, MIN, MAX, MEDIAN, MID -> {
                 return aggregate(at, AggregateKind.valueOf(kind.name()));
+            }
+            case EXISTS -> {
+                in.skip();
+                return expressions.subquery(at, Expression.SubqueryKind.EXISTS);
             }
             case TRIM -> {
                 return trim(at);
@@ -161,13 +171,16 @@ final class OperandParser {
         in.skip();
         if (kind == AggregateKind.COUNT && in.accept(TokenKind.STAR)) {
             in.expect(TokenKind.CLOSE);
-            return leaf(new Expression.Aggregate(at, kind, false, null));
+            return leaf(new Expression.Aggregate(at, kind, false, null, List.of()));
         }
         boolean distinct = in.accept(TokenKind.DISTINCT);
         Expression operand = expressions.parse();
-        expressions.setHeightAbove(expressions.height());
+        int operandHeight = expressions.height();
+        List<Command.OrderTerm> order =
+                kind == AggregateKind.ARRAY_AGG && in.is(TokenKind.ORDER) ? expressions.order() : List.of();
+        expressions.setHeightAbove(Math.max(operandHeight, expressions.height()));
         in.expect(TokenKind.CLOSE);
-        return new Expression.Aggregate(at, kind, distinct, operand);
+        return new Expression.Aggregate(at, kind, distinct, operand, order);
     }
 
     /** Parses {@code TRIM([BOTH|LEADING|TRAILING] [characters] FROM text)} into a call of the equivalent function. */

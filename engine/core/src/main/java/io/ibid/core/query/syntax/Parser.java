@@ -87,10 +87,29 @@ public final class Parser {
         return "the statement is nested deeper than " + nestingMax + " levels";
     }
 
-    /** Parses one expression. */
+    /** Parses one expression, which may have no subquery. */
     public static Expression parseExpression(String text) {
         Parser parser = new Parser(text, true, QueryThreshold.STATEMENT_NESTING_LEVELS.intValue());
-        return parser.whole(parser.expressions.parse());
+        Expression expression = parser.whole(parser.expressions.parse());
+        rejectSubqueries(expression, text);
+        return expression;
+    }
+
+    /** @throws QueryException {@code query/unsupported} if the written expression contains a subquery */
+    public static void rejectSubqueries(Expression expression, String text) {
+        if (expression instanceof Expression.Subquery) {
+            throw misplacedSubquery(expression, text);
+        }
+        Trees.forEachChild(expression, child -> rejectSubqueries(child, text));
+    }
+
+    /** Returns the error for a subquery in a subscription, a rule, or another place that allows none. */
+    public static QueryException misplacedSubquery(Expression subquery, String text) {
+        return QueryException.at(
+                ErrorCode.QUERY_UNSUPPORTED,
+                "A subquery is not supported here; only queries, observers and mutations may have one",
+                text,
+                subquery.at());
     }
 
     /**
@@ -214,6 +233,9 @@ public final class Parser {
         do {
             int keyAt = in.at();
             boolean distinct = in.accept(TokenKind.DISTINCT);
+            if (in.is(TokenKind.SELECT) || expressions.isSubquery()) {
+                throw in.unsupported("A subquery in an index");
+            }
             List<String> names = in.path();
             boolean descending = in.accept(TokenKind.DESC);
             if (!descending) {

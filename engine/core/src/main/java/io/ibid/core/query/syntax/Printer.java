@@ -153,6 +153,15 @@ public final class Printer {
                 out.append(')');
             }
             case Expression.Aggregate aggregate -> aggregate(aggregate);
+            case Expression.Subquery subquery ->
+                openSubquery(subquery.kind()).append(subquery.text()).append(')');
+            case Expression.SubqueryCall call -> {
+                openSubquery(call.kind()).append("$subquery").append(call.index() + 1);
+                out.append(call.arguments().isEmpty() ? "" : " OF ");
+                list(call.arguments());
+                out.append(')');
+            }
+            case Expression.OuterValue outer -> Notation.path(out, outer.names());
             case Expression.Quantified quantified -> {
                 out.append(quantified.quantifier().text());
                 loop(quantified.loop());
@@ -188,6 +197,10 @@ public final class Printer {
             case Expression.ObjectLiteral object -> object(object);
             default -> throw new AssertionError(expression);
         }
+    }
+
+    private StringBuilder openSubquery(Expression.SubqueryKind kind) {
+        return out.append(kind == Expression.SubqueryKind.EXISTS ? "EXISTS (" : "(");
     }
 
     private void match(Expression.Match match) {
@@ -237,6 +250,13 @@ public final class Printer {
             out.append('*');
         } else {
             expression(aggregate.operand());
+        }
+        String separator = " ORDER BY ";
+        for (Command.OrderTerm term : aggregate.order()) {
+            out.append(separator);
+            expression(term.key());
+            out.append(term.descending() ? " DESC" : "");
+            separator = ", ";
         }
         out.append(')');
     }

@@ -126,7 +126,7 @@ final class SelectParser {
     Command.FromTerm fromTerm() {
         int at = in.at();
         if (in.is(TokenKind.OPEN)) {
-            throw in.unsupported("A subquery");
+            throw in.unsupported("A subquery in FROM");
         }
         Command.CollectionReference collection = collection();
         String alias = in.is(TokenKind.USE) ? null : alias();
@@ -261,7 +261,7 @@ final class SelectParser {
         }
     }
 
-    private List<Command.OrderTerm> order() {
+    List<Command.OrderTerm> order() {
         in.expect(TokenKind.ORDER);
         in.expect(TokenKind.BY);
         List<Command.OrderTerm> terms = new ArrayList<>();

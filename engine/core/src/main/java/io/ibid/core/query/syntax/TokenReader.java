@@ -304,6 +304,19 @@ final class TokenReader {
         return text.substring(tokens.start(at), tokens.end(at));
     }
 
+    /** Returns the tokens that were read since the one with this index, with a single space for each gap. */
+    String compactTextFrom(int first) {
+        StringBuilder out = new StringBuilder(word(first));
+        for (int i = first + 1; i < index; i++) {
+            if (tokens.end(i - 1) < tokens.start(i)) {
+                // A directive may be a line comment.
+                out.append(tokens.kind(i - 1) == TokenKind.DIRECTIVE ? '\n' : ' ');
+            }
+            out.append(text, tokens.start(i), tokens.end(i));
+        }
+        return out.toString();
+    }
+
     /** Returns the index of the current token. */
     int index() {
         return index;

@@ -23,6 +23,16 @@ public final class Trees {
         return found[0];
     }
 
+    /** Returns whether a written or bound expression contains a subquery. */
+    public static boolean hasSubquery(Expression expression) {
+        return any(expression, node -> node instanceof Expression.Subquery || node instanceof Expression.SubqueryCall);
+    }
+
+    /** Returns whether a bound expression inside a subquery reads a value of an enclosing statement. */
+    public static boolean hasOuterValue(Expression expression) {
+        return any(expression, node -> node instanceof Expression.OuterValue);
+    }
+
     /** Visits the direct children of a node. */
     public static void forEachChild(Expression expression, Consumer<Expression> visitor) {
         mapChildren(expression, child -> {
@@ -43,6 +53,8 @@ public final class Trees {
             case Expression.Variable leaf -> leaf;
             case Expression.GroupKey leaf -> leaf;
             case Expression.AggregateValue leaf -> leaf;
+            case Expression.Subquery leaf -> leaf;
+            case Expression.OuterValue leaf -> leaf;
             case Expression.Member(int at, Expression base, String name) -> {
                 Expression changed = change.apply(base);
                 yield changed == base ? expression : new Expression.Member(at, changed, name);
@@ -141,9 +153,10 @@ public final class Trees {
                 List<Expression> changed = map(arguments, change);
                 yield changed == arguments ? expression : new Expression.Call(at, name, changed);
             }
-            case Expression.Aggregate(int at, var kind, boolean distinct, Expression operand) -> {
-                Expression changed = mapNullable(operand, change);
-                yield changed == operand ? expression : new Expression.Aggregate(at, kind, distinct, changed);
+            case Expression.Aggregate aggregate -> mapAggregate(aggregate, change);
+            case Expression.SubqueryCall(int at, var kind, int index, List<Expression> arguments) -> {
+                List<Expression> changed = map(arguments, change);
+                yield changed == arguments ? expression : new Expression.SubqueryCall(at, kind, index, changed);
             }
             case Expression.Quantified(int at, var quantifier, Expression.Loop loop, Expression condition) -> {
                 Expression.Loop newLoop = map(loop, change);
@@ -196,6 +209,20 @@ public final class Trees {
             }
             default -> throw new AssertionError(expression);
         };
+    }
+
+    private static Expression mapAggregate(Expression.Aggregate aggregate, UnaryOperator<Expression> change) {
+        Expression operand = mapNullable(aggregate.operand(), change);
+        boolean same = operand == aggregate.operand();
+        List<Command.OrderTerm> order = new ArrayList<>();
+        for (Command.OrderTerm term : aggregate.order()) {
+            Expression key = change.apply(term.key());
+            order.add(new Command.OrderTerm(term.at(), key, term.descending()));
+            same &= key == term.key();
+        }
+        return same
+                ? aggregate
+                : new Expression.Aggregate(aggregate.at(), aggregate.kind(), aggregate.distinct(), operand, order);
     }
 
     private static Expression mapCase(Expression.Case choice, UnaryOperator<Expression> change) {
