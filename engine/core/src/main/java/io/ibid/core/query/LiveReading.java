@@ -29,11 +29,12 @@ public final class LiveReading {
         this.scope = new Scope(layout, parameters, limits);
     }
 
-    /** Returns whether the document is readable and meets the condition. */
+    /** Returns whether the document is readable, meets the condition, and has its REQUIRED fields. */
     public boolean matches(Row row) {
-        if (!select.mayRead(row)) {
-            return false;
-        }
+        return select.mayRead(row) && meetsCondition(row) && scope.admits(row, row.violation());
+    }
+
+    private boolean meetsCondition(Row row) {
         Compiled condition = select.condition();
         if (condition == null) {
             return true;

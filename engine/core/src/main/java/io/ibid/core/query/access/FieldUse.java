@@ -1,11 +1,14 @@
 package io.ibid.core.query.access;
 
 import io.ibid.core.query.data.IndexShape;
+import io.ibid.core.query.plan.Projector;
 import io.ibid.core.query.syntax.Expression;
 import io.ibid.core.query.syntax.Trees;
 import io.ibid.core.value.Path;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
@@ -52,6 +55,21 @@ public record FieldUse(boolean whole, SortedSet<Path> paths) {
         return new FieldUse(whole, paths);
     }
 
+    /** Returns the fields of the first term that a projector reads. */
+    public static FieldUse of(Projector projector) {
+        if (!(projector instanceof Projector.Columns columns)) {
+            return WHOLE;
+        }
+        List<Expression> expressions = new ArrayList<>();
+        for (Projector.Column column : columns.columns()) {
+            if (!(column instanceof Projector.Named named)) {
+                return WHOLE;
+            }
+            expressions.add(named.value().expression());
+        }
+        return of(0, expressions);
+    }
+
     public FieldUse and(FieldUse other) {
         if (whole || other.whole) {
             return WHOLE;
@@ -65,7 +83,7 @@ public record FieldUse(boolean whole, SortedSet<Path> paths) {
     }
 
     /** Returns whether any part of a top-level field is read. */
-    boolean reads(String field) {
+    public boolean reads(String field) {
         return whole || paths.stream().anyMatch(path -> path.key(0).equals(field));
     }
 

@@ -42,6 +42,7 @@ public final class Cursors {
     private final SortedMap<String, List<Value.Struct>> systemRows;
 
     private UnaryOperator<Value.Struct> undeliveredExtension = UnaryOperator.identity();
+    private boolean keepsIncomplete;
 
     /** @param profiler records the work of the operators */
     public Cursors(Source source, Scope scope, String text, Profiler profiler) {
@@ -71,9 +72,14 @@ public final class Cursors {
         return open(plan);
     }
 
+    /** Lets scans return the documents that violate their schema, so that a mutation can repair or remove them. */
+    public void keepIncomplete() {
+        keepsIncomplete = true;
+    }
+
     public Cursor open(Plan plan) {
         Cursor cursor = opened(plan);
-        return profiler.measure(
+        Cursor measured = profiler.measure(
                 cursor,
                 plan,
                 switch (plan) {
@@ -87,6 +93,9 @@ public final class Cursors {
                     case Plan.IntersectScan scan -> Profiler.Part.COUNT;
                     default -> Profiler.Part.COMPUTING;
                 });
+        return keepsIncomplete
+                ? measured
+                : CompleteCursor.over(measured, cursor instanceof ScanCursor scan ? scan.plan() : plan, scope);
     }
 
     private Cursor opened(Plan plan) {
@@ -284,7 +293,17 @@ public final class Cursors {
                 return false;
             }
             done = true;
-            Value count = Value.of(source.count(term.collection()));
+            long incomplete = term.typing().hasRequirements()
+                    ? source.countIncomplete(term.collection(), term.typing(), scope.limits)
+                    : 0;
+            if (incomplete > 0) {
+                scope.warnings()
+                        .count(
+                                "COUNT left out a document of " + term.collection()
+                                        + " without a REQUIRED field or a fitting _id",
+                                incomplete);
+            }
+            Value count = Value.of(source.count(term.collection()) - incomplete);
             Value[] counts = new Value[aggregates];
             Arrays.fill(counts, count);
             scope.aggregates = counts;

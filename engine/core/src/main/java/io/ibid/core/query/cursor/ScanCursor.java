@@ -44,6 +44,10 @@ final class ScanCursor implements Cursor {
         rows = open();
     }
 
+    Plan.Scan plan() {
+        return scan;
+    }
+
     private @Nullable Rows open() {
         return spans.hasNext()
                 ? source.scan(

@@ -24,6 +24,14 @@ public interface IndexRows extends AutoCloseable {
     DocumentId id();
 
     /**
+     * Returns whether the entry is known to stand for its document under a {@link Typing#shape}: the statement sees the
+     * keys as they are stored, and the document has no {@link Row#violation}. Otherwise {@link #row} must be read.
+     */
+    default boolean isExact() {
+        return false;
+    }
+
+    /**
      * Reads the document. Returns null if the document is not visible, or has other keys under this typing. So the rows
      * of a scan are exactly the documents of its span, each once.
      */

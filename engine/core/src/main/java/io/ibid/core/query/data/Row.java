@@ -1,11 +1,13 @@
 package io.ibid.core.query.data;
 
 import io.ibid.core.query.function.Comparison;
+import io.ibid.core.query.schema.Misfit;
 import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.Cbor;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,12 +31,38 @@ public interface Row {
      */
     Value field(Path path);
 
+    /** As {@link #field(Path)}, and reports the values on that path or below it that do not fit their declarations. */
+    default Value field(Path path, MisfitListener listener) {
+        return field(path);
+    }
+
+    /** Reports the values that {@link #document} lacks, because they do not fit their declarations. */
+    default void reportMisfits(MisfitListener listener) {}
+
+    /**
+     * Returns why queries leave this document out, or null: it lacks a REQUIRED field, or its id does not fit. A
+     * {@link Source} returns such documents too, because mutations must find them.
+     */
+    default @Nullable Misfit violation() {
+        return violation(name -> true);
+    }
+
+    /** As {@link #violation()}, for only some top-level fields. */
+    default @Nullable Misfit violation(Predicate<String> fields) {
+        return null;
+    }
+
     /**
      * Compares a field with a value, as {@link Comparison#order} does. An implementation that can do so without
      * decoding the field overrides this.
      */
     default int compare(Path path, Value value) {
         return Comparison.order(field(path), value);
+    }
+
+    /** As {@link #compare(Path, Value)}, and reports a field that does not fit its declaration. */
+    default int compare(Path path, Value value, MisfitListener listener) {
+        return compare(path, value);
     }
 
     /** Returns the whole document, including {@code _id}. */

@@ -3,6 +3,7 @@ package io.ibid.core.query.data;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +28,21 @@ public interface Source {
 
     /** Returns the number of rows that {@link #scan} would return, without reading them if the store can avoid that. */
     long count(String collection);
+
+    /** Returns how many of the rows that {@link #count} counts have a {@link Row#violation}. */
+    default long countIncomplete(String collection, Typing typing, WorkLimits limits) {
+        Predicate<Row> incomplete = row -> {
+            limits.check();
+            return row.violation() != null;
+        };
+        long count = 0;
+        try (Rows rows = scan(collection, typing)) {
+            while (rows.next(incomplete) != null) {
+                count++;
+            }
+        }
+        return count;
+    }
 
     /** Returns the indexes that {@link #scanIndex} and {@link #openInverted} can read. */
     IndexCatalogue indexes();

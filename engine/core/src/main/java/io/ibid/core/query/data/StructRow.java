@@ -1,5 +1,7 @@
 package io.ibid.core.query.data;
 
+import io.ibid.core.query.schema.FieldShape;
+import io.ibid.core.query.schema.ShapeFilter;
 import io.ibid.core.value.FieldType;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Path;
@@ -18,6 +20,11 @@ public final class StructRow implements Row {
     }
 
     public static StructRow of(Value.Struct stored, Typing typing) {
+        FieldShape shape = typing.shape();
+        if (shape != null) {
+            return new StructRow(
+                    ShapeFilter.silent().document(shape, shape.closed() ? stored : visible(stored, Path.ROOT, typing)));
+        }
         boolean plain = !typing.strict() && typing.declared().isEmpty();
         return new StructRow(plain ? stored : visible(stored, Path.ROOT, typing));
     }

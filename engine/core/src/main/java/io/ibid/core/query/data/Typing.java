@@ -2,39 +2,46 @@ package io.ibid.core.query.data;
 
 import io.ibid.core.query.schema.FieldShape;
 import io.ibid.core.query.schema.ShapeKind;
+import io.ibid.core.query.schema.ShapePattern;
 import io.ibid.core.value.FieldType;
 import io.ibid.core.value.Path;
 import java.util.Collections;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/**
- * How one collection's fields are typed within a statement.
- *
- * @param declared the statement's type definitions. A declared field is read and written only as that type, and its
- *     parents are declared as MAP
- * @param strict whether undeclared fields are registers, so that their other variants are invisible and cannot be
- *     written
- * @param objects the type with which an undeclared object is written: {@link FieldType#MAP} or
- *     {@link FieldType#REGISTER}
- * @param shape the schema's definition of the collection, overridden by the statement's. Null if {@code declared} says
- *     everything, which is so without a schema, lists and types of values
- */
-public record Typing(
-        SortedMap<Path, FieldType> declared,
-        boolean strict,
-        FieldType objects,
-        @Nullable FieldShape shape) {
-
+/** How one collection's fields are typed within a statement. Immutable. */
+public final class Typing {
     /** Nothing declared, strict mode off. */
     public static final Typing FLEXIBLE = new Typing(new TreeMap<>(), false);
 
     /** Nothing declared, strict mode on. */
     public static final Typing STRICT = new Typing(new TreeMap<>(), true);
 
-    public Typing {
-        declared = Collections.unmodifiableSortedMap(new TreeMap<>(declared));
+    private final SortedMap<Path, FieldType> declared;
+    private final boolean strict;
+    private final FieldType objects;
+    private final @Nullable FieldShape shape;
+
+    /** Compiled by the first read. A race compiles it twice, which is harmless. */
+    private @Nullable ShapePattern pattern;
+
+    /**
+     * @param declared the statement's type definitions. A declared field is read and written only as that type, and its
+     *     parents are declared as MAP
+     * @param strict whether undeclared fields are registers, so that their other variants are invisible and cannot be
+     *     written
+     * @param objects the type with which an undeclared object is written: {@link FieldType#MAP} or
+     *     {@link FieldType#REGISTER}
+     * @param shape the schema's definition of the collection, overridden by the statement's. Null if {@code declared} says
+     *     everything, which is so without a schema, lists and types of values
+     */
+    public Typing(SortedMap<Path, FieldType> declared, boolean strict, FieldType objects, @Nullable FieldShape shape) {
+        this.declared = Collections.unmodifiableSortedMap(new TreeMap<>(declared));
+        this.strict = strict;
+        this.objects = objects;
+        this.shape = shape;
     }
 
     public Typing(SortedMap<Path, FieldType> declared, boolean strict) {
@@ -43,6 +50,43 @@ public record Typing(
 
     public Typing(SortedMap<Path, FieldType> declared, boolean strict, FieldType objects) {
         this(declared, strict, objects, null);
+    }
+
+    public SortedMap<Path, FieldType> declared() {
+        return declared;
+    }
+
+    public boolean strict() {
+        return strict;
+    }
+
+    public FieldType objects() {
+        return objects;
+    }
+
+    public @Nullable FieldShape shape() {
+        return shape;
+    }
+
+    /** Returns the compiled {@link #shape}, or null if there is none. */
+    public @Nullable ShapePattern pattern() {
+        ShapePattern known = pattern;
+        if (known == null && shape != null) {
+            known = ShapePattern.ofDocument(shape, strict);
+            pattern = known;
+        }
+        return known;
+    }
+
+    /** Returns whether a row can have a {@link Row#violation}. */
+    public boolean hasRequirements() {
+        ShapePattern known = pattern();
+        return known != null && known.hasRequirements();
+    }
+
+    /** Returns whether a plan may take its rows from an index alone; see {@link IndexRows#isExact}. */
+    public boolean permitsCovering() {
+        return shape != null || equals(FLEXIBLE);
     }
 
     /** Returns whether the statement or a schema declares any field. */
@@ -67,5 +111,26 @@ public record Typing(
     public boolean isList(Path path) {
         FieldShape field = shapeAt(path);
         return field != null && field.kind() == ShapeKind.LIST;
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return this == other
+                || (other instanceof Typing that
+                        && strict == that.strict
+                        && objects == that.objects
+                        && declared.equals(that.declared)
+                        && Objects.equals(shape, that.shape));
+    }
+
+    /** Ignores the shape, which may be large. */
+    @Override
+    public int hashCode() {
+        return 2 * declared.hashCode() + (strict ? 1 : 0);
+    }
+
+    @Override
+    public String toString() {
+        return (strict ? "strict " : "flexible ") + (shape == null ? declared : shape);
     }
 }

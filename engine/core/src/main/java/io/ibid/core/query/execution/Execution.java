@@ -4,6 +4,7 @@ import static io.ibid.core.error.ErrorCode.QUERY_EVALUATION;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.query.access.FieldUse;
 import io.ibid.core.query.access.Selection;
 import io.ibid.core.query.cursor.Cursor;
 import io.ibid.core.query.cursor.Cursors;
@@ -104,7 +105,11 @@ public final class Execution {
         planNs = scope.limits.nanoTime() - start;
         plan = chosen;
         reportPlan(program, chosen);
-        return new Cursors(source, scope, text, profiler, subqueries.systemRows()).open(selection, chosen);
+        Cursors cursors = new Cursors(source, scope, text, profiler, subqueries.systemRows());
+        if (program instanceof Program.Update || program instanceof Program.Remove) {
+            cursors.keepIncomplete();
+        }
+        return cursors.open(selection, chosen);
     }
 
     /** Prepares a mutation's writes, so that its subqueries see the state before the statement. */
@@ -450,7 +455,8 @@ public final class Execution {
             scope.rows[0] = image;
             if (totals != null) {
                 totals.add(scope);
-            } else {
+            } else if (scope.admits(
+                    image, image.violation(field -> FieldUse.of(returning).reads(field)))) {
                 ResultRow row = returning.project(scope);
                 long bytes = row.document() == null ? Sizes.of(row.value()) : image.memoryBytes();
                 scope.memory().grow(bytes, "RETURNING", "narrow the WHERE clause");

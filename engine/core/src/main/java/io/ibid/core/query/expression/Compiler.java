@@ -191,7 +191,7 @@ public final class Compiler {
                 unknowns++;
                 int term = document.term();
                 yield scope -> {
-                    Row row = scope.rows[term];
+                    Row row = scope.wholeRow(term);
                     return row == null ? Value.MISSING : row.document();
                 };
             }
@@ -306,7 +306,7 @@ public final class Compiler {
         if (!path.keys().getFirst().equals("_id")) {
             return scope -> {
                 Row row = scope.rows[term];
-                return row == null ? Value.MISSING : row.field(path);
+                return row == null ? Value.MISSING : row.field(path, scope);
             };
         }
         return scope -> {
@@ -339,7 +339,7 @@ public final class Compiler {
             Value found = Value.MISSING;
             for (int i = 0; i < terms; i++) {
                 Row row = scope.rows[i];
-                Value value = row == null ? Value.MISSING : row.field(head);
+                Value value = row == null ? Value.MISSING : row.field(head, scope);
                 if (value instanceof Value.Missing) {
                     continue;
                 }

@@ -62,7 +62,7 @@ public final class OperatorCompiler {
         @Override
         public boolean holds(Scope scope) {
             Row row = scope.rows[term];
-            int order = row == null ? Comparison.NONE : row.compare(path, right.evaluate(scope));
+            int order = row == null ? Comparison.NONE : row.compare(path, right.evaluate(scope), scope);
             return order != Comparison.NONE
                     && switch (operator) {
                         case EQUAL -> order == 0;

@@ -1,9 +1,11 @@
 package io.ibid.core.query.expression;
 
+import io.ibid.core.query.data.MisfitListener;
 import io.ibid.core.query.data.ResultRow;
 import io.ibid.core.query.data.Row;
 import io.ibid.core.query.data.Sizes;
 import io.ibid.core.query.function.Invocation;
+import io.ibid.core.query.schema.Misfit;
 import io.ibid.core.search.SearchMatcher;
 import io.ibid.core.search.SearchQuery;
 import io.ibid.core.threshold.QueryThreshold;
@@ -21,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * The state of an execution: the current rows, and everything else that expressions read. The cursors of a plan advance
  * it. Expressions only read it, except that loops set their variables. Confined to one execution.
  */
-public final class Scope implements Invocation {
+public final class Scope implements Invocation, MisfitListener {
 
     private static final Value[] NONE = new Value[0];
     private static final int SEARCH_QUERIES_MAX = 64;
@@ -106,6 +108,28 @@ public final class Scope implements Invocation {
     /** Returns false if there is no warning, without creating the list of warnings. */
     public boolean hasWarnings() {
         return warnings != null && !warnings.isEmpty();
+    }
+
+    /** Returns the current row of a term to a caller that reads all of its fields, and warns about its misfits. */
+    public @Nullable Row wholeRow(int term) {
+        Row row = rows[term];
+        if (row != null) {
+            row.reportMisfits(this);
+        }
+        return row;
+    }
+
+    @Override
+    public void hidden(Row document, Misfit misfit) {
+        warnings().addOnce(document, ": " + misfit + ", so it is MISSING");
+    }
+
+    /** Returns whether a result may show a document, and warns if a violation of its schema forbids that. */
+    public boolean admits(Row document, @Nullable Misfit violation) {
+        if (violation != null) {
+            warnings().addOnce(document, " is left out: " + violation);
+        }
+        return violation == null;
     }
 
     /** Releases all memory. */

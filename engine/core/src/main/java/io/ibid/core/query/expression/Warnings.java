@@ -1,12 +1,15 @@
 package io.ibid.core.query.expression;
 
+import io.ibid.core.query.data.Row;
 import io.ibid.core.query.data.Warning;
 import io.ibid.core.threshold.QueryThreshold;
+import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Collects the warnings of one preparation or execution. Keeps the first ten and counts the rest. */
 public final class Warnings {
@@ -14,6 +17,9 @@ public final class Warnings {
     private final List<Warning> kept = new ArrayList<>(0);
     private final Map<String, Long> countsByText = new LinkedHashMap<>(0);
     private long total;
+
+    /** The last warning of {@link #addOnce}. */
+    private @Nullable Warning last;
 
     public void add(String description) {
         add(new Warning(null, description));
@@ -27,6 +33,16 @@ public final class Warnings {
         total++;
         if (!QueryThreshold.STATEMENT_WARNINGS.isReachedBy(kept.size())) {
             kept.add(warning);
+        }
+    }
+
+    /** Adds a warning about a document, unless it repeats a kept one or the last one. The text follows the id. */
+    void addOnce(Row document, String text) {
+        Value id = document.id();
+        Warning warning = new Warning(id, "Document `_id = " + Json.write(id) + "` of " + document.collection() + text);
+        if (!warning.equals(last) && !kept.contains(warning)) {
+            last = warning;
+            add(warning);
         }
     }
 

@@ -20,7 +20,7 @@ public sealed interface Projector {
     record Document(int term) implements Projector {
         @Override
         public ResultRow project(Scope scope) {
-            Row row = scope.rows[term];
+            Row row = scope.wholeRow(term);
             return row == null ? new ComputedRow(Value.Struct.EMPTY) : new DocumentRow(row);
         }
     }
@@ -42,7 +42,7 @@ public sealed interface Projector {
         public ResultRow project(Scope scope) {
             Row[] documents = new Row[terms.length];
             for (int i = 0; i < terms.length; i++) {
-                documents[i] = scope.rows[terms[i]];
+                documents[i] = scope.wholeRow(terms[i]);
             }
             return new JoinedRow(aliases, documents);
         }
@@ -142,7 +142,7 @@ public sealed interface Projector {
     record Wildcard(int term, Exclusions excluded) implements Column {
         @Override
         public void put(Value.Struct.Builder target, Scope scope) {
-            Row row = scope.rows[term];
+            Row row = scope.wholeRow(term);
             if (row != null) {
                 excluded.putOthers(row.document(), target);
             }

@@ -9,6 +9,7 @@ import io.ibid.core.query.data.Row;
 import io.ibid.core.query.data.Sizes;
 import io.ibid.core.query.data.Typing;
 import io.ibid.core.query.function.Comparison;
+import io.ibid.core.query.schema.ShapePattern;
 import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.FieldType;
@@ -39,6 +40,10 @@ public class DocumentRow implements Row {
 
     /** Returns the row of a record under a statement's typing. */
     static Row of(Record record, Typing typing) {
+        ShapePattern pattern = typing.pattern();
+        if (pattern != null) {
+            return new ShapedRow(record, typing, pattern);
+        }
         boolean everything = !typing.strict() && typing.declared().isEmpty();
         int flags = record.flags();
         if (everything
