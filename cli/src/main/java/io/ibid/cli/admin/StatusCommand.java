@@ -1,5 +1,6 @@
 package io.ibid.cli.admin;
 
+import static io.ibid.core.query.schema.DeclaredSchema.UNDECLARED;
 import io.ibid.cli.client.ApiClient;
 import io.ibid.cli.client.HttpStatementClient;
 import io.ibid.cli.client.StatementClient;
@@ -84,7 +85,7 @@ public final class StatusCommand implements Callable<Integer> {
                     .put("undelivered", array(undelivered(client)))
                     .put("unsyncedEvictions", array(rowsIfKnown(client, "unsynced_evictions")));
             if (client.hasSystemCollection("missing_attachments")) {
-                String count = "SELECT COUNT(*) AS contents FROM system:missing_attachments";
+                String count = "SELECT " + UNDECLARED + "COUNT(*) AS contents FROM system:missing_attachments";
                 status.put("missingAttachments", field(client.rows(count).getFirst(), "contents"));
             }
             List<Value.Struct> radios = rowsIfKnown(client, "transports_info").stream()

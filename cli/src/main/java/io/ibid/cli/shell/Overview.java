@@ -1,5 +1,6 @@
 package io.ibid.cli.shell;
 
+import static io.ibid.core.query.schema.DeclaredSchema.UNDECLARED;
 import io.ibid.cli.results.OutputFormat;
 import io.ibid.cli.results.Table;
 import io.ibid.core.value.Value;
@@ -25,7 +26,7 @@ final class Overview {
         List<Value.Struct> rows = new ArrayList<>();
         for (Value.Struct collection : rows(session, "SELECT name FROM system:collections ORDER BY name")) {
             if (collection.get("name") instanceof Value.Text name) {
-                String count = "SELECT COUNT(*) AS documents FROM " + Names.quoted(name.value());
+                String count = "SELECT " + UNDECLARED + "COUNT(*) AS documents FROM " + Names.quoted(name.value());
                 rows.add(Value.Struct.builder()
                         .put("collection", name)
                         .put("documents", rows(session, count).getFirst().get("documents"))

@@ -1,5 +1,6 @@
 package io.ibid.transfer;
 
+import static io.ibid.core.query.schema.DeclaredSchema.UNDECLARED;
 import static io.ibid.transfer.file.TransferThreshold.IMPORT_BATCH_BYTES;
 import static io.ibid.transfer.file.TransferThreshold.IMPORT_BATCH_DOCUMENTS;
 
@@ -137,7 +138,7 @@ final class BatchWriter implements AutoCloseable {
         Value.Struct arguments =
                 Value.Struct.builder().put("documents", new Value.Array(values)).build();
         try (StatementResult result =
-                client.execute("INSERT INTO " + into + " DOCUMENTS (:documents)" + conflict.clause(), arguments)) {
+                client.execute(UNDECLARED + "INSERT INTO " + into + " DOCUMENTS (:documents)" + conflict.clause(), arguments)) {
             processed += documents.size();
             written += result.mutatedIds().size();
             collections.add(target.collection());
@@ -165,7 +166,7 @@ final class BatchWriter implements AutoCloseable {
                 new StringBuilder(index.isFulltext() ? "CREATE FULLTEXT" : "CREATE").append(" INDEX IF NOT EXISTS ");
         Notation.name(statement, index.name());
         client.execute(
-                        statement + " ON " + Names.quoted(index.collection()) + " (" + index.keys() + ")",
+                        UNDECLARED + statement + " ON " + Names.quoted(index.collection()) + " (" + index.keys() + ")",
                         Value.Struct.EMPTY)
                 .close();
     }

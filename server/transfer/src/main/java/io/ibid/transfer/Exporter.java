@@ -1,5 +1,6 @@
 package io.ibid.transfer;
 
+import static io.ibid.core.query.schema.DeclaredSchema.UNDECLARED;
 import static io.ibid.transfer.file.TransferThreshold.EXPORT_REMEMBERED_ATTACHMENTS;
 
 import io.ibid.core.store.record.AttachmentId;
@@ -228,7 +229,7 @@ public final class Exporter {
             return;
         }
         for (String name : collections) {
-            String count = "SELECT COUNT(*) AS n FROM " + reference(name) + (where.isBlank() ? "" : " WHERE " + where);
+            String count = "SELECT " + UNDECLARED + "COUNT(*) AS n FROM " + reference(name) + (where.isBlank() ? "" : " WHERE " + where);
             for (Value.Struct row : rows(count, Value.Struct.EMPTY)) {
                 total += row.get("n") instanceof Value.Int(long number) ? number : 0;
             }

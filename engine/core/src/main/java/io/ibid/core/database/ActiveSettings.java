@@ -1,5 +1,6 @@
 package io.ibid.core.database;
 
+import io.ibid.core.query.schema.DeclaredSchema;
 import io.ibid.core.live.LiveQueries;
 import io.ibid.core.mesh.ChooserSettings;
 import io.ibid.core.mesh.ConnectionChooser;
@@ -33,6 +34,9 @@ final class ActiveSettings {
     /** The scopes with which observers computed their results; null before the first are applied. Loop only. */
     private @Nullable SyncScopes observedScopes;
 
+    /** The schema that observers have been notified of. Loop only. */
+    private DeclaredSchema observedSchema;
+
     ActiveSettings(
             Parameters parameters,
             SyncEngine sync,
@@ -48,6 +52,7 @@ final class ActiveSettings {
         this.liveQueries = liveQueries;
         this.cached = StatementSettings.of(parameters.current(), sync);
         this.observed = cached.reading();
+this.observedSchema = cached.options().schema();
     }
 
     static ChooserSettings ofChooser(ParameterValues values) {
@@ -88,6 +93,11 @@ final class ActiveSettings {
         chooser.setSettings(ofChooser(values));
         sync.status()
                 .useMilliseconds(values.get(Catalogue.DATA_SYNC_INFO_TIME_UNIT).equals("ms"));
+        DeclaredSchema schema = values.get(Catalogue.SCHEMA);
+        if (!schema.equals(observedSchema)) {
+            observedSchema = schema;
+            liveQueries.schemaChanged();
+        }
         ReadSettings reading = current().reading();
         if (!reading.equals(observed)) {
             observed = reading;

@@ -1,5 +1,6 @@
 package io.ibid.core.database;
 
+import io.ibid.core.query.schema.DeclaredSchema;
 import io.ibid.core.database.requests.StatementUsage;
 import io.ibid.core.memory.MemoryAccount;
 import io.ibid.core.query.Statement;
@@ -38,6 +39,9 @@ public final class StatementCache {
     private final LongSupplier sizeMax;
     private final MemoryAccount memory;
 
+    /** The schema of the newest statement. Statements of other schemas would only keep those in memory. */
+    private volatile DeclaredSchema schema = DeclaredSchema.NONE;
+
     /** @param sizeMax supplies the most statements to keep; called whenever one is added */
     StatementCache(LongSupplier sizeMax, MemoryAccount memory) {
         this.memory = memory;
@@ -71,6 +75,10 @@ public final class StatementCache {
         if (bytes > bytesMax) {
             return statement;
         }
+if (!schema.equals(options.schema())) {
+schema = options.schema();
+clear();
+}
         if (statements.size() >= capacity || memory.usedBytes() + bytes > bytesMax) {
             clear();
         }

@@ -144,6 +144,11 @@ public final class LiveQueries {
         notifyUnlessExamining();
     }
 
+    /** Notifies the listeners of the queries that read user collections, so that they prepare them again. */
+    public void schemaChanged() {
+        all.stream().filter(query -> !query.select().statement().collections().isEmpty()).toList().forEach(LiveQuery::redeliver);
+    }
+
     /** Runs the queries again that call this function, because its results may have changed. */
     public void rerunCallersOf(PeerFunction function) {
         all.stream()

@@ -1,5 +1,6 @@
 package io.ibid.core.query;
 
+import io.ibid.core.query.preparation.CheckCondition;
 import io.ibid.core.query.schema.DeclaredSchema;
 import io.ibid.core.query.syntax.QueryException;
 import io.ibid.core.query.syntax.SchemaParser;
@@ -10,6 +11,6 @@ public final class Schemas {
 
     /** @throws QueryException if the text is invalid, with the position in it */
     public static DeclaredSchema parse(String text) {
-        return SchemaParser.parse(text, (field, condition) -> {});
+        return SchemaParser.parse(text, (field, shape, condition) -> CheckCondition.validate(text, field, shape, condition));
     }
 }

@@ -48,13 +48,15 @@ public final class Observer implements AutoCloseable {
     }
 
     private final Observers shared;
-    private final LiveSelect select;
     private final ExecuteOptions how;
     private final Listener listener;
     private final Executor executor;
 
     /** Accounts for the rows of a query that was run, while the listener has them. */
     private final MemoryAccount results;
+
+    /** Replaced, between two deliveries, after a change of the schema. */
+    private volatile LiveSelect select;
 
     /** Null until {@link #register}. Loop only. */
     private @Nullable LiveQuery registered;
@@ -79,6 +81,9 @@ public final class Observer implements AutoCloseable {
         if (isClosed) {
             return;
         }
+if (registered != null) {
+registered.close();
+}
         registered = shared.runner.database().liveQueries().observe(select, new LiveQuery.Listener() {
             @Override
             @RetriedOnFullHeap
@@ -99,7 +104,9 @@ public final class Observer implements AutoCloseable {
             return;
         }
         LiveResult kept = query.begin();
-        if (kept == null || kept.claim()) {
+        if (isOutdated()) {
+prepareAgain(query);
+} else if (kept == null || kept.claim()) {
             Delivery delivery = newDelivery(query, kept);
             try {
                 delivery.attempt(true);
@@ -110,6 +117,26 @@ public final class Observer implements AutoCloseable {
             // The previous delivery fetched this result while the loop was announcing it.
             query.ready();
         }
+    }
+
+    @RetriedOnFullHeap
+    private boolean isOutdated() {
+        return shared.runner.isOutdated(select);
+    }
+
+    /**
+     * Replaces the query, whose delivery then never ends. If the new schema rejects the statement, the query stays, so
+     * that the next change of its result or of the schema causes another attempt.
+     */
+    @RetriedOnFullHeap
+    private void prepareAgain(LiveQuery query) {
+        try {
+            select = shared.runner.prepareAgain(select, how);
+        } catch (RuntimeException rejected) {
+            newDelivery(query, null).fail(rejected);
+            return;
+        }
+        shared.env.timers().after(0, this::register);
     }
 
     @RetriedOnFullHeap

@@ -67,6 +67,18 @@ public final class StatementRunner {
         return host.prepare(text, () -> new LiveSelect(prepare(text, how), arguments));
     }
 
+    /** Returns whether the schema has changed since an observer's SELECT was prepared. */
+    public boolean isOutdated(LiveSelect select) {
+        return !select.statement().options().schema().equals(database.settings().options().schema());
+    }
+
+    /** Prepares an observer's SELECT under the present schema. Its other options stay. */
+    public LiveSelect prepareAgain(LiveSelect select, ExecuteOptions how) {
+        String text = select.statement().text();
+        StatementOptions options = select.statement().options().withSchema(database.settings().options().schema());
+        return host.prepare(text, () -> new LiveSelect(authorize(lookUp(text, options).statement(), how), select.arguments()));
+    }
+
     /** Begins a run, which the caller must end. */
     public StatementRun begin(String text, Value.Struct arguments, ExecuteOptions how) {
         Request request = database.requests().begin(text, how.caller().requestType());

@@ -1,5 +1,11 @@
 package io.ibid.server.api;
 
+import java.util.TreeMap;
+import java.util.SortedMap;
+import io.ibid.core.settings.Catalogue;
+import io.ibid.core.query.schema.ShapeKind;
+import io.ibid.core.query.schema.FieldShape;
+import io.ibid.core.query.schema.DeclaredSchema;
 import io.ibid.core.auth.Rules;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
@@ -31,7 +37,7 @@ import java.util.function.Consumer;
  * Runs the commands of one request to the legacy route {@code write}, atomically. An update or a removal skips the
  * documents that the credential may read but not write, and counts them. Runs on a thread of the pool.
  */
-record LegacyTransaction(TransactionScope scope, Job job) {
+record LegacyTransaction(TransactionScope scope, Job job, DeclaredSchema schema) {
     private static final TransactionOptions OPTIONS = new TransactionOptions(false, "store/write");
 
     static ApiResponse run(LegacyFields body, OpenDatabase database, Job job) {
@@ -58,7 +64,7 @@ record LegacyTransaction(TransactionScope scope, Job job) {
             return database.transaction(OPTIONS, scope -> {
                 try (permit) {
                     permit.onWriteLockAcquired();
-                    LegacyTransaction transaction = new LegacyTransaction(scope, scheduled);
+                    LegacyTransaction transaction = new LegacyTransaction(scope, scheduled, database.parameters().get(Catalogue.SCHEMA));
                     List<Value.Struct> results =
                             commands.stream().map(transaction::run).toList();
                     job.principal().withoutSets().requireValid(); // each statement has checked the sets
@@ -93,8 +99,10 @@ record LegacyTransaction(TransactionScope scope, Job job) {
     }
 
     private Value.Struct upsert(LegacyCommand.Upsert upsert) {
+        // The statement's own definitions would override the schema.
+        SortedMap<Path, FieldType> types = schema.collections().containsKey(upsert.collection()) ? new TreeMap<>() : upsert.types();
         List<Value> ids = write(
-                LegacyWrites.upsert(upsert.collection(), upsert.types()), operands(Value.MISSING, upsert.document()));
+                LegacyWrites.upsert(upsert.collection(), types), operands(Value.MISSING, upsert.document()));
         return Value.Struct.of(Map.of("method", Value.of("upsert"), "id", ids.getFirst()));
     }
 
@@ -138,14 +146,15 @@ record LegacyTransaction(TransactionScope scope, Job job) {
         LegacySelection one = LegacySelection.of(collection, id);
         TypedDocument document =
                 new TypedDocument(read(one.select(), one.arguments()).getFirst());
+        FieldShape shape = schema.collections().get(collection);
+        if (shape != null) {
+            applyDeclared(change, collection, id, document, shape);
+            return;
+        }
         Path field = field(change.steps(), document);
         FieldType before = document.type(field);
         if (field.depth() < change.steps().size()) {
-            if (change.method() != Method.SET) {
-                throw rejected(change, id, "only set can change a value inside the array or register " + field);
-            }
-            Value whole = replaced(document.get(field), field.depth(), change, id);
-            write(LegacyWrites.set(collection, field, FieldType.REGISTER), operands(id, whole));
+            write(LegacyWrites.set(collection, field, FieldType.REGISTER), operands(id, wholeValue(change, id, document, field)));
             return;
         }
         boolean isCounter = before == FieldType.COUNTER || before == FieldType.PN_COUNTER;
@@ -165,6 +174,38 @@ record LegacyTransaction(TransactionScope scope, Job job) {
             case REPLACE_WITH_COUNTER -> LegacyWrites.increment(collection, field, FieldType.PN_COUNTER);
         };
         write(statement, operands(id, change.value()));
+    }
+
+    /** Applies a change without definitions, so that the schema chooses the field's type and checks its value. */
+    private void applyDeclared(Change change, String collection, Value id, TypedDocument document, FieldShape shape) {
+        Path field = Path.ROOT;
+        FieldShape declared = shape;
+        for (String name : field(change.steps(), document).keys()) {
+            if (declared == null || declared.kind() == ShapeKind.MAP) {
+                field = field.child(name);
+                declared = shape.at(field);
+            }
+        }
+        Value value = wholeValue(change, id, document, field);
+        boolean isMap = declared == null || declared.kind() == ShapeKind.MAP;
+        if (change.method() == Method.REPLACE_WITH_COUNTER || (isMap && change.method() == Method.SET)) {
+            // The next statement writes the field again, so it may be REQUIRED.
+            write(DeclaredSchema.UNDECLARED + LegacyWrites.unset(collection, field), operands(id, Value.MISSING));
+        }
+        FieldType type = declared == null ? document.type(field) : declared.kind().storedAs();
+        String statement = switch (change.method()) {
+            case SET, SET_ATTACHMENT -> LegacyWrites.set(collection, field);
+            case INCREMENT, REPLACE_WITH_COUNTER -> LegacyWrites.increment(collection, field, type == FieldType.COUNTER ? FieldType.COUNTER : FieldType.PN_COUNTER);
+        };
+        write(statement, operands(id, value));
+    }
+
+    /** Returns the value to write to the field, which the change's steps may lead into. */
+    private static Value wholeValue(Change change, Value id, TypedDocument document, Path field) {
+        if (field.depth() < change.steps().size() && change.method() != Method.SET) {
+            throw rejected(change, id, "only set can change a value inside the array or register " + field);
+        }
+        return replaced(document.get(field), field.depth(), change, id);
     }
 
     /**

@@ -94,6 +94,11 @@ public final class Typing {
         return shape != null || !declared.isEmpty();
     }
 
+    /** Returns whether a schema declares the collection. */
+    public boolean hasSchema() {
+        return shape != null && shape.closed();
+    }
+
     /** Returns what {@link #shape} declares at a path, or null. */
     public @Nullable FieldShape shapeAt(Path path) {
         return shape == null ? null : shape.at(path);

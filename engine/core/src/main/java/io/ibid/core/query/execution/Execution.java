@@ -1,5 +1,6 @@
 package io.ibid.core.query.execution;
 
+import static io.ibid.core.query.preparation.WriteCheck.shown;
 import static io.ibid.core.error.ErrorCode.QUERY_EVALUATION;
 
 import io.ibid.core.error.ErrorCode;
@@ -240,7 +241,7 @@ public final class Execution {
                 if (!(given instanceof Value.Missing) && !seen.add(DocumentId.of(given))) {
                     throw new IbidException(QUERY_EVALUATION, "Expected unique document identifiers");
                 }
-                DocumentId id = insert(document);
+                DocumentId id = insert(SchemaWrites.checked(insert, document, target, scope.limits));
                 if (id != null) {
                     written.add(
                             id,
@@ -269,6 +270,7 @@ public final class Execution {
                 for (Program.Change change : update.changes()) {
                     modifications.add(modification(change));
                 }
+                SchemaWrites.check(update, id, modifications, target, scope.limits, text);
                 writes.submit(
                         () -> updateDocument(update, id, modifications, target, written),
                         () -> PendingWrites.bytesOf(id, modifications));
@@ -476,12 +478,6 @@ public final class Execution {
             }
             return new FinishedResult(kind, rows, ids, scope.warnings());
         }
-    }
-
-    /** Formats a value for a message, cut off after 80 characters. */
-    private static String shown(Value value) {
-        String json = value instanceof Value.Missing ? "MISSING" : Json.write(value);
-        return json.length() <= 80 ? json : json.substring(0, json.offsetByCodePoints(0, 80)) + "...";
     }
 
     private QueryException error(String message, int at) {

@@ -26,6 +26,11 @@ public final class LegacyWrites {
         return update(collection, declared(collection, path, type), "SET " + field(collection, path) + " = :value");
     }
 
+    /** Returns the statement that sets a field with the type that a schema declares. */
+    public static String set(String collection, Path path) {
+        return update(collection, name(collection), "SET " + field(collection, path) + " = :value");
+    }
+
     public static String unset(String collection, Path path) {
         return update(collection, name(collection), "UNSET " + field(collection, path));
     }
@@ -35,7 +40,7 @@ public final class LegacyWrites {
         String operation = counter == FieldType.COUNTER ? " INCREMENT" : " PN_INCREMENT";
         return update(
                 collection,
-                declared(collection, path, counter),
+                name(collection),
                 "APPLY " + field(collection, path) + operation + " BY :value");
     }
 

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param rangesMax the most ranges of one index scan that are not single values
  * @param joinsMax the most joins of the statement
  * @param profile whether the statement also returns its profile
+ * @param undeclared whether the term ignores the schema
  * @param indexes the only indexes that may be used, which are then preferred to a scan; empty for none, and null for
  *     any
  */
@@ -25,10 +26,10 @@ public record Directives(
         int inListMax,
         int rangesMax,
         int joinsMax,
-        boolean profile,
+        boolean profile, boolean undeclared,
         @Nullable List<String> indexes) {
 
-    public static final Directives NONE = new Directives(true, false, 0, 5, 256, 64, 10, false, null);
+    public static final Directives NONE = new Directives(true, false, 0, 5, 256, 64, 10, false, false, null);
 
     public Directives withIndexes(List<String> names) {
         return new Directives(
@@ -39,7 +40,7 @@ public record Directives(
                 inListMax,
                 rangesMax,
                 joinsMax,
-                profile,
+profile, undeclared,
                 names.stream().filter(name -> !name.isEmpty()).toList());
     }
 

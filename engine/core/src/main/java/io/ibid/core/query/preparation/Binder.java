@@ -75,7 +75,7 @@ public final class Binder {
     /** Binds an expression over rows in a clause that cannot have aggregates. */
     public Expression bind(Expression expression, String place) {
         aggregateFreePlace = place;
-        return bind(expression);
+        return new DeclaredNames(text, terms).checked(bind(expression));
     }
 
     /** Binds the ON condition of a term, which may refer only to that term and the earlier ones. */
@@ -89,7 +89,7 @@ public final class Binder {
     /** Binds an expression that may contain aggregates. */
     public Expression bindAggregating(Expression expression) {
         aggregateFreePlace = null;
-        return bind(expression);
+        return new DeclaredNames(text, terms).checked(bind(expression));
     }
 
     /** Binds an ORDER BY term, which sees the aliases of the projection. */

@@ -30,7 +30,7 @@ public final class DirectiveReader {
             "#max_scans",
             "#max_serial_ranges",
             "#prefer_order",
-            "#profile");
+            "#profile", "#undeclared");
 
     private final String text;
     private final Warnings warnings;
@@ -52,10 +52,15 @@ public final class DirectiveReader {
      * @throws QueryException if a source is not a JSON object, or a directive has the wrong type
      */
     static Directives read(Preparation preparation, Command.@Nullable Directive comment, @Nullable Term term) {
+        List<Command.Directive> comments = comment == null ? List.of() : List.of(comment);
+        return read(preparation.text(), preparation.options().directives(), comments, term, preparation.warnings());
+    }
+
+    static Directives read(String text, Value.Struct defaults, List<Command.Directive> comments, @Nullable Term term, Warnings warnings) {
         List<Command.Hint> hints = term == null ? List.of() : term.hints();
-        DirectiveReader reader = new DirectiveReader(preparation.text(), preparation.warnings(), term);
-        reader.read(preparation.options().directives());
-        if (comment != null) {
+        DirectiveReader reader = new DirectiveReader(text, warnings, term);
+        reader.read(defaults);
+        for (Command.Directive comment : comments) {
             reader.read(comment.json(), comment.at());
         }
         for (Command.Hint hint : hints) {
@@ -139,11 +144,13 @@ public final class DirectiveReader {
         int ranges = d.rangesMax();
         int joins = d.joinsMax();
         boolean profile = d.profile();
+boolean undeclared = d.undeclared();
         List<String> indexes = d.indexes();
         switch (name) {
             case "#disable_index_scan" -> scans = !bool(name, value);
             case "#prefer_order" -> order = bool(name, value);
             case "#profile" -> profile = bool(name, value);
+case "#undeclared" -> undeclared = bool(name, value);
             case "#intersects" -> intersects = number(name, value);
             case "#max_scans" -> scansMax = number(name, value);
             case "#max_inlist" -> inListMax = number(name, value);
@@ -152,7 +159,7 @@ public final class DirectiveReader {
             case "#index" -> indexes = names(value);
             default -> warnings.add(NearestName.unknown("directive", name, NAMES));
         }
-        return new Directives(scans, order, intersects, scansMax, inListMax, ranges, joins, profile, indexes);
+        return new Directives(scans, order, intersects, scansMax, inListMax, ranges, joins, profile, undeclared, indexes);
     }
 
     private boolean bool(String name, Value value) {

@@ -38,13 +38,13 @@ final class FromClause {
 
     FromClause(Preparation preparation, Command.Select select) {
         this.preparation = preparation;
-        terms.add(select.from() == null ? Term.dual() : preparation.term(select.from()));
+        terms.add(select.from() == null ? Term.dual() : preparation.term(select.from(), select.directive()));
         for (Command.Join join : select.joins()) {
             if (join.kind() == Command.JoinKind.RIGHT && !steps.isEmpty()) {
                 throw preparation.error(
                         QUERY_UNSUPPORTED, "RIGHT OUTER join that isn't the first join is not supported", join.at());
             }
-            terms.add(join.kind() == Command.JoinKind.RIGHT ? 0 : terms.size(), preparation.term(join.term()));
+            terms.add(join.kind() == Command.JoinKind.RIGHT ? 0 : terms.size(), preparation.term(join.term(), select.directive()));
             steps.add(new Step(join.kind() != Command.JoinKind.INNER, join.condition()));
         }
         requireDifferentAliases();

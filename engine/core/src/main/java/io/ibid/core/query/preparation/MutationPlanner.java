@@ -2,6 +2,7 @@ package io.ibid.core.query.preparation;
 
 import static io.ibid.core.error.ErrorCode.QUERY_UNSUPPORTED;
 
+import io.ibid.core.query.schema.FieldShape;
 import io.ibid.core.query.access.Access;
 import io.ibid.core.query.access.FieldUse;
 import io.ibid.core.query.access.RowRequirements;
@@ -41,8 +42,8 @@ final class MutationPlanner {
         this.preparation = preparation;
     }
 
-    private Term target(Command.FromTerm written) {
-        Term term = preparation.term(written);
+    private Term target(Command.FromTerm written, Command.@Nullable Directive comment) {
+        Term term = preparation.term(written, comment);
         if (term.system()) {
             throw readOnly(term);
         }
@@ -57,12 +58,21 @@ final class MutationPlanner {
         return Term.writeTyping(target.typing(), preparation.options());
     }
 
+    private DeclaredNames names(Term target) {
+        return new DeclaredNames(preparation.text(), List.of(target));
+    }
+
+    private static @Nullable WriteCheck check(Term target) {
+        FieldShape shape = target.typing().shape();
+        return shape == null ? null : new WriteCheck(target.collection(), shape);
+    }
+
     private @Nullable Plan returning(Command.@Nullable Returning returning, Term target) {
         return returning == null ? null : SelectPlanner.planReturning(preparation, returning, target);
     }
 
     Program.Insert insert(Command.Insert insert) {
-        Term target = preparation.term(new Command.FromTerm(insert.at(), insert.collection(), null, List.of()));
+        Term target = preparation.term(new Command.FromTerm(insert.at(), insert.collection(), null, List.of()), insert.directive());
         if (target.system()
                 && (insert.initial()
                         || insert.returning() != null
@@ -73,12 +83,14 @@ final class MutationPlanner {
         Binder binder = preparation.binder(List.of());
         List<Compiled> documents = new ArrayList<>();
         for (Expression document : insert.documents()) {
+            names(target).checkDocuments(document);
             documents.add(preparation.compiled(binder.bindDocument(document)));
         }
         Program.Select select = insert.select() == null ? null : SelectPlanner.plan(preparation, insert.select());
         return new Program.Insert(
                 target,
                 writeTyping(target),
+check(target),
                 documents,
                 select,
                 conflict(insert),
@@ -106,7 +118,7 @@ final class MutationPlanner {
     }
 
     Program.Update update(Command.Update update) {
-        Term target = target(update.target());
+        Term target = target(update.target(), update.directive());
         Binder binder = preparation.binder(List.of(target));
         Typing typing = writeTyping(target);
         List<Program.Change> changes = new ArrayList<>();
@@ -114,7 +126,7 @@ final class MutationPlanner {
         for (Assignment assignment : update.assignments()) {
             List<Step> steps = assignment.steps();
             boolean qualified = steps.size() > 1 && steps.getFirst().equals(new Step.Name(target.alias()));
-            add(assignment, qualified ? steps.subList(1, steps.size()) : steps, changes, paths, binder, typing);
+            add(assignment, qualified ? steps.subList(1, steps.size()) : steps, changes, paths, binder, target);
         }
         List<Expression> read = new ArrayList<>();
         TreeSet<Path> changed = new TreeSet<>();
@@ -127,7 +139,7 @@ final class MutationPlanner {
         Directives directives = preparation.directives(update.directive(), target);
         Selection rows =
                 rows(target, binder, update.where(), update.range(), FieldUse.of(0, read), changed, directives);
-        return new Program.Update(target, typing, rows, changes, returning(update.returning(), target));
+        return new Program.Update(target, typing, check(target), rows, changes, returning(update.returning(), target));
     }
 
     private void add(
@@ -136,16 +148,17 @@ final class MutationPlanner {
             List<Program.Change> changes,
             AssignedPaths paths,
             Binder binder,
-            Typing typing) {
+            Term target) {
         if (assignment instanceof Assignment.Nested nested) {
             for (Assignment operation : nested.operations()) {
                 List<Step> inner = new ArrayList<>(steps);
                 inner.addAll(operation.steps());
-                add(operation, inner, changes, paths, binder, typing);
+                add(operation, inner, changes, paths, binder, target);
             }
             return;
         }
         int at = assignment.at();
+        names(target).checkAssignment(steps, assignment instanceof Assignment.Set set ? set.value() : null, at);
         PathTemplate path = PathTemplate.of(steps);
         for (Step step : path.rest()) {
             if (step instanceof Expression.Parameter key) {
@@ -158,7 +171,7 @@ final class MutationPlanner {
         changes.add(
                 switch (assignment) {
                     case Assignment.Set set -> {
-                        warnAboutEmptyObject(set, path, typing);
+                        warnAboutEmptyObject(set, path, writeTyping(target));
                         yield change(at, ChangeKind.SET, path, set.value(), binder, "SET");
                     }
                     case Assignment.Increment increment ->
@@ -181,7 +194,7 @@ final class MutationPlanner {
     }
 
     private void warnAboutEmptyObject(Assignment.Set set, PathTemplate path, Typing typing) {
-        FieldType declared = path.hasParameters() ? null : typing.declared().get(path.prefix());
+        FieldType declared = path.hasParameters() ? null : typing.typeAt(path.prefix());
         boolean map = declared == null ? typing.objects() == FieldType.MAP : declared == FieldType.MAP;
         if (map
                 && set.value() instanceof Expression.ObjectLiteral object
@@ -194,7 +207,7 @@ final class MutationPlanner {
     }
 
     Program.Remove remove(Command.Remove remove) {
-        Term target = preparation.term(remove.target());
+        Term target = preparation.term(remove.target(), remove.directive());
         if (target.system() && (remove.evict() || !DELETABLE.contains(target.collection()))) {
             throw readOnly(target);
         }

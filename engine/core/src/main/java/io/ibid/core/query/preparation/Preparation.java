@@ -34,6 +34,7 @@ public final class Preparation {
     private final Warnings warnings = new Warnings();
     private final Map<String, String> arrayWarnings = new LinkedHashMap<>();
     private final Compiler compiler;
+    private final SchemaTerms schemaTerms;
     private final boolean observed;
     private boolean profiled;
     private boolean advised;
@@ -51,6 +52,7 @@ public final class Preparation {
         this.observed = observed;
         this.text = text;
         this.options = options;
+        this.schemaTerms = new SchemaTerms(text, options, warnings);
         this.compiler = new Compiler(text, warnings);
     }
 
@@ -183,6 +185,8 @@ public final class Preparation {
             }
             keys.add(new IndexShape.Key(path, key.descending()));
         }
+        Term term = term(new Command.FromTerm(create.at(), create.collection(), null, List.of()), create.directive());
+        create.keys().forEach(new DeclaredNames(text, List.of(term))::checkIndexKey);
         return new Program.CreateIndex(
                 create.at(), indexed(create.collection()), create.name(), keys, kind, create.ifNotExists());
     }
@@ -216,7 +220,12 @@ public final class Preparation {
     }
 
     public Term term(Command.FromTerm term) {
-        return Term.of(term, text, options);
+        return term(term, null);
+    }
+
+    /** @param comment the directive comment of the SELECT or mutation that has the term */
+    public Term term(Command.FromTerm term, Command.@Nullable Directive comment) {
+        return schemaTerms.term(term, comment);
     }
 
     public Binder binder(List<Term> terms) {

@@ -50,6 +50,7 @@ public sealed interface Program {
     record Insert(
             Term target,
             Typing typing,
+            @Nullable WriteCheck check,
             List<Compiled> documents,
             @Nullable Select select,
             Target.Conflict policy,
@@ -60,6 +61,7 @@ public sealed interface Program {
     record Update(
             Term target,
             Typing typing,
+ @Nullable WriteCheck check,
             Selection rows,
             List<Change> changes,
             @Nullable Plan returning) implements Program {

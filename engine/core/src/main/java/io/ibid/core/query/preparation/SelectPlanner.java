@@ -219,7 +219,10 @@ public final class SelectPlanner {
                     Expression bound = binder.bindAggregating(expression);
                     items.add(new Item(projection, bound, alias == null ? implicitName(expression, i) : alias));
                 }
-                case Projection.Without without -> items.add(new Item(projection, null, ""));
+                case Projection.Without without -> {
+new DeclaredNames(preparation.text(), terms).checkExclusion(without);
+items.add(new Item(projection, null, ""));
+}
             }
         }
         return items;

@@ -10,6 +10,9 @@ public final class DeclaredSchema {
     /** The schema that declares nothing. */
     public static final DeclaredSchema NONE = new DeclaredSchema("", Map.of());
 
+    /** The directive with which a statement sees stored values. It goes at the start, or after SELECT. */
+    public static final String UNDECLARED = "/*+ {\"#undeclared\": true} */ ";
+
     private final String text;
     private final Map<String, FieldShape> collections;
 

@@ -1,5 +1,6 @@
 package io.ibid.core.query.schema;
 
+import io.ibid.core.value.Value;
 import io.ibid.core.value.FieldType;
 
 /** The type that a definition gives a field. */
@@ -36,5 +37,35 @@ public enum ShapeKind {
     /** Returns whether a float counts as an {@link #INTEGER}. */
     public static boolean isWhole(double number) {
         return number == Math.rint(number) && Math.abs(number) < 0x1p63;
+    }
+
+    /** Returns whether a value other than NULL may be written to a field of this kind, whatever it contains. */
+    public boolean accepts(Value value) {
+        return switch (this) {
+            case STRING -> value instanceof Value.Text;
+            case INTEGER, COUNTER -> value instanceof Value.Int || (value instanceof Value.Float(double number) && isWhole(number));
+            case NUMBER, PN_COUNTER -> value instanceof Value.Int || value instanceof Value.Float;
+            case BOOLEAN -> value instanceof Value.Bool;
+            case BINARY -> value instanceof Value.Binary;
+            case ARRAY, LIST -> value instanceof Value.Array;
+            case OBJECT, MAP -> value instanceof Value.Struct;
+            case ATTACHMENT -> TokenShape.matches(value);
+            case REGISTER -> true;
+        };
+    }
+
+    /** Describes the accepted values, for messages. */
+    public String description() {
+        return switch (this) {
+            case STRING, NUMBER, BOOLEAN, REGISTER -> "a " + name();
+            case INTEGER, ARRAY -> "an " + name();
+            case BINARY -> name();
+            case OBJECT -> "an object";
+            case MAP -> "an object (MAP)";
+            case LIST -> "an array (LIST)";
+            case COUNTER -> "an integer (COUNTER)";
+            case PN_COUNTER -> "a number (PN_COUNTER)";
+            case ATTACHMENT -> "an attachment token (ATTACHMENT)";
+        };
     }
 }

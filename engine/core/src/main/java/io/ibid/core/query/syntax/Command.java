@@ -221,20 +221,18 @@ public sealed interface Command {
             implements Command {}
 
     /** An old name of DELETE, for servers. */
-    record Tombstone(
-            int at,
+    record Tombstone(int at, @Nullable Directive directive,
             CollectionReference collection,
             @Nullable Expression where) implements Command {
 
         /** Returns the equivalent DELETE. */
         public Remove asRemove() {
             FromTerm target = new FromTerm(collection.at(), collection, null, List.of());
-            return new Remove(at, null, false, target, where, Range.ALL, null);
+            return new Remove(at, directive, false, target, where, Range.ALL, null);
         }
     }
 
-    record CreateIndex(
-            int at,
+    record CreateIndex(int at, @Nullable Directive directive,
             boolean fulltext,
             boolean ifNotExists,
             String name,

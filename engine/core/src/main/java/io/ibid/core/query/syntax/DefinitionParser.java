@@ -169,7 +169,7 @@ final class DefinitionParser {
             if (acceptWord("REQUIRED")) {
                 required = true;
             } else if (check == null) {
-                check = check(name, type.kind(), checks);
+                check = check(name, type, checks);
             } else {
                 throw in.error(name + " has a CHECK already; join the conditions with AND");
             }
@@ -178,7 +178,8 @@ final class DefinitionParser {
         return type.constrained(required, check);
     }
 
-    private String check(String name, ShapeKind kind, SchemaParser.CheckValidator validator) {
+    private String check(String name, FieldShape shape, SchemaParser.CheckValidator validator) {
+ShapeKind kind = shape.kind();
         if (kind.storedAs() != FieldType.REGISTER) {
             throw in.error(name + " has the type " + kind + ": " + SchemaParser.ONLY_OWN_REGISTER);
         }
@@ -188,7 +189,7 @@ final class DefinitionParser {
         Expression condition = expressions.parse();
         String source = in.sourceFrom(first);
         in.expect(TokenKind.CLOSE);
-        validator.validate(name, condition);
+        validator.validate(name, shape, condition);
         return source;
     }
 

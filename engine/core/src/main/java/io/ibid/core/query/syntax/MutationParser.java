@@ -181,10 +181,10 @@ final class MutationParser {
                 at, directive, evict, target(evict), selects.where(), selects.rangeInAnyOrder(), selects.returning());
     }
 
-    Command.Tombstone tombstone() {
+    Command.Tombstone tombstone(Command.@Nullable Directive directive) {
         int at = in.at();
         in.expect(TokenKind.TOMBSTONE);
         in.expect(TokenKind.FROM);
-        return new Command.Tombstone(at, selects.collection(), selects.where());
+        return new Command.Tombstone(at, directive, selects.collection(), selects.where());
     }
 }

@@ -155,8 +155,8 @@ public final class Parser {
             case INSERT -> mutations.insert(directive);
             case UPDATE -> mutations.update(directive);
             case DELETE, EVICT -> mutations.remove(directive);
-            case TOMBSTONE -> mutations.tombstone();
-            case CREATE -> createIndex();
+            case TOMBSTONE -> mutations.tombstone(directive);
+            case CREATE -> createIndex(directive);
             case DROP -> dropIndex();
             case ALTER -> alterSystem();
             case SHOW -> show();
@@ -213,7 +213,7 @@ public final class Parser {
         return new Command.Advise(at, provision, command(directive));
     }
 
-    private Command createIndex() {
+    private Command createIndex(Command.@Nullable Directive directive) {
         int at = in.at();
         in.expect(TokenKind.CREATE);
         boolean fulltext = in.isName() && in.readsWord("FULLTEXT");
@@ -244,7 +244,7 @@ public final class Parser {
             keys.add(new Command.IndexKey(keyAt, distinct, names, descending));
         } while (in.accept(TokenKind.COMMA));
         in.expect(TokenKind.CLOSE);
-        return new Command.CreateIndex(at, fulltext, ifNotExists, index.name(), index.collection(), keys);
+        return new Command.CreateIndex(at, directive, fulltext, ifNotExists, index.name(), index.collection(), keys);
     }
 
     private record IndexReference(String name, Command.CollectionReference collection) {}

@@ -20,7 +20,7 @@ public final class SchemaParser {
 
     /** Rejects the conditions that cannot be the CHECK of a field. */
     public interface CheckValidator {
-        void validate(String field, Expression condition);
+        void validate(String field, FieldShape shape, Expression condition);
     }
 
     /** @throws QueryException {@code query/invalid} with the position in the text */

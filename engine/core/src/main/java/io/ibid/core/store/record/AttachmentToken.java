@@ -1,5 +1,6 @@
 package io.ibid.core.store.record;
 
+import io.ibid.core.query.schema.TokenShape;
 import io.ibid.core.value.Value;
 import org.jspecify.annotations.Nullable;
 
@@ -8,9 +9,6 @@ import org.jspecify.annotations.Nullable;
  * base64url. The shape is strict enough that no object of an application is mistaken for a token. Stateless.
  */
 public final class AttachmentToken {
-
-    private static final int ID_LENGTH = 46;
-    private static final int HASH_LENGTH = 43;
 
     private AttachmentToken() {}
 
@@ -32,27 +30,6 @@ public final class AttachmentToken {
 
     /** Whether a value is shaped like a token. */
     public static boolean is(Value value) {
-        return value instanceof Value.Struct token
-                && token.size() == 3
-                && token.get("id") instanceof Value.Text id
-                && isId(id.value())
-                && token.get("len") instanceof Value.Int length
-                && length.value() >= 0
-                && token.get("metadata") instanceof Value.Struct;
-    }
-
-    private static boolean isId(String id) {
-        if (id.length() != ID_LENGTH && id.length() != HASH_LENGTH) {
-            return false;
-        }
-        for (int i = 0; i < id.length(); i++) {
-            char c = id.charAt(i);
-            boolean alphabet =
-                    (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '-' || c == '_';
-            if (!alphabet) {
-                return false;
-            }
-        }
-        return true;
-    }
+ return TokenShape.matches(value);
+}
 }

@@ -83,6 +83,14 @@ public record TypedFields(Typing typing) {
     private boolean difference(@Nullable FieldWriter out, Path path, Value value, Node.@Nullable Branch around) {
         Field field = around == null ? null : around.field(path.key(path.depth() - 1));
         Node seen = field == null ? null : VariantChoice.variant(field, path, typing);
+        if (isNullForOtherType(path, value)) {
+            Node register = field == null ? null : field.variant(FieldType.REGISTER);
+            boolean differs = register == null || !register.value().equals(value) || (seen != null && !seen.value().equals(value));
+            if (differs && out != null) {
+                assign(out, path, value);
+            }
+            return differs;
+        }
         FieldType type = type(path, value);
         if (type == FieldType.MAP && value instanceof Value.Struct fields && !fields.isEmpty()) {
             boolean differs = false;
@@ -105,6 +113,13 @@ public record TypedFields(Typing typing) {
 
     /** Writes one field; an object that becomes a MAP is merged into the existing map. */
     void assign(FieldWriter out, Path path, Value value) {
+        if (isNullForOtherType(path, value)) {
+if (out instanceof Edit edit) {
+edit.unset(path, declared(path));
+}
+out.set(path, value);
+            return;
+        }
         FieldType type = type(path, value);
         switch (type) {
             case REGISTER -> out.set(path, storable(value));
@@ -125,6 +140,11 @@ public record TypedFields(Typing typing) {
             }
             case MAP -> map(out, path, value);
         }
+    }
+
+    /** A schema allows NULL in every optional field, but only a register can store it. That register replaces the other type. */
+    private boolean isNullForOtherType(Path path, Value value) {
+        return value instanceof Value.Null && typing.hasSchema() && type(path, value) != FieldType.REGISTER;
     }
 
     private void map(FieldWriter out, Path path, Value value) {
@@ -232,8 +252,12 @@ public record TypedFields(Typing typing) {
         FieldType declared = declared(path);
         switch (modification) {
             case Modification.Set set -> assign(out, path, set.value());
-            case Modification.Unset unset ->
+            case Modification.Unset unset -> {
                 out.unset(path, declared != null ? declared : typing.strict() ? FieldType.REGISTER : null);
+                if (isNullForOtherType(path, Value.NULL)) {
+                    out.unset(path, FieldType.REGISTER);
+                }
+}
             case Modification.Increment increment -> {
                 require(FieldType.COUNTER, applied(declared, FieldType.COUNTER), path);
                 out.increment(path, increment.amount());

@@ -1,5 +1,8 @@
 package io.ibid.peer.runtime.statement;
 
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.settings.Catalogue;
+import java.util.function.BooleanSupplier;
 import io.ibid.core.env.Logs;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.execution.Settings;
@@ -28,6 +31,8 @@ public final class StoredSettings implements Settings {
 
     /** Makes changes take effect in the order in which they were stored. */
     private final ReentrantLock changing = new ReentrantLock();
+
+    private volatile BooleanSupplier hasReplicaWithoutSchemas = () -> false;
 
     public StoredSettings(Parameters parameters, BlockingLocalState state) {
         this.parameters = parameters;
@@ -71,10 +76,18 @@ public final class StoredSettings implements Settings {
         }
     }
 
+    /** Rejects a schema whenever the condition holds. */
+    public void setHasReplicaWithoutSchemas(BooleanSupplier condition) {
+        hasReplicaWithoutSchemas = condition;
+    }
+
     @Override
     public Setting set(String name, Value value) {
         if (!Parameters.isSettable(name, value)) {
             return parameters.set(name, value); // changes nothing, and says why
+        }
+        if (name.equals(Catalogue.SCHEMA.name()) && !value.equals(Catalogue.SCHEMA.standard()) && hasReplicaWithoutSchemas.getAsBoolean()) {
+            throw new IbidException(ErrorCode.QUERY_UNSUPPORTED, "a server before 0.5.0 would ignore the schema when it leads; upgrade every server of the cluster first");
         }
         return change(() -> {
             state.put(NAMESPACE, DittoParameters.currentName(name), value);
