@@ -1,6 +1,7 @@
 package io.ibid.cli.admin;
 
 import static io.ibid.core.query.schema.DeclaredSchema.UNDECLARED;
+
 import io.ibid.cli.client.ApiClient;
 import io.ibid.cli.client.HttpStatementClient;
 import io.ibid.cli.client.StatementClient;

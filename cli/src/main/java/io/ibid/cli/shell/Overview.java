@@ -1,6 +1,7 @@
 package io.ibid.cli.shell;
 
 import static io.ibid.core.query.schema.DeclaredSchema.UNDECLARED;
+
 import io.ibid.cli.results.OutputFormat;
 import io.ibid.cli.results.Table;
 import io.ibid.core.value.Value;

@@ -137,8 +137,8 @@ final class BatchWriter implements AutoCloseable {
                 .toList();
         Value.Struct arguments =
                 Value.Struct.builder().put("documents", new Value.Array(values)).build();
-        try (StatementResult result =
-                client.execute(UNDECLARED + "INSERT INTO " + into + " DOCUMENTS (:documents)" + conflict.clause(), arguments)) {
+        try (StatementResult result = client.execute(
+                UNDECLARED + "INSERT INTO " + into + " DOCUMENTS (:documents)" + conflict.clause(), arguments)) {
             processed += documents.size();
             written += result.mutatedIds().size();
             collections.add(target.collection());

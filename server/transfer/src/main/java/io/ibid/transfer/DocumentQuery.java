@@ -1,6 +1,7 @@
 package io.ibid.transfer;
 
 import static io.ibid.core.query.schema.DeclaredSchema.UNDECLARED;
+
 import io.ibid.core.value.Value;
 import io.ibid.server.audit.StatementAudit;
 import io.ibid.transfer.client.Cancellation;
@@ -80,7 +81,9 @@ final class DocumentQuery implements AutoCloseable {
         try {
             String condition = where.isBlank() ? "" : " WHERE " + where;
             return client.execute(
-                    "SELECT " + UNDECLARED + projection + " FROM " + collection + condition, Value.Struct.EMPTY, cancellation);
+                    "SELECT " + UNDECLARED + projection + " FROM " + collection + condition,
+                    Value.Struct.EMPTY,
+                    cancellation);
         } catch (CommandFailure rejected) {
             if (hasTypes() && String.valueOf(rejected.getMessage()).startsWith("unknown function field_types")) {
                 projection = "*";
@@ -102,7 +105,8 @@ final class DocumentQuery implements AutoCloseable {
         while (true) {
             try {
                 String part = " WHERE " + condition + " ORDER BY _id LIMIT " + size;
-                return client.execute("SELECT " + UNDECLARED + projection + " FROM " + collection + part, arguments, cancellation);
+                return client.execute(
+                        "SELECT " + UNDECLARED + projection + " FROM " + collection + part, arguments, cancellation);
             } catch (CommandFailure rejected) {
                 size = smaller(rejected);
             }

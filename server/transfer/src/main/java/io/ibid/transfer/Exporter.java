@@ -229,7 +229,8 @@ public final class Exporter {
             return;
         }
         for (String name : collections) {
-            String count = "SELECT " + UNDECLARED + "COUNT(*) AS n FROM " + reference(name) + (where.isBlank() ? "" : " WHERE " + where);
+            String count = "SELECT " + UNDECLARED + "COUNT(*) AS n FROM " + reference(name)
+                    + (where.isBlank() ? "" : " WHERE " + where);
             for (Value.Struct row : rows(count, Value.Struct.EMPTY)) {
                 total += row.get("n") instanceof Value.Int(long number) ? number : 0;
             }

@@ -1,11 +1,11 @@
 package io.ibid.core.database;
 
-import io.ibid.core.query.schema.DeclaredSchema;
 import io.ibid.core.live.LiveQueries;
 import io.ibid.core.mesh.ChooserSettings;
 import io.ibid.core.mesh.ConnectionChooser;
 import io.ibid.core.mesh.Presence;
 import io.ibid.core.query.function.PeerFunction;
+import io.ibid.core.query.schema.DeclaredSchema;
 import io.ibid.core.revocation.Revocations;
 import io.ibid.core.settings.Catalogue;
 import io.ibid.core.settings.ParameterValues;
@@ -52,7 +52,7 @@ final class ActiveSettings {
         this.liveQueries = liveQueries;
         this.cached = StatementSettings.of(parameters.current(), sync);
         this.observed = cached.reading();
-this.observedSchema = cached.options().schema();
+        this.observedSchema = cached.options().schema();
     }
 
     static ChooserSettings ofChooser(ParameterValues values) {

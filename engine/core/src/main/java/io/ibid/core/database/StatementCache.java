@@ -1,10 +1,10 @@
 package io.ibid.core.database;
 
-import io.ibid.core.query.schema.DeclaredSchema;
 import io.ibid.core.database.requests.StatementUsage;
 import io.ibid.core.memory.MemoryAccount;
 import io.ibid.core.query.Statement;
 import io.ibid.core.query.plan.StatementOptions;
+import io.ibid.core.query.schema.DeclaredSchema;
 import io.ibid.core.store.read.SystemCollection;
 import io.ibid.core.threshold.QueryThreshold;
 import io.ibid.core.value.Value;
@@ -75,10 +75,10 @@ public final class StatementCache {
         if (bytes > bytesMax) {
             return statement;
         }
-if (!schema.equals(options.schema())) {
-schema = options.schema();
-clear();
-}
+        if (!schema.equals(options.schema())) {
+            schema = options.schema();
+            clear();
+        }
         if (statements.size() >= capacity || memory.usedBytes() + bytes > bytesMax) {
             clear();
         }

@@ -146,7 +146,10 @@ public final class LiveQueries {
 
     /** Notifies the listeners of the queries that read user collections, so that they prepare them again. */
     public void schemaChanged() {
-        all.stream().filter(query -> !query.select().statement().collections().isEmpty()).toList().forEach(LiveQuery::redeliver);
+        all.stream()
+                .filter(query -> !query.select().statement().collections().isEmpty())
+                .toList()
+                .forEach(LiveQuery::redeliver);
     }
 
     /** Runs the queries again that call this function, because its results may have changed. */

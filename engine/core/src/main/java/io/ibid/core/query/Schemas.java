@@ -11,6 +11,7 @@ public final class Schemas {
 
     /** @throws QueryException if the text is invalid, with the position in it */
     public static DeclaredSchema parse(String text) {
-        return SchemaParser.parse(text, (field, shape, condition) -> CheckCondition.validate(text, field, shape, condition));
+        return SchemaParser.parse(
+                text, (field, shape, condition) -> CheckCondition.validate(text, field, shape, condition));
     }
 }

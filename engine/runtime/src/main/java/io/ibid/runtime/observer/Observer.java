@@ -81,9 +81,9 @@ public final class Observer implements AutoCloseable {
         if (isClosed) {
             return;
         }
-if (registered != null) {
-registered.close();
-}
+        if (registered != null) {
+            registered.close();
+        }
         registered = shared.runner.database().liveQueries().observe(select, new LiveQuery.Listener() {
             @Override
             @RetriedOnFullHeap
@@ -105,8 +105,8 @@ registered.close();
         }
         LiveResult kept = query.begin();
         if (isOutdated()) {
-prepareAgain(query);
-} else if (kept == null || kept.claim()) {
+            prepareAgain(query);
+        } else if (kept == null || kept.claim()) {
             Delivery delivery = newDelivery(query, kept);
             try {
                 delivery.attempt(true);

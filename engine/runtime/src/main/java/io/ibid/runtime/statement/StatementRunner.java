@@ -69,14 +69,20 @@ public final class StatementRunner {
 
     /** Returns whether the schema has changed since an observer's SELECT was prepared. */
     public boolean isOutdated(LiveSelect select) {
-        return !select.statement().options().schema().equals(database.settings().options().schema());
+        return !select.statement()
+                .options()
+                .schema()
+                .equals(database.settings().options().schema());
     }
 
     /** Prepares an observer's SELECT under the present schema. Its other options stay. */
     public LiveSelect prepareAgain(LiveSelect select, ExecuteOptions how) {
         String text = select.statement().text();
-        StatementOptions options = select.statement().options().withSchema(database.settings().options().schema());
-        return host.prepare(text, () -> new LiveSelect(authorize(lookUp(text, options).statement(), how), select.arguments()));
+        StatementOptions options = select.statement()
+                .options()
+                .withSchema(database.settings().options().schema());
+        return host.prepare(
+                text, () -> new LiveSelect(authorize(lookUp(text, options).statement(), how), select.arguments()));
     }
 
     /** Begins a run, which the caller must end. */

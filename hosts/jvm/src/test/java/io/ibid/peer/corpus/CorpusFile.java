@@ -37,7 +37,16 @@ record CorpusFile(String name, List<Chapter> chapters) {
         List<String> lines = new ArrayList<>();
         boolean inExample = false;
         try {
+            String previous = "";
+            boolean inSchema = false;
             for (String line : Files.readAllLines(Path.of("../../docs/" + name))) {
+                inSchema |= previous.equals("```sql") && isSchema(line);
+                previous = line;
+                if (inSchema) {
+                    inSchema = !line.equals("```");
+                    lines.add(inSchema ? line : "∅");
+                    continue;
+                }
                 boolean isFence = line.startsWith("```");
                 boolean isChapter = lines.isEmpty() || (line.startsWith("## ") && name.endsWith("traps.md"));
                 inExample = isFence ? line.equals("```dql") : inExample;
@@ -47,6 +56,11 @@ record CorpusFile(String name, List<Chapter> chapters) {
             throw new UncheckedIOException(e);
         }
         return lines;
+    }
+
+    /** Returns whether a case, or a page's block of {@code sql}, is a schema, which is set for the cases after it. */
+    static boolean isSchema(String text) {
+        return text.startsWith("COLLECTION ");
     }
 
     private static CorpusFile parse(String name, List<String> given) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
 import io.ibid.core.error.IbidException;
+import io.ibid.core.query.schema.DeclaredSchema;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.peer.engine.Profile;
@@ -86,9 +87,15 @@ class CorpusTest {
 
     private static List<String> answer(OpenDatabase database, CorpusFile.Case it) {
         List<String> answer = new ArrayList<>();
-        try (Execution execution =
-                database.execute(it.statement(), (Value.Struct) Json.parse(it.arguments()), ExecuteOptions.STANDARD)) {
-            execution.rest().forEach(row -> answer.add("→ " + Json.write(row.value())));
+        boolean isSchema = CorpusFile.isSchema(it.statement());
+        String statement = isSchema ? "ALTER SYSTEM SET schema = :text" : it.statement();
+        Value.Struct arguments = isSchema
+                ? Value.Struct.EMPTY.with("text", Value.of(it.statement()))
+                : (Value.Struct) Json.parse(it.arguments());
+        try (Execution execution = database.execute(statement, arguments, ExecuteOptions.STANDARD)) {
+            if (!isSchema) {
+                execution.rest().forEach(row -> answer.add("→ " + Json.write(row.value())));
+            }
             execution.mutatedIds().forEach(id -> answer.add("→ " + shown(id)));
             if (answer.isEmpty()) {
                 answer.add("∅");
@@ -139,7 +146,7 @@ class CorpusTest {
         all.append(rows(database, "SHOW ALL")).append(rows(database, "SELECT * FROM system:indexes"));
         for (Value.Struct collection : rows(database, "SELECT name FROM system:collections")) {
             String quoted = ((Value.Text) collection.get("name")).value().replace("`", "``");
-            all.append(collection).append(rows(database, "SELECT * FROM `" + quoted + "`"));
+            all.append(collection).append(rows(database, DeclaredSchema.UNDECLARED + "SELECT * FROM `" + quoted + "`"));
         }
         return all.toString();
     }

@@ -1,11 +1,5 @@
 package io.ibid.server.api;
 
-import java.util.TreeMap;
-import java.util.SortedMap;
-import io.ibid.core.settings.Catalogue;
-import io.ibid.core.query.schema.ShapeKind;
-import io.ibid.core.query.schema.FieldShape;
-import io.ibid.core.query.schema.DeclaredSchema;
 import io.ibid.core.auth.Rules;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
@@ -13,6 +7,10 @@ import io.ibid.core.query.data.ResultRow;
 import io.ibid.core.query.execution.Result;
 import io.ibid.core.query.legacy.LegacySelection;
 import io.ibid.core.query.legacy.LegacyWrites;
+import io.ibid.core.query.schema.DeclaredSchema;
+import io.ibid.core.query.schema.FieldShape;
+import io.ibid.core.query.schema.ShapeKind;
+import io.ibid.core.settings.Catalogue;
 import io.ibid.core.store.record.AttachmentToken;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.FieldType;
@@ -31,6 +29,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
@@ -64,7 +64,8 @@ record LegacyTransaction(TransactionScope scope, Job job, DeclaredSchema schema)
             return database.transaction(OPTIONS, scope -> {
                 try (permit) {
                     permit.onWriteLockAcquired();
-                    LegacyTransaction transaction = new LegacyTransaction(scope, scheduled, database.parameters().get(Catalogue.SCHEMA));
+                    LegacyTransaction transaction = new LegacyTransaction(
+                            scope, scheduled, database.parameters().get(Catalogue.SCHEMA));
                     List<Value.Struct> results =
                             commands.stream().map(transaction::run).toList();
                     job.principal().withoutSets().requireValid(); // each statement has checked the sets
@@ -100,9 +101,10 @@ record LegacyTransaction(TransactionScope scope, Job job, DeclaredSchema schema)
 
     private Value.Struct upsert(LegacyCommand.Upsert upsert) {
         // The statement's own definitions would override the schema.
-        SortedMap<Path, FieldType> types = schema.collections().containsKey(upsert.collection()) ? new TreeMap<>() : upsert.types();
-        List<Value> ids = write(
-                LegacyWrites.upsert(upsert.collection(), types), operands(Value.MISSING, upsert.document()));
+        SortedMap<Path, FieldType> types =
+                schema.collections().containsKey(upsert.collection()) ? new TreeMap<>() : upsert.types();
+        List<Value> ids =
+                write(LegacyWrites.upsert(upsert.collection(), types), operands(Value.MISSING, upsert.document()));
         return Value.Struct.of(Map.of("method", Value.of("upsert"), "id", ids.getFirst()));
     }
 
@@ -154,7 +156,9 @@ record LegacyTransaction(TransactionScope scope, Job job, DeclaredSchema schema)
         Path field = field(change.steps(), document);
         FieldType before = document.type(field);
         if (field.depth() < change.steps().size()) {
-            write(LegacyWrites.set(collection, field, FieldType.REGISTER), operands(id, wholeValue(change, id, document, field)));
+            write(
+                    LegacyWrites.set(collection, field, FieldType.REGISTER),
+                    operands(id, wholeValue(change, id, document, field)));
             return;
         }
         boolean isCounter = before == FieldType.COUNTER || before == FieldType.PN_COUNTER;
@@ -192,10 +196,13 @@ record LegacyTransaction(TransactionScope scope, Job job, DeclaredSchema schema)
             // The next statement writes the field again, so it may be REQUIRED.
             write(DeclaredSchema.UNDECLARED + LegacyWrites.unset(collection, field), operands(id, Value.MISSING));
         }
-        FieldType type = declared == null ? document.type(field) : declared.kind().storedAs();
+        FieldType type =
+                declared == null ? document.type(field) : declared.kind().storedAs();
         String statement = switch (change.method()) {
             case SET, SET_ATTACHMENT -> LegacyWrites.set(collection, field);
-            case INCREMENT, REPLACE_WITH_COUNTER -> LegacyWrites.increment(collection, field, type == FieldType.COUNTER ? FieldType.COUNTER : FieldType.PN_COUNTER);
+            case INCREMENT, REPLACE_WITH_COUNTER ->
+                LegacyWrites.increment(
+                        collection, field, type == FieldType.COUNTER ? FieldType.COUNTER : FieldType.PN_COUNTER);
         };
         write(statement, operands(id, value));
     }

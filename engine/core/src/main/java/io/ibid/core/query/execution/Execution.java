@@ -1,7 +1,7 @@
 package io.ibid.core.query.execution;
 
-import static io.ibid.core.query.preparation.WriteCheck.shown;
 import static io.ibid.core.error.ErrorCode.QUERY_EVALUATION;
+import static io.ibid.core.query.preparation.WriteCheck.shown;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
@@ -38,7 +38,6 @@ import io.ibid.core.query.preparation.Program;
 import io.ibid.core.query.syntax.Expression;
 import io.ibid.core.query.syntax.QueryException;
 import io.ibid.core.value.DocumentId;
-import io.ibid.core.value.Json;
 import io.ibid.core.value.Path;
 import io.ibid.core.value.SeenKeys;
 import io.ibid.core.value.Value;

@@ -26,7 +26,8 @@ final class SchemaWrites {
             return document;
         }
         Value id = document.get("_id");
-        boolean isUpsert = !insert.initial() && insert.policy() != Target.Conflict.FAIL && !(id instanceof Value.Missing);
+        boolean isUpsert =
+                !insert.initial() && insert.policy() != Target.Conflict.FAIL && !(id instanceof Value.Missing);
         WriteCheck.Former former = isUpsert ? new FormerDocument(target, insert.target(), id) : WriteCheck.Former.NONE;
         boolean onlyChanges = insert.policy() == Target.Conflict.UPDATE_LOCAL_DIFF;
         return check.document(document, former, onlyChanges, limits, (path, message) -> {
@@ -35,7 +36,13 @@ final class SchemaWrites {
     }
 
     /** Replaces each modification by the one to write. */
-    static void check(Program.Update update, DocumentId id, List<Modification> modifications, Target target, Limits limits, String text) {
+    static void check(
+            Program.Update update,
+            DocumentId id,
+            List<Modification> modifications,
+            Target target,
+            Limits limits,
+            String text) {
         WriteCheck check = update.check();
         if (check == null) {
             return;
@@ -43,9 +50,10 @@ final class SchemaWrites {
         WriteCheck.Former former = new FormerDocument(target, update.target(), id.value());
         for (int i = 0; i < modifications.size(); i++) {
             int at = update.changes().get(i).at();
-            modifications.set(i, check.modification(modifications.get(i), modifications, former, limits, (path, message) -> {
-                throw QueryException.at(ErrorCode.QUERY_EVALUATION, message, text, at);
-            }));
+            modifications.set(
+                    i, check.modification(modifications.get(i), modifications, former, limits, (path, message) -> {
+                        throw QueryException.at(ErrorCode.QUERY_EVALUATION, message, text, at);
+                    }));
         }
     }
 

@@ -38,10 +38,7 @@ public final class LegacyWrites {
     /** @param counter {@link FieldType#COUNTER} or {@link FieldType#PN_COUNTER} */
     public static String increment(String collection, Path path, FieldType counter) {
         String operation = counter == FieldType.COUNTER ? " INCREMENT" : " PN_INCREMENT";
-        return update(
-                collection,
-                name(collection),
-                "APPLY " + field(collection, path) + operation + " BY :value");
+        return update(collection, name(collection), "APPLY " + field(collection, path) + operation + " BY :value");
     }
 
     /**

@@ -26,7 +26,8 @@ public record Directives(
         int inListMax,
         int rangesMax,
         int joinsMax,
-        boolean profile, boolean undeclared,
+        boolean profile,
+        boolean undeclared,
         @Nullable List<String> indexes) {
 
     public static final Directives NONE = new Directives(true, false, 0, 5, 256, 64, 10, false, false, null);
@@ -40,7 +41,8 @@ public record Directives(
                 inListMax,
                 rangesMax,
                 joinsMax,
-profile, undeclared,
+                profile,
+                undeclared,
                 names.stream().filter(name -> !name.isEmpty()).toList());
     }
 

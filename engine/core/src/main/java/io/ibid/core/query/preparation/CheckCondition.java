@@ -42,7 +42,8 @@ public final class CheckCondition {
 
     private CheckCondition(String text, Expression parsed) {
         Preparation preparation = new Preparation(text, StatementOptions.FLEXIBLE);
-        condition = preparation.compiled(preparation.binder(terms(Typing.FLEXIBLE)).bind(parsed, "CHECK"));
+        condition =
+                preparation.compiled(preparation.binder(terms(Typing.FLEXIBLE)).bind(parsed, "CHECK"));
         layout = preparation.compiler().layout(1);
         caches = new Object[layout.caches()];
     }
@@ -61,10 +62,12 @@ public final class CheckCondition {
 
     private static void requireOnly(String field, Expression node, String schema) {
         String foreign = switch (node) {
-            case Expression.Field named when !named.path().key(0).equals(field) -> named.path().toString();
+            case Expression.Field named
+            when !named.path().key(0).equals(field) -> named.path().toString();
             case Expression.Parameter parameter -> ":" + parameter.name();
             case Expression.Keyed keyed -> ":" + keyed.key().name();
-            case Expression.Call call when Functions.find(call.name()) == null || Compiler.isVolatile(call) -> call.name() + "()";
+            case Expression.Call call
+            when Functions.find(call.name()) == null || Compiler.isVolatile(call) -> call.name() + "()";
             default -> null;
         };
         if (foreign != null) {

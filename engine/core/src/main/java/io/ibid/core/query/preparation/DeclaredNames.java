@@ -15,7 +15,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -40,7 +39,8 @@ final class DeclaredNames {
      * @param path empty for a document
      * @param shape null if any name may follow
      */
-    private record Known(String collection, String path, @Nullable FieldShape shape) {
+    private record Known(
+            String collection, String path, @Nullable FieldShape shape) {
         static final Known NOTHING = new Known("", "", null);
 
         String pathOf(String name) {
@@ -48,7 +48,9 @@ final class DeclaredNames {
         }
 
         Known element() {
-            return shape == null || !shape.fields().isEmpty() ? NOTHING : new Known(collection, path + "[]", shape.element());
+            return shape == null || !shape.fields().isEmpty()
+                    ? NOTHING
+                    : new Known(collection, path + "[]", shape.element());
         }
     }
 
@@ -63,7 +65,8 @@ final class DeclaredNames {
         if (nearest.isEmpty()) {
             nearest = NearestName.resembling(name, fields);
         }
-        return path + " is not declared in " + collection + (nearest.isEmpty() ? "" : ", did you mean " + nearest + "?");
+        return path + " is not declared in " + collection
+                + (nearest.isEmpty() ? "" : ", did you mean " + nearest + "?");
     }
 
     /** Returns the names that are valid in an object of a closed shape. */
@@ -114,7 +117,8 @@ final class DeclaredNames {
 
     /** Checks the keys that an element of DOCUMENTS spells out. */
     void checkDocuments(Expression written) {
-        List<Expression> documents = written instanceof Expression.ArrayLiteral array ? array.elements() : List.of(written);
+        List<Expression> documents =
+                written instanceof Expression.ArrayLiteral array ? array.elements() : List.of(written);
         documents.forEach(document -> checkKeys(document(0), document));
     }
 
@@ -147,7 +151,8 @@ final class DeclaredNames {
             case Expression.ArrayComprehension array -> loop(array.loop(), List.of(array.element()), array.condition());
             case Expression.ObjectComprehension object ->
                 loop(object.loop(), List.of(object.name(), object.value()), object.condition());
-            case Expression.Call call when writesElement(call) -> {
+            case Expression.Call call
+            when writesElement(call) -> {
                 List<Expression> arguments = call.arguments();
                 Known array = visit(arguments.getFirst());
                 arguments.subList(1, arguments.size()).forEach(this::visit);
@@ -183,7 +188,9 @@ final class DeclaredNames {
 
     private Known document(int index) {
         Term term = terms.get(index);
-        return term.typing().hasSchema() ? new Known(term.collection(), "", term.typing().shape()) : Known.NOTHING;
+        return term.typing().hasSchema()
+                ? new Known(term.collection(), "", term.typing().shape())
+                : Known.NOTHING;
     }
 
     /** A field without an alias is valid if any of the joined collections may have it. */
@@ -242,13 +249,18 @@ final class DeclaredNames {
             case ATTACHMENT -> TOKEN;
             case REGISTER -> null;
             default ->
-                throw error(wanted + " is not declared in " + value.collection + ": " + hasNoFields(value.path, value.shape), at);
+                throw error(
+                        wanted + " is not declared in " + value.collection + ": "
+                                + hasNoFields(value.path, value.shape),
+                        at);
         };
     }
 
     private static String hasNoFields(String path, FieldShape shape) {
         return path + " has the type " + shape.kind()
-                + (shape.kind() == ShapeKind.LIST ? "; ANY and ARRAY read its elements, and array_update changes one" : "");
+                + (shape.kind() == ShapeKind.LIST
+                        ? "; ANY and ARRAY read its elements, and array_update changes one"
+                        : "");
     }
 
     private QueryException error(String message, int at) {

@@ -30,7 +30,8 @@ public final class DirectiveReader {
             "#max_scans",
             "#max_serial_ranges",
             "#prefer_order",
-            "#profile", "#undeclared");
+            "#profile",
+            "#undeclared");
 
     private final String text;
     private final Warnings warnings;
@@ -56,7 +57,12 @@ public final class DirectiveReader {
         return read(preparation.text(), preparation.options().directives(), comments, term, preparation.warnings());
     }
 
-    static Directives read(String text, Value.Struct defaults, List<Command.Directive> comments, @Nullable Term term, Warnings warnings) {
+    static Directives read(
+            String text,
+            Value.Struct defaults,
+            List<Command.Directive> comments,
+            @Nullable Term term,
+            Warnings warnings) {
         List<Command.Hint> hints = term == null ? List.of() : term.hints();
         DirectiveReader reader = new DirectiveReader(text, warnings, term);
         reader.read(defaults);
@@ -144,13 +150,13 @@ public final class DirectiveReader {
         int ranges = d.rangesMax();
         int joins = d.joinsMax();
         boolean profile = d.profile();
-boolean undeclared = d.undeclared();
+        boolean undeclared = d.undeclared();
         List<String> indexes = d.indexes();
         switch (name) {
             case "#disable_index_scan" -> scans = !bool(name, value);
             case "#prefer_order" -> order = bool(name, value);
             case "#profile" -> profile = bool(name, value);
-case "#undeclared" -> undeclared = bool(name, value);
+            case "#undeclared" -> undeclared = bool(name, value);
             case "#intersects" -> intersects = number(name, value);
             case "#max_scans" -> scansMax = number(name, value);
             case "#max_inlist" -> inListMax = number(name, value);
@@ -159,7 +165,8 @@ case "#undeclared" -> undeclared = bool(name, value);
             case "#index" -> indexes = names(value);
             default -> warnings.add(NearestName.unknown("directive", name, NAMES));
         }
-        return new Directives(scans, order, intersects, scansMax, inListMax, ranges, joins, profile, undeclared, indexes);
+        return new Directives(
+                scans, order, intersects, scansMax, inListMax, ranges, joins, profile, undeclared, indexes);
     }
 
     private boolean bool(String name, Value value) {

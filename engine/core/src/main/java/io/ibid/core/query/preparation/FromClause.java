@@ -44,7 +44,9 @@ final class FromClause {
                 throw preparation.error(
                         QUERY_UNSUPPORTED, "RIGHT OUTER join that isn't the first join is not supported", join.at());
             }
-            terms.add(join.kind() == Command.JoinKind.RIGHT ? 0 : terms.size(), preparation.term(join.term(), select.directive()));
+            terms.add(
+                    join.kind() == Command.JoinKind.RIGHT ? 0 : terms.size(),
+                    preparation.term(join.term(), select.directive()));
             steps.add(new Step(join.kind() != Command.JoinKind.INNER, join.condition()));
         }
         requireDifferentAliases();

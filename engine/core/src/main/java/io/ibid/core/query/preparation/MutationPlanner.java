@@ -2,7 +2,6 @@ package io.ibid.core.query.preparation;
 
 import static io.ibid.core.error.ErrorCode.QUERY_UNSUPPORTED;
 
-import io.ibid.core.query.schema.FieldShape;
 import io.ibid.core.query.access.Access;
 import io.ibid.core.query.access.FieldUse;
 import io.ibid.core.query.access.RowRequirements;
@@ -15,6 +14,7 @@ import io.ibid.core.query.plan.Directives;
 import io.ibid.core.query.plan.Plan;
 import io.ibid.core.query.plan.Term;
 import io.ibid.core.query.preparation.Program.ChangeKind;
+import io.ibid.core.query.schema.FieldShape;
 import io.ibid.core.query.syntax.Command;
 import io.ibid.core.query.syntax.Command.Assignment;
 import io.ibid.core.query.syntax.Command.Step;
@@ -72,7 +72,8 @@ final class MutationPlanner {
     }
 
     Program.Insert insert(Command.Insert insert) {
-        Term target = preparation.term(new Command.FromTerm(insert.at(), insert.collection(), null, List.of()), insert.directive());
+        Term target = preparation.term(
+                new Command.FromTerm(insert.at(), insert.collection(), null, List.of()), insert.directive());
         if (target.system()
                 && (insert.initial()
                         || insert.returning() != null
@@ -90,7 +91,7 @@ final class MutationPlanner {
         return new Program.Insert(
                 target,
                 writeTyping(target),
-check(target),
+                check(target),
                 documents,
                 select,
                 conflict(insert),

@@ -61,10 +61,11 @@ public sealed interface Program {
     record Update(
             Term target,
             Typing typing,
- @Nullable WriteCheck check,
+            @Nullable WriteCheck check,
             Selection rows,
             List<Change> changes,
-            @Nullable Plan returning) implements Program {
+            @Nullable Plan returning)
+            implements Program {
         public boolean hasKeyParameters() {
             for (Change change : changes) {
                 if (change.path().hasParameters()) {

@@ -3,12 +3,12 @@ package io.ibid.core.query.preparation;
 import io.ibid.core.query.expression.Warnings;
 import io.ibid.core.query.plan.StatementOptions;
 import io.ibid.core.query.plan.Term;
+import io.ibid.core.query.schema.DeclaredSchema;
 import io.ibid.core.query.syntax.Command;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
-import io.ibid.core.query.schema.DeclaredSchema;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** Makes the terms of one statement, each under the schema unless a directive {@code #undeclared} applies to it. */
 final class SchemaTerms {
@@ -39,7 +39,8 @@ final class SchemaTerms {
             inherited = comments;
         }
         // The planner reads the directives again, and gives their warnings.
-        if (DirectiveReader.read(text, options.directives(), comments, term, new Warnings()).undeclared()) {
+        if (DirectiveReader.read(text, options.directives(), comments, term, new Warnings())
+                .undeclared()) {
             return Term.of(written, text, options.withSchema(DeclaredSchema.NONE));
         }
         String name = term.collection();

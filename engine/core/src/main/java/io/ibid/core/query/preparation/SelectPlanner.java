@@ -220,9 +220,9 @@ public final class SelectPlanner {
                     items.add(new Item(projection, bound, alias == null ? implicitName(expression, i) : alias));
                 }
                 case Projection.Without without -> {
-new DeclaredNames(preparation.text(), terms).checkExclusion(without);
-items.add(new Item(projection, null, ""));
-}
+                    new DeclaredNames(preparation.text(), terms).checkExclusion(without);
+                    items.add(new Item(projection, null, ""));
+                }
             }
         }
         return items;

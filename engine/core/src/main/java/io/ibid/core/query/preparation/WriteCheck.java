@@ -47,7 +47,12 @@ public final class WriteCheck {
     }
 
     /** A shape with its compiled CHECK, and the names of its REQUIRED fields. */
-    private record Rule(FieldShape shape, @Nullable CheckCondition check, Map<String, Rule> fields, List<String> required, @Nullable Rule element) {
+    private record Rule(
+            FieldShape shape,
+            @Nullable CheckCondition check,
+            Map<String, Rule> fields,
+            List<String> required,
+            @Nullable Rule element) {
         static Rule of(FieldShape shape) {
             Map<String, Rule> fields = new LinkedHashMap<>();
             List<String> required = new ArrayList<>(0);
@@ -68,12 +73,14 @@ public final class WriteCheck {
     }
 
     /** @param onlyChanges whether a value that equals the former one is not written */
-    public Value.Struct document(Value.Struct written, Former former, boolean onlyChanges, Limits limits, Violations violations) {
+    public Value.Struct document(
+            Value.Struct written, Former former, boolean onlyChanges, Limits limits, Violations violations) {
         return new Pass(limits, violations, onlyChanges).object(document, written, new WritePlace(former));
     }
 
     /** @param all the statement's modifications of the document, which may create a map together */
-    public Modification modification(Modification written, List<Modification> all, Former former, Limits limits, Violations violations) {
+    public Modification modification(
+            Modification written, List<Modification> all, Former former, Limits limits, Violations violations) {
         return new Pass(limits, violations, false).modification(written, all, former);
     }
 
@@ -128,7 +135,9 @@ public final class WriteCheck {
         private void requireInNewMap(Rule map, WritePlace place, List<String> keys, List<Modification> all) {
             for (String name : map.required) {
                 Path field = new Path(keys).child(name);
-                boolean isWritten = all.stream().anyMatch(other -> !(other instanceof Modification.Unset) && other.path().startsWith(field));
+                boolean isWritten = all.stream()
+                        .anyMatch(other -> !(other instanceof Modification.Unset)
+                                && other.path().startsWith(field));
                 if (!isWritten && !place.holdsObject()) {
                     report(place.field(name), "is REQUIRED, but missing");
                 }
@@ -223,6 +232,8 @@ public final class WriteCheck {
     /** Formats a value for a message, cut off after 80 characters. */
     public static String shown(Value value) {
         String json = value instanceof Value.Missing ? "MISSING" : Json.write(value);
-        return json.codePointCount(0, json.length()) <= SHOWN_MAX ? json : json.substring(0, json.offsetByCodePoints(0, SHOWN_MAX)) + "...";
+        return json.codePointCount(0, json.length()) <= SHOWN_MAX
+                ? json
+                : json.substring(0, json.offsetByCodePoints(0, SHOWN_MAX)) + "...";
     }
 }

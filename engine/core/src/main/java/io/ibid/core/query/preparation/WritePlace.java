@@ -80,7 +80,9 @@ final class WritePlace {
     /** Returns the value that the statement reads here before it writes. */
     Value shown() {
         if (shown == null) {
-            shown = parent == null ? former.shown() : index == NO_INDEX ? fieldOf(parent.shown()) : parent.shownElement(element);
+            shown = parent == null
+                    ? former.shown()
+                    : index == NO_INDEX ? fieldOf(parent.shown()) : parent.shownElement(element);
         }
         return shown;
     }
@@ -102,6 +104,8 @@ final class WritePlace {
     }
 
     private static Value identity(Value element) {
-        return element instanceof Value.Struct fields && fields.get(FieldShape.ID) instanceof Value.Text id ? id : element;
+        return element instanceof Value.Struct fields && fields.get(FieldShape.ID) instanceof Value.Text id
+                ? id
+                : element;
     }
 }

@@ -1,7 +1,7 @@
 package io.ibid.core.query.schema;
 
-import io.ibid.core.value.Value;
 import io.ibid.core.value.FieldType;
+import io.ibid.core.value.Value;
 
 /** The type that a definition gives a field. */
 public enum ShapeKind {
@@ -43,7 +43,8 @@ public enum ShapeKind {
     public boolean accepts(Value value) {
         return switch (this) {
             case STRING -> value instanceof Value.Text;
-            case INTEGER, COUNTER -> value instanceof Value.Int || (value instanceof Value.Float(double number) && isWhole(number));
+            case INTEGER, COUNTER ->
+                value instanceof Value.Int || (value instanceof Value.Float(double number) && isWhole(number));
             case NUMBER, PN_COUNTER -> value instanceof Value.Int || value instanceof Value.Float;
             case BOOLEAN -> value instanceof Value.Bool;
             case BINARY -> value instanceof Value.Binary;

@@ -7,7 +7,7 @@ public final class TokenShape {
     private static final int ID_LENGTH = 46;
     private static final int HASH_LENGTH = 43;
 
-private TokenShape() {}
+    private TokenShape() {}
 
     /** Whether a value is shaped like a token. */
     public static boolean matches(Value value) {

@@ -221,7 +221,9 @@ public sealed interface Command {
             implements Command {}
 
     /** An old name of DELETE, for servers. */
-    record Tombstone(int at, @Nullable Directive directive,
+    record Tombstone(
+            int at,
+            @Nullable Directive directive,
             CollectionReference collection,
             @Nullable Expression where) implements Command {
 
@@ -232,7 +234,9 @@ public sealed interface Command {
         }
     }
 
-    record CreateIndex(int at, @Nullable Directive directive,
+    record CreateIndex(
+            int at,
+            @Nullable Directive directive,
             boolean fulltext,
             boolean ifNotExists,
             String name,

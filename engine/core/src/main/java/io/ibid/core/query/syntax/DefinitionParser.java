@@ -179,7 +179,7 @@ final class DefinitionParser {
     }
 
     private String check(String name, FieldShape shape, SchemaParser.CheckValidator validator) {
-ShapeKind kind = shape.kind();
+        ShapeKind kind = shape.kind();
         if (kind.storedAs() != FieldType.REGISTER) {
             throw in.error(name + " has the type " + kind + ": " + SchemaParser.ONLY_OWN_REGISTER);
         }

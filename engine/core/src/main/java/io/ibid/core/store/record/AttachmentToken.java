@@ -30,6 +30,6 @@ public final class AttachmentToken {
 
     /** Whether a value is shaped like a token. */
     public static boolean is(Value value) {
- return TokenShape.matches(value);
-}
+        return TokenShape.matches(value);
+    }
 }

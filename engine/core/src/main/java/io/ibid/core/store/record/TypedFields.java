@@ -85,7 +85,9 @@ public record TypedFields(Typing typing) {
         Node seen = field == null ? null : VariantChoice.variant(field, path, typing);
         if (isNullForOtherType(path, value)) {
             Node register = field == null ? null : field.variant(FieldType.REGISTER);
-            boolean differs = register == null || !register.value().equals(value) || (seen != null && !seen.value().equals(value));
+            boolean differs = register == null
+                    || !register.value().equals(value)
+                    || (seen != null && !seen.value().equals(value));
             if (differs && out != null) {
                 assign(out, path, value);
             }
@@ -114,10 +116,10 @@ public record TypedFields(Typing typing) {
     /** Writes one field; an object that becomes a MAP is merged into the existing map. */
     void assign(FieldWriter out, Path path, Value value) {
         if (isNullForOtherType(path, value)) {
-if (out instanceof Edit edit) {
-edit.unset(path, declared(path));
-}
-out.set(path, value);
+            if (out instanceof Edit edit) {
+                edit.unset(path, declared(path));
+            }
+            out.set(path, value);
             return;
         }
         FieldType type = type(path, value);
@@ -257,7 +259,7 @@ out.set(path, value);
                 if (isNullForOtherType(path, Value.NULL)) {
                     out.unset(path, FieldType.REGISTER);
                 }
-}
+            }
             case Modification.Increment increment -> {
                 require(FieldType.COUNTER, applied(declared, FieldType.COUNTER), path);
                 out.increment(path, increment.amount());

@@ -1,11 +1,10 @@
 package io.ibid.peer.runtime.statement;
 
-import io.ibid.core.error.ErrorCode;
-import io.ibid.core.settings.Catalogue;
-import java.util.function.BooleanSupplier;
 import io.ibid.core.env.Logs;
+import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.execution.Settings;
+import io.ibid.core.settings.Catalogue;
 import io.ibid.core.settings.DittoParameters;
 import io.ibid.core.settings.Parameters;
 import io.ibid.core.store.LocalState;
@@ -13,6 +12,7 @@ import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 
@@ -86,8 +86,12 @@ public final class StoredSettings implements Settings {
         if (!Parameters.isSettable(name, value)) {
             return parameters.set(name, value); // changes nothing, and says why
         }
-        if (name.equals(Catalogue.SCHEMA.name()) && !value.equals(Catalogue.SCHEMA.standard()) && hasReplicaWithoutSchemas.getAsBoolean()) {
-            throw new IbidException(ErrorCode.QUERY_UNSUPPORTED, "a server before 0.5.0 would ignore the schema when it leads; upgrade every server of the cluster first");
+        if (name.equals(Catalogue.SCHEMA.name())
+                && !value.equals(Catalogue.SCHEMA.standard())
+                && hasReplicaWithoutSchemas.getAsBoolean()) {
+            throw new IbidException(
+                    ErrorCode.QUERY_UNSUPPORTED,
+                    "a server before 0.5.0 would ignore the schema when it leads; upgrade every server of the cluster first");
         }
         return change(() -> {
             state.put(NAMESPACE, DittoParameters.currentName(name), value);

@@ -1,7 +1,7 @@
 // The documents of one selection, with the bar below them.
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { execute } from '../api.js';
-import { quote, quotePath } from '../dql.js';
+import { quote, quotePath, UNDECLARED } from '../dql.js';
 import { plural } from '../format.js';
 import { useAction, useLoad, useQuery } from '../hooks.js';
 import { html } from '../html.js';
@@ -28,7 +28,7 @@ const UNINDEXED_DOCUMENTS = 50_000;
  * scan, so they get no count.
  */
 function useCount(collection) {
-  const count = async (signal) => (await execute(`SELECT COUNT(*) AS n FROM ${quote(collection)}`, {}, { signal })).items[0].n;
+  const count = async (signal) => (await execute(`SELECT ${UNDECLARED} COUNT(*) AS n FROM ${quote(collection)}`, {}, { signal })).items[0].n;
   return useLoad(async (signal) => (identity().isRestricted ? undefined : count(signal)), [collection], { everyMs: COUNT_EVERY_MS }).data;
 }
 

@@ -1,5 +1,5 @@
 // Builds the statements that read. Names are quoted and values are arguments; only the user's own filter is DQL text.
-import { quote, quotePath } from '../dql.js';
+import { quote, quotePath, UNDECLARED } from '../dql.js';
 import { isEqual } from '../json.js';
 import { decodeKey, encodeKey, isObject, keyAt } from './rows.js';
 
@@ -46,7 +46,7 @@ export const isDocument = (collection, key, args) => `${qualified(collection, ['
 
 function selectRows(collection) {
   const name = quote(collection);
-  return `SELECT ${name} AS \`~document\`, field_types(${name}) AS \`~types\`, conflicts(${name}) AS \`~conflicts\` FROM ${name}`;
+  return `SELECT ${UNDECLARED} ${name} AS \`~document\`, field_types(${name}) AS \`~types\`, conflicts(${name}) AS \`~conflicts\` FROM ${name}`;
 }
 
 export function selectDocument(collection, key) {
@@ -109,6 +109,6 @@ export const selectBackwards = (selection, cursor, limit) => selectFrom(selectRo
 export function selectTextFields(selection, limit) {
   const name = quote(selection.collection);
   const namesWith = (type) => `ARRAY \`~name\` FOR \`~name\`:\`~value\` IN ${name} WHEN ANY \`~inner\` WITHIN [\`~value\`] SATISFIES type(\`~inner\`) = '${type}' END END`;
-  const select = `SELECT ${namesWith('string')} AS \`~texts\`, ${namesWith('object')} AS \`~maps\` FROM ${name}`;
+  const select = `SELECT ${UNDECLARED} ${namesWith('string')} AS \`~texts\`, ${namesWith('object')} AS \`~maps\` FROM ${name}`;
   return selectFrom(select, selection, null, selection.isDescending, limit);
 }

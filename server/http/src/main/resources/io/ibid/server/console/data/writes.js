@@ -1,6 +1,6 @@
-// The statements with which the Data view writes.
+// The statements with which the Data view writes. It edits stored values, so only a new document is subject to the schema.
 import { execute, request } from '../api.js';
-import { quote } from '../dql.js';
+import { quote, UNDECLARED } from '../dql.js';
 import { startsWith } from './rows.js';
 import { Arguments, isDocument, qualified } from './statements.js';
 
@@ -17,7 +17,8 @@ function declarations(fields) {
 
 function updateOf(collection, fields) {
   const typed = fields.filter(({ type }) => type);
-  return typed.length > 0 ? `UPDATE COLLECTION ${quote(collection)} ${declarations(typed)}` : `UPDATE ${quote(collection)}`;
+  const target = typed.length > 0 ? `COLLECTION ${quote(collection)} ${declarations(typed)}` : quote(collection);
+  return `${UNDECLARED} UPDATE ${target}`;
 }
 
 /** Writes changes in one transaction, and returns whether the document was written. */
@@ -82,7 +83,7 @@ export async function insertDocuments(collection, documents) {
 export async function deleteDocuments(collection, keys) {
   const args = new Arguments();
   const ids = keys.map((key) => args.addKey(key)).join(', ');
-  const { mutatedDocumentIds } = await execute(`DELETE FROM ${quote(collection)} USE IDS LIST [${ids}]`, args.values);
+  const { mutatedDocumentIds } = await execute(`${UNDECLARED} DELETE FROM ${quote(collection)} USE IDS LIST [${ids}]`, args.values);
   if (mutatedDocumentIds.length === 0) throw new Error(NOT_WRITTEN);
   return mutatedDocumentIds.length;
 }
