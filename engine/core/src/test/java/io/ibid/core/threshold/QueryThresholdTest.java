@@ -18,6 +18,7 @@ import io.ibid.core.query.plan.StatementOptions;
 import io.ibid.core.storage.cache.CacheHistory;
 import io.ibid.core.store.IndexModelTest;
 import io.ibid.core.store.IndexSortTest;
+import io.ibid.core.store.SchemaOracleTest;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import java.util.EnumSet;
@@ -69,6 +70,7 @@ class QueryThresholdTest {
         CacheHistory.run(seed, 300);
         IndexModelTest.run(seed);
         IndexSortTest.compareWithScan(seed);
+if (seed % 4 == 0) { SchemaOracleTest.run(seed); }
         for (int run = 0; run < 4; run++) {
             LiveOracleTest.check(4L * seed + run);
         }

@@ -1,5 +1,6 @@
 package io.ibid.core.query.access;
 
+import io.ibid.core.query.schema.FieldShape;
 import io.ibid.core.query.data.IndexCatalogue;
 import io.ibid.core.query.data.IndexShape;
 import io.ibid.core.query.expression.Compiled;
@@ -122,13 +123,20 @@ public final class Access {
         if (known == null || known.catalogue() != catalogue) {
             List<IndexShape> all = new ArrayList<>(catalogue.of(term.collection()));
             all.addAll(catalogue.inverted(term.collection()));
-            known = Candidates.of(catalogue, all, directives);
+            all.removeIf(this::lacksSeenElements);
+known = Candidates.of(catalogue, all, directives);
             candidates = known;
         }
         return known;
     }
 
-    /**
+    /** Returns whether an array index has other elements than the statement sees, because parts of them are hidden. */
+private boolean lacksSeenElements(IndexShape candidate) {
+FieldShape array = candidate.kind() == IndexShape.Kind.ARRAY ? term.typing().shapeAt(candidate.keys().getFirst().path()) : null;
+FieldShape element = array == null ? null : array.element();
+return element != null && (element.isObject() || element.element() != null); }
+
+/**
      * The indexes of a catalogue that may be used.
      *
      * @param indexes the ordered indexes

@@ -227,7 +227,7 @@ public final class AccessChooser {
             use = use.and(access.conditions().get(number).use());
         }
         boolean sorted = !required.takesAnyOrder();
-        Plan.Covering covering = access.term().typing().equals(Typing.FLEXIBLE) && use.isCoveredBy(index)
+        Plan.Covering covering = access.term().typing().permitsCovering() && use.isCoveredBy(index)
                 ? covering(index, use, sorted && !ordered)
                 : null;
         boolean helps = covering != null || presorted > 0 || (ordered && sorted);

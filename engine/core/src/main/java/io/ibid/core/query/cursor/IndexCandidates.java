@@ -39,6 +39,9 @@ final class IndexCandidates implements AutoCloseable {
     /** Whether the current candidate is one of them. */
     private boolean isLoose;
 
+/** Whether a schema may hide the current candidate, or some of its words. */
+private boolean isSuspect;
+
     /** @param reader is closed together with this object */
     IndexCandidates(InvertedReader reader, Plan.SearchScan scan, Lookups lookups, Scope scope, Profiler.Meter meter) {
         this.reader = reader;
@@ -73,6 +76,7 @@ final class IndexCandidates implements AutoCloseable {
                 continue;
             }
             isLoose = Arrays.equals(nextLoose, id);
+isSuspect = !reader.vouchesFor(id);
             if (isLoose || holds(lookups.root(), id)) {
                 return id;
             }
@@ -87,7 +91,7 @@ final class IndexCandidates implements AutoCloseable {
 
     /** Returns whether the current candidate is known to match, without a test of its document. */
     boolean isMatch() {
-        return trusted && !isLoose && lookups.root().exact();
+        return trusted && !isSuspect && !isLoose && lookups.root().exact();
     }
 
     /** Returns a lower bound for the id of the node's next document from {@code from} on, or null if it has none. */
@@ -125,7 +129,7 @@ final class IndexCandidates implements AutoCloseable {
             case AND -> !anyIs(false, operands, id);
             case OR -> anyIs(true, operands, id);
             // The unwanted word may be in a field that the statement does not see.
-            case EXCEPT -> holds(operands.get(0), id) && !(trusted && holds(operands.get(1), id));
+            case EXCEPT -> holds(operands.get(0), id) && !(trusted && !isSuspect && holds(operands.get(1), id));
         };
     }
 

@@ -1,5 +1,7 @@
 package io.ibid.core.query.cursor;
 
+import io.ibid.core.query.access.FieldUse;
+import io.ibid.core.query.data.IndexShape;
 import io.ibid.core.query.data.IndexRows;
 import io.ibid.core.query.data.Row;
 import io.ibid.core.query.data.Source;
@@ -70,19 +72,25 @@ final class IndexCursor implements Cursor {
 
     private @Nullable Row row(IndexRows entries) {
         Plan.Covering covering = scan.covering();
-        if (covering != null) {
+        boolean isSuspect = scan.term().typing().shape() != null && !entries.isExact();
+if (covering != null && !isSuspect) {
             return idFilter == null || idFilter.accepts(entries.id())
                     ? CoveredRow.of(entries, covering, scan.shape())
                     : null;
         }
-        if (idFilter != null && flexible && !idFilter.accepts(entries.id())) {
+        boolean isCertain = flexible || (scan.term().typing().shape() != null && !isSuspect);
+if (idFilter != null && isCertain && !idFilter.accepts(entries.id())) {
             return null;
         }
         meter.start();
         Row row = entries.row();
         meter.document(row != null);
-        return idFilter == null || flexible || row == null || idFilter.accepts(entries.id()) ? row : null;
-    }
+        if (isSuspect && row != null) { reportMisfitKeys(row); }
+return idFilter == null || isCertain || row == null || idFilter.accepts(entries.id()) ? row : null; }
+
+/** Reads the keys for their warnings, because the conditions that the spans cover are not evaluated. */
+private void reportMisfitKeys(Row row) {
+for (IndexShape.Key key : scan.shape().keys()) { if (!FieldUse.isOfId(key.path())) { row.field(key.path(), scope); } } }
 
     /** Returns the id of the next entry without reading its document, or null after the last entry. */
     @Nullable

@@ -92,6 +92,8 @@ final class MergedEntries implements IndexRows {
         return current().id();
     }
 
+@Override public boolean isExact() { return current().isExact(); }
+
     @Override
     public @Nullable Row row() {
         return current().row();

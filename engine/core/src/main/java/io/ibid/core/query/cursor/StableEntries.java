@@ -33,6 +33,7 @@ final class StableEntries implements IndexRows {
     private boolean started;
     private Value[] keys = {};
     private @Nullable DocumentId id;
+private boolean isExact;
     /** The forward cursor over the current group of equal keys, if the group has several entries. */
     private @Nullable IndexRows same;
 
@@ -60,6 +61,7 @@ final class StableEntries implements IndexRows {
             scope.memory().shrink(next.bytes);
             keys = next.keys;
             id = next.id;
+isExact = false;
             return true;
         }
         if (same != null) {
@@ -99,6 +101,7 @@ final class StableEntries implements IndexRows {
         }
         DocumentId taken = backwards.id();
         id = taken;
+isExact = backwards.isExact();
         ahead = backwards.next();
         return taken;
     }
@@ -133,6 +136,8 @@ final class StableEntries implements IndexRows {
     public Value key(int i) {
         return same == null ? keys[i] : same.key(i);
     }
+
+@Override public boolean isExact() { return same == null ? isExact : same.isExact(); }
 
     @Override
     public DocumentId id() {

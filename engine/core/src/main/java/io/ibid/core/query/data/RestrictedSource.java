@@ -60,7 +60,10 @@ public record RestrictedSource(Source source, DocumentAccess access, WorkLimits 
         return count;
     }
 
-    @Override
+    @Override public long countIncomplete(String collection, Typing typing, WorkLimits limits) {
+return access.mayReadAll(collection) ? source.countIncomplete(collection, typing, limits) : Source.super.countIncomplete(collection, typing, limits); }
+
+@Override
     public IndexCatalogue indexes() {
         return source.indexes();
     }
@@ -191,6 +194,8 @@ public record RestrictedSource(Source source, DocumentAccess access, WorkLimits 
             return reader.isExact();
         }
 
+@Override public boolean vouchesFor(byte[] id) { return reader.vouchesFor(id); }
+
         @Override
         public @Nullable Row row(byte[] id) {
             return readable.test(id) ? reader.row(id) : null;
@@ -264,6 +269,8 @@ public record RestrictedSource(Source source, DocumentAccess access, WorkLimits 
         public DocumentId id() {
             return entries.id();
         }
+
+@Override public boolean isExact() { return entries.isExact(); }
 
         @Override
         public @Nullable Row row() {

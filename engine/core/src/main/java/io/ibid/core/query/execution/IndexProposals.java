@@ -146,7 +146,7 @@ final class IndexProposals {
         for (Access.Condition condition : access.conditions()) {
             use = use.and(condition.use());
         }
-        if (use.whole() || !access.term().typing().equals(Typing.FLEXIBLE)) {
+        if (use.whole() || !access.term().typing().permitsCovering()) {
             return false;
         }
         List<IndexShape.Key> covering = new ArrayList<>(keys);

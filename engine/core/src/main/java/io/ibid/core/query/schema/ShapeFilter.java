@@ -135,7 +135,7 @@ public final class ShapeFilter {
      */
     public Value reject(FieldShape shape, String found) {
         ShapeKind kind = shape.kind();
-        return report("is declared as " + (kind == ShapeKind.OBJECT ? "an object in a REGISTER" : kind) + ", but holds "
+        return report("is declared as " + (kind == ShapeKind.OBJECT ? "an object" : kind) + ", but holds "
                 + found);
     }
 

@@ -1,5 +1,6 @@
 package io.ibid.core.store.change;
 
+import io.ibid.core.query.data.Typing;
 import io.ibid.core.store.image.FeedEvent;
 import io.ibid.core.store.record.Record;
 import java.util.EnumMap;
@@ -8,7 +9,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The events that one write of a document can cause. Each is built once and shared by the feeds that report it, so the
+ * The events that one write of a document can cause. Each is built once and shared by the feeds of one typing, so the
  * memory that a large document needs does not grow with their number. Requires the write lock.
  */
 final class DocumentEvents {
@@ -31,13 +32,15 @@ final class DocumentEvents {
 
     private final @Nullable Record old;
     private final Record now;
+private final Typing typing;
     private final long commit;
     private final long timeMs;
     private final Map<Kind, Stored> built = new EnumMap<>(Kind.class);
     private @Nullable String oldValue;
     private @Nullable String newValue;
 
-    DocumentEvents(@Nullable Record old, Record now, long commit, long timeMs) {
+    DocumentEvents(@Nullable Record old, Record now, Typing typing, long commit, long timeMs) {
+this.typing = typing;
         this.old = old;
         this.now = now;
         this.commit = commit;
@@ -62,7 +65,7 @@ final class DocumentEvents {
 
     private FeedEvent build(Kind kind) {
         return switch (kind) {
-            case EXISTING -> FeedEvent.existing(Objects.requireNonNull(old), timeMs);
+            case EXISTING -> FeedEvent.existing(Objects.requireNonNull(old), typing, timeMs);
             case UPSERT -> FeedEvent.changed(commit, now.key(), null, newValue(), timeMs);
             case UPDATE -> FeedEvent.changed(commit, now.key(), oldValue(), newValue(), timeMs);
             case REMOVE -> FeedEvent.changed(commit, now.key(), oldValue(), null, timeMs);
@@ -71,14 +74,14 @@ final class DocumentEvents {
 
     private String oldValue() {
         if (oldValue == null) {
-            oldValue = FeedEvent.valueOf(Objects.requireNonNull(old));
+            oldValue = FeedEvent.valueOf(Objects.requireNonNull(old), typing);
         }
         return oldValue;
     }
 
     private String newValue() {
         if (newValue == null) {
-            newValue = FeedEvent.valueOf(now);
+            newValue = FeedEvent.valueOf(now, typing);
         }
         return newValue;
     }

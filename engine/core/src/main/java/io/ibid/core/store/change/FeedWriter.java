@@ -1,5 +1,7 @@
 package io.ibid.core.store.change;
 
+import java.util.LinkedHashMap;
+import io.ibid.core.query.data.Typing;
 import io.ibid.core.crdt.HybridClock;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.Cursor;
@@ -83,7 +85,7 @@ final class FeedWriter {
         if (definitions.isEmpty()) {
             return;
         }
-        DocumentEvents events = new DocumentEvents(old, now, commit, timeMs);
+        Map<Typing, DocumentEvents> byTyping = new LinkedHashMap<>(2);
         for (Map.Entry<Integer, FeedDefinition> entry : definitions.entrySet()) {
             int feed = entry.getKey();
             FeedDefinition.Source source = entry.getValue().source();
@@ -106,7 +108,8 @@ final class FeedWriter {
                 }
                 continue;
             }
-            boolean wasSelected = old != null && source.selects(old);
+            DocumentEvents events = byTyping.computeIfAbsent(source.typing(key.collection()), typing -> new DocumentEvents(old, now, typing, commit, timeMs));
+boolean wasSelected = old != null && source.selects(old);
             if (wasSelected && awaitsBackfill(feed, collection, Objects.requireNonNull(old))) {
                 record(feed, entry.getValue(), events.get(DocumentEvents.Kind.EXISTING));
             }

@@ -226,6 +226,8 @@ final class PendingEntries implements PendingTable.View {
             return stored.id();
         }
 
+@Override public boolean isExact() { return stored.isExact(); }
+
         @Override
         public Row row() {
             return stored.row();

@@ -1,5 +1,6 @@
 package io.ibid.core.store.decision;
 
+import io.ibid.core.store.record.HiddenParts;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.crdt.Actor;
 import io.ibid.core.crdt.Arrivals;
@@ -199,9 +200,9 @@ public final class Transaction implements Target {
                 case NOTHING -> {
                     return null;
                 }
-                case UPDATE -> document = WholeFloats.keep(document, record.row(typing));
+                case UPDATE -> document = HiddenParts.keep(WholeFloats.keep(document, record.row(typing)), record, typing);
                 case UPDATE_LOCAL_DIFF -> {
-                    Value.Struct kept = WholeFloats.keep(document, record.row(typing));
+                    Value.Struct kept = HiddenParts.keep(WholeFloats.keep(document, record.row(typing)), record, typing);
                     return insertDifferences(pending, kept, fields) ? id : null;
                 }
             }
@@ -210,7 +211,7 @@ public final class Transaction implements Target {
         Edit edit = edit(pending, target);
         edit.insert(hideHusks());
         if (target.hasOnlyExist() && fields.arePlain(document)) {
-            written(pending, target.vv(), writer.inserted(target, document, typing.objects()), "Insert");
+            written(pending, target.vv(), writer.inserted(target, document, typing), "Insert");
             return id;
         }
         fields.insert(edit, document);
@@ -260,11 +261,12 @@ public final class Transaction implements Target {
                 if (set.isArgument() && WholeFloats.mayHaveIntegers(set.value())) {
                     Value kept =
                             WholeFloats.keep(set.value(), record.row(typing).field(set.path()));
-                    modifications.set(i, new Modification.Set(set.path(), kept));
+                    modifications.set(i, new Modification.Set(set.path(), kept, true));
                 }
             }
         }
-        Overwrite overwrite = Overwrite.of(record, modifications, typing);
+        HiddenParts.keep(modifications, record, typing);
+Overwrite overwrite = Overwrite.of(record, modifications, typing);
         if (overwrite != null && pending.stub().copy() == null && !Ablation.EXISTUPD.isOn()) {
             Dot event = event(pending, overwrite.vv());
             written(pending, overwrite.vv().with(event), writer.overwritten(overwrite, event), "Update");

@@ -1,5 +1,6 @@
 package io.ibid.core.store.decision;
 
+import java.util.function.Predicate;
 import io.ibid.core.query.data.IndexCatalogue;
 import io.ibid.core.query.data.IndexRows;
 import io.ibid.core.query.data.IndexShape;
@@ -35,13 +36,16 @@ final class TransactionSource implements Source {
 
     private record TypedIndex(IndexShape index, Typing typing) {}
 
-    private final Image image;
+    private record TypedCollection(String collection, Typing typing) {}
+
+private final Image image;
     private final ReadSettings settings;
     private final PendingTable pendings;
     private final SnapshotSource base;
     private final Map<TypedIndex, PendingEntries> entries = new LinkedHashMap<>();
     private final Map<IndexShape, PendingPostings> postings = new LinkedHashMap<>();
     private final Map<String, PendingCount> counts = new LinkedHashMap<>();
+private final Map<TypedCollection, PendingCount> incompleteCounts = new LinkedHashMap<>(0);
 
     TransactionSource(Image image, ReadSettings settings, PendingTable pendings, SnapshotSource base) {
         this.image = image;
@@ -86,11 +90,19 @@ final class TransactionSource implements Source {
         }
         pendings.flush();
         PendingCount written =
-                counts.computeIfAbsent(collection, name -> pendings.attach(new PendingCount(image, name, hideHusks())));
+                counts.computeIfAbsent(collection, name -> pendings.attach(new PendingCount(image, name, record -> record.isVisible(hideHusks()))));
         return base.count(collection) + written.difference();
     }
 
-    @Override
+    @Override public long countIncomplete(String collection, Typing typing, WorkLimits limits) {
+long stored = base.countIncomplete(collection, typing, limits);
+if (!pendings.touches(collection)) { return stored; }
+pendings.flush();
+Predicate<Record> incomplete = record -> record.isVisible(hideHusks()) && record.row(typing).violation() != null;
+PendingCount written = incompleteCounts.computeIfAbsent(new TypedCollection(collection, typing), unused -> pendings.attach(new PendingCount(image, collection, incomplete)));
+return stored + written.difference(); }
+
+@Override
     public IndexCatalogue indexes() {
         return base.indexes();
     }
@@ -199,20 +211,20 @@ final class TransactionSource implements Source {
     }
 
     /**
-     * Counts by how much a transaction has changed the number of a collection's visible documents. Confined like its
+     * Counts by how much a transaction has changed the number of the documents that pass a test. Confined like its
      * transaction.
      */
     private static final class PendingCount implements PendingTable.View {
 
         private final Image image;
         private final String collection;
-        private final boolean hideHusks;
+        private final Predicate<Record> counted;
         private long difference;
 
-        PendingCount(Image image, String collection, boolean hideHusks) {
+        PendingCount(Image image, String collection, Predicate<Record> counted) {
             this.image = image;
             this.collection = collection;
-            this.hideHusks = hideHusks;
+            this.counted = counted;
         }
 
         @Override
@@ -234,7 +246,7 @@ final class TransactionSource implements Source {
         }
 
         private int count(@Nullable Record record) {
-            return record != null && record.isVisible(hideHusks) ? 1 : 0;
+            return record != null && counted.test(record) ? 1 : 0;
         }
     }
 

@@ -1,5 +1,14 @@
 package io.ibid.core.store.image;
 
+import io.ibid.core.query.schema.DeclaredSchema;
+import io.ibid.core.value.FieldType;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import io.ibid.core.query.data.Row;
+import io.ibid.core.query.Schemas;
+import io.ibid.core.query.Statement;
+import java.util.TreeMap;
+import io.ibid.core.query.data.Typing;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.SubscriptionQuery;
@@ -26,13 +35,21 @@ import org.jspecify.annotations.Nullable;
  */
 public record FeedDefinition(String name, Source source, long retentionBytes, long createdMs, Value.Struct sink) {
 
-    /** The documents that a feed follows. */
+    /** The schema is stored as this field of the sink, so that earlier releases can still decode the definition. */
+private static final String SCHEMA = "$schema";
+
+/** The documents that a feed follows. */
     public static final class Source {
         private final @Nullable String collection;
         private final @Nullable String condition;
         private final boolean hideHusks;
         private final @Nullable SubscriptionQuery query;
         private final List<String> connected;
+
+/** The schema as it was when the feed was created. */
+private final DeclaredSchema schema;
+
+private final Map<String, Typing> typings = new LinkedHashMap<>();
 
         /** Creates the source of a connector, whose feed holds {@link ConnectorEvent}s of one or more collections. */
         public Source(List<String> connected) {
@@ -41,35 +58,44 @@ public record FeedDefinition(String name, Source source, long retentionBytes, lo
             this.hideHusks = false;
             this.query = null;
             this.connected = connected;
+this.schema = DeclaredSchema.NONE;
         }
 
-        /**
+        /** Creates a source that shows stored values. */
+public Source(@Nullable String collection, @Nullable String condition, boolean hideHusks) { this(collection, condition, hideHusks, DeclaredSchema.NONE); }
+
+/**
          * @param collection null for all collections of users
          * @param condition DQL, as in a subscription; null for all documents
          * @throws IbidException {@code validation/invalid} with the cause alone; the caller names the feed
          */
-        public Source(@Nullable String collection, @Nullable String condition, boolean hideHusks) {
-            this.collection = collection;
+        public Source(@Nullable String collection, @Nullable String condition, boolean hideHusks, DeclaredSchema schema) { this.collection = collection;
             this.condition = condition;
             this.hideHusks = hideHusks;
             this.connected = List.of();
+this.schema = schema;
             if (collection == null && condition != null) {
                 throw new IbidException(ErrorCode.VALIDATION, "a condition needs a collection");
             }
             if (collection != null && (collection.isEmpty() || collection.startsWith("system:"))) {
                 throw new IbidException(ErrorCode.VALIDATION, "\"" + collection + "\" is not a stored collection");
             }
-            this.query = collection == null || condition == null ? null : compile(collection, condition);
+            this.query = collection == null || condition == null ? null : compile(collection, condition, schema);
+schema.collections().forEach((name, shape) -> { if (collection == null || collection.equals(name)) {
+ typings.put(name, new Typing(new TreeMap<>(), false, FieldType.MAP, shape)); } });
         }
 
-        private static SubscriptionQuery compile(String collection, String condition) {
+        private static SubscriptionQuery compile(String collection, String condition, DeclaredSchema schema) {
             StringBuilder select = new StringBuilder("SELECT * FROM ");
             Notation.name(select, collection);
             try {
                 SubscriptionQuery query = SubscriptionQuery.prepare(
                         select + " WHERE " + condition, StatementOptions.FLEXIBLE, Value.Struct.EMPTY);
                 Parser.parseExpression(condition); // rejects further clauses, such as LIMIT
-                return query;
+                if (schema.collections().containsKey(collection)) {
+// A subscription ignores the schema, so only a statement rejects an undeclared name.
+Statement.prepare(select + " WHERE " + condition, StatementOptions.FLEXIBLE.withSchema(schema)); }
+return query;
             } catch (QueryException e) {
                 throw new IbidException(ErrorCode.VALIDATION, "the condition is invalid: " + e.bareText(), e);
             }
@@ -94,10 +120,14 @@ public record FeedDefinition(String name, Source source, long retentionBytes, lo
             return collection == null ? DocumentKey.isOfUsers(name) : collection.equals(name);
         }
 
-        /** Whether a document of a covered collection is visible and meets the condition. */
+        /** Whether a document of a covered collection is visible, has its REQUIRED fields, and meets the condition. */
         public boolean selects(Record record) {
-            return record.isVisible(hideHusks) && (query == null || query.matches(record.row(query.typing())));
-        }
+            if (!record.isVisible(hideHusks)) { return false; }
+Row row = record.row(typing(record.key().collection()));
+return row.violation() == null && (query == null || query.matches(row)); }
+
+/** Returns how the events show the documents of a collection. */
+public Typing typing(String name) { return typings.getOrDefault(name, Typing.FLEXIBLE); }
     }
 
     public FeedDefinition withSink(Value.Struct other) {
@@ -113,9 +143,10 @@ public record FeedDefinition(String name, Source source, long retentionBytes, lo
         for (String collection : source.connected) {
             out.text(collection);
         }
-        return out.varint(retentionBytes)
+        Value schema = source.typings.isEmpty() ? Value.MISSING : Value.of(source.schema.text());
+return out.varint(retentionBytes)
                 .varint(createdMs)
-                .bytes(Cbor.encode(sink))
+                .bytes(Cbor.encode(sink.with(SCHEMA, schema)))
                 .toByteArray();
     }
 
@@ -130,8 +161,10 @@ public record FeedDefinition(String name, Source source, long retentionBytes, lo
             throw new MalformedException("the sink of the feed " + name + " is not an object");
         }
         in.expectEnd();
-        return new FeedDefinition(name, source, retentionBytes, createdMs, sink);
-    }
+        return sink.get(SCHEMA) instanceof Value.Text(String schema) ? new FeedDefinition(name, withSchema(source, schema), retentionBytes, createdMs, sink.with(SCHEMA, Value.MISSING)) : new FeedDefinition(name, source, retentionBytes, createdMs, sink); }
+
+private static Source withSchema(Source source, String schema) {
+try { return new Source(source.collection, source.condition, source.hideHusks, Schemas.parse(schema)); } catch (IbidException e) { throw new MalformedException(String.valueOf(e.getMessage())); } }
 
     private static Source decodeSource(ByteReader in) {
         String collection = in.text();

@@ -1,5 +1,6 @@
 package io.ibid.core.store.image;
 
+import io.ibid.core.query.data.Typing;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.value.ByteReader;
@@ -22,15 +23,15 @@ public record FeedEvent(long timeMs, byte[] key, byte[] json) {
     public static final int OVERHEAD_BYTES = 64;
 
     /** Returns a document as events show it. */
-    public static String valueOf(Record record) {
+    public static String valueOf(Record record, Typing typing) {
         StringBuilder json = new StringBuilder();
-        record.row().appendJson(json);
+        record.row(typing).appendJson(json);
         return json.toString();
     }
 
     /** Returns the event of a backfill: the document as it is, under the commit that last changed it. */
-    public static FeedEvent existing(Record record, long timeMs) {
-        return changed(record.commit(), record.key(), null, valueOf(record), timeMs);
+    public static FeedEvent existing(Record record, Typing typing, long timeMs) {
+        return changed(record.commit(), record.key(), null, valueOf(record, typing), timeMs);
     }
 
     /**

@@ -1,5 +1,7 @@
 package io.ibid.core.store.read;
 
+import io.ibid.core.query.schema.FieldShape;
+import io.ibid.core.query.schema.ShapeKind;
 import io.ibid.core.index.Entry;
 import io.ibid.core.index.EntryFormat;
 import io.ibid.core.index.EntryWriter;
@@ -28,16 +30,18 @@ final class EntryReader {
     private final ReadSettings settings;
     private final Typing typing;
     private final WorkLimits limits;
-    private final boolean isAffected;
+    private final Suspects suspects;
+private final boolean isAffected;
     private final byte[] documents;
 
-    EntryReader(Image image, Index index, ReadSettings settings, Typing typing, WorkLimits limits) {
+    EntryReader(Image image, Index index, ReadSettings settings, Typing typing, Suspects suspects, WorkLimits limits) {
+this.suspects = suspects;
         this.limits = limits;
         this.image = image;
         this.index = index;
         this.settings = settings;
         this.typing = typing;
-        this.isAffected = index.shape().keys().stream().anyMatch(key -> affects(typing, key.path()));
+        this.isAffected = typing.shape() == null ? affects(typing, index.shape()) : suspects.mayAnyDeviate();
         this.documents = Keys.documents(image.collection(index.shape().collection()));
     }
 
@@ -58,7 +62,13 @@ final class EntryReader {
         return typing;
     }
 
-    /** Whether the typing may change how a field looks, compared with a statement that declares nothing. */
+    Suspects suspects() { return suspects; }
+
+static boolean affects(Typing typing, IndexShape index) {
+for (IndexShape.Key key : index.keys()) { if (affects(typing, key.path())) { return true; } }
+return false; }
+
+/** Whether the typing may change how a field looks, compared with a statement that declares nothing. */
     static boolean affects(Typing typing, Path path) {
         if (DocumentEntries.isOfId(path)) {
             return false;
@@ -66,6 +76,8 @@ final class EntryReader {
         if (typing.strict()) {
             return true;
         }
+FieldShape shape = typing.shape();
+if (shape != null) { return shape.closed() || shape.child(path.key(0)) != null; }
         for (Path declared : typing.declared().keySet()) {
             if (path.startsWith(declared) || declared.startsWith(path)) {
                 return true;
@@ -74,7 +86,7 @@ final class EntryReader {
         return false;
     }
 
-    /** Whether the typing {@linkplain #affects affects} any key of the index. */
+    /** Whether the typing {@linkplain #affects affects} any key of the index, in any document. */
     boolean isAffected() {
         return isAffected;
     }
@@ -83,7 +95,7 @@ final class EntryReader {
     boolean isUnseen(Entry entry) {
         int flags = entry.flags();
         return flags != 0
-                && (((flags & Entry.HUSK) != 0 && settings.hideHusks()) || (!isAffected && (flags & Entry.OTHER) != 0));
+                && (((flags & Entry.HUSK) != 0 && settings.hideHusks()) || ((flags & Entry.OTHER) != 0 && !isAffected(entry)));
     }
 
     /** Whether the entry has exactly the values that the statement sees, so that the document need not be read. */
@@ -92,8 +104,9 @@ final class EntryReader {
         if ((flags & Entry.TRUNCATED) != 0) {
             return false;
         }
-        return !isAffected || ((flags & Entry.TYPED) == 0 && typing.declared().isEmpty());
-    }
+        return !isAffected(entry) || ((flags & Entry.TYPED) == 0 && !typing.hasDeclarations()); }
+
+private boolean isAffected(Entry entry) { return isAffected && (typing.shape() == null || suspects.mayDeviate(entry.key(), entry.idAt())); }
 
     /** Returns the document of an entry. */
     Record record(Entry entry) {
@@ -153,7 +166,9 @@ final class EntryReader {
      * Whether the statement declares a field inside this key, so that it may see a value other than MISSING which no
      * entry has.
      */
-    boolean looksInside(IndexShape.Key key) {
+    static boolean looksInside(Typing typing, IndexShape.Key key) {
+FieldShape shape = typing.shapeAt(key.path());
+if (shape != null) { return shape.kind() == ShapeKind.LIST || shape.closed() || shape.element() != null || !shape.fields().isEmpty(); }
         for (Path declared : typing.declared().keySet()) {
             if (declared.startsWith(key.path()) && declared.depth() > key.path().depth()) {
                 return true;

@@ -199,6 +199,8 @@ final class EntryRows implements FoundRows {
         return Corruption.read(current.key(), current::id);
     }
 
+@Override public boolean isExact() { return entry != null && !reader.suspects().mayViolate(entry.key(), entry.idAt()); }
+
     @Override
     public Row row() {
         return group != null

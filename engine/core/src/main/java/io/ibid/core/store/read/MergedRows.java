@@ -58,6 +58,8 @@ public final class MergedRows implements FoundRows {
         return current.id();
     }
 
+@Override public boolean isExact() { return current.isExact(); }
+
     @Override
     public Row row() {
         return current.row();

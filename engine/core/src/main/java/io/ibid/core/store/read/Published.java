@@ -47,6 +47,7 @@ public final class Published implements AutoCloseable {
     private final Image image;
     private final SystemRows systemRows;
     private final TombstoneIndex tombstones;
+private final Censuses censuses;
     private final ConcurrentHashMap<String, Metadata.Count> counts = new ConcurrentHashMap<>(1);
     private final AtomicInteger holders = new AtomicInteger(1);
 
@@ -72,10 +73,11 @@ public final class Published implements AutoCloseable {
                 image,
                 systemRows,
                 tombstones,
-                new Position(new Object(), image.head().commit()));
+                new Censuses(), new Position(new Object(), image.head().commit()));
     }
 
-    private Published(Image image, SystemRows systemRows, TombstoneIndex tombstones, Position purged) {
+    private Published(Image image, SystemRows systemRows, TombstoneIndex tombstones, Censuses censuses, Position purged) {
+this.censuses = censuses;
         this.purged = purged;
         this.image = image;
         this.systemRows = systemRows;
@@ -88,7 +90,7 @@ public final class Published implements AutoCloseable {
      * @param hasPurged whether the change has removed tombstones or evictions from the change index
      */
     public Published next(Image changed, boolean hasPurged) {
-        return new Published(changed, systemRows, tombstones, hasPurged ? position() : purged);
+        return new Published(changed, systemRows, tombstones, censuses.next(), hasPurged ? position() : purged);
     }
 
     public Position position() {
@@ -192,7 +194,9 @@ public final class Published implements AutoCloseable {
         return true;
     }
 
-    TombstoneIndex tombstones() {
+    Censuses censuses() { return censuses; }
+
+TombstoneIndex tombstones() {
         return tombstones;
     }
 

@@ -1,5 +1,7 @@
 package io.ibid.core.store.read;
 
+import io.ibid.core.store.record.Deviations;
+import java.util.SortedSet;
 import io.ibid.core.index.Index;
 import io.ibid.core.index.SpanRange;
 import io.ibid.core.query.data.IndexCatalogue;
@@ -62,7 +64,16 @@ public record SnapshotSource(Published snapshot, ReadSettings settings, SystemRo
         return snapshot.count(collection).visible(settings.hideHusks());
     }
 
-    @Override
+    @Override public long countIncomplete(String collection, Typing typing, WorkLimits limits) {
+if (count(collection) == 0) { return 0; }
+CensusTaker taker = snapshot.censuses().taker(collection, typing, settings);
+Census census = taker.at(snapshot, true, limits);
+List<SortedSet<byte[]>> listed = census == null ? null : census.at(Deviations.VIOLATION::equals);
+if (listed != null) { return listed.isEmpty() ? 0 : listed.getFirst().size(); }
+taker.earn(count(collection));
+return Source.super.countIncomplete(collection, typing, limits); }
+
+@Override
     public IndexCatalogue indexes() {
         return snapshot.image().indexes().catalogue();
     }
@@ -82,7 +93,9 @@ public record SnapshotSource(Published snapshot, ReadSettings settings, SystemRo
             WorkLimits limits) {
         Image image = snapshot.image();
         Index index = image.indexes().finished(shape);
-        EntryReader reader = new EntryReader(image, index, settings, typing, limits);
+        boolean mayStrayAnywhere = typing.shape() != null && Span.ALL.equals(StrayRows.candidates(typing, shape, span));
+Suspects suspects = Suspects.of(snapshot, shape, typing, settings, mayStrayAnywhere, limits);
+EntryReader reader = new EntryReader(image, index, settings, typing, suspects, limits);
         SpanRange range = narrowing.apply(index.format().range(span));
         EntryRows entries = new EntryRows(snapshot, reader, range, reverse);
         return reader.isAffected()
@@ -99,7 +112,8 @@ public record SnapshotSource(Published snapshot, ReadSettings settings, SystemRo
     public InvertedReader openInverted(
             IndexShape shape, Typing typing, WorkLimits limits, PostingReader.@Nullable Writes writes) {
         Image image = snapshot.image();
-        EntryReader reader = new EntryReader(image, image.indexes().finished(shape), settings, typing, limits);
+        Suspects suspects = Suspects.of(snapshot, shape, typing, settings, false, limits);
+EntryReader reader = new EntryReader(image, image.indexes().finished(shape), settings, typing, suspects, limits);
         return new PostingReader(snapshot, reader, settings.hideHusks(), writes);
     }
 

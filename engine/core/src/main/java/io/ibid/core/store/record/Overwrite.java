@@ -49,21 +49,23 @@ public final class Overwrite {
 
     /** Returns null if the fast path does not apply to these modifications or this document. */
     public static @Nullable Overwrite of(Record record, List<Modification> modifications, Typing typing) {
-        if (modifications.isEmpty() || typing.hasDeclarations()) {
+        if (modifications.isEmpty() ) {
             return null;
         }
-        return record.guarded(() -> Optional.ofNullable(read(record, modifications)))
+        return record.guarded(() -> Optional.ofNullable(read(record, modifications, typing)))
                 .orElse(null);
     }
 
-    private static @Nullable Overwrite read(Record record, List<Modification> modifications) {
+    private static @Nullable Overwrite read(Record record, List<Modification> modifications, Typing typing) {
         View fields = record.view();
         @Nullable Value[] values = new Value[fields.size()];
         for (Modification modification : modifications) {
             if (!(modification instanceof Modification.Set set) || set.path().depth() != 1 || !isScalar(set.value())) {
                 return null;
             }
-            int field = fields.indexOf(set.path().key(0));
+            FieldType declared = typing.typeAt(set.path());
+if (declared != null && declared != FieldType.REGISTER) { return null; }
+int field = fields.indexOf(set.path().key(0));
             if (field < 0 || fields.child(field).fieldType() != FieldType.REGISTER) {
                 return null;
             }

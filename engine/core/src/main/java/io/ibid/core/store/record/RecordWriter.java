@@ -1,5 +1,7 @@
 package io.ibid.core.store.record;
 
+import io.ibid.core.query.schema.FieldShape;
+import io.ibid.core.query.data.Typing;
 import io.ibid.core.crdt.Arrivals;
 import io.ibid.core.crdt.Cell;
 import io.ibid.core.crdt.Document;
@@ -68,7 +70,7 @@ public final class RecordWriter {
      * @param fields must be {@link TypedFields#arePlain plain}; the {@code _id} is left out
      * @param objects the type that objects get
      */
-    public Encoded inserted(Document document, Value.Struct fields, FieldType objects) {
+    public Encoded inserted(Document document, Value.Struct fields, Typing typing) {
         document.stamp(Arrivals.PENDING);
         body.clear();
         int own = fields.get(DocumentRow.ID) instanceof Value.Missing ? fields.size() : fields.size() - 1;
@@ -77,7 +79,7 @@ public final class RecordWriter {
         for (int i = 0; i < fields.size(); i++) {
             if (!fields.name(i).equals(DocumentRow.ID)) {
                 value.key(fields.name(i));
-                isTyped |= field(fields.value(i), objects);
+                isTyped |= field(fields.name(i), fields.value(i), typing.shape(), typing.objects());
             }
         }
         value.endMap();
@@ -154,15 +156,16 @@ public final class RecordWriter {
     }
 
     /** Writes a field as it is given, and returns whether it is a map. */
-    private boolean field(Value field, FieldType objects) {
-        if (objects != FieldType.MAP || !(field instanceof Value.Struct map)) {
+    private boolean field(String name, Value field, @Nullable FieldShape parent, FieldType objects) {
+FieldShape shape = parent != null && field instanceof Value.Struct ? parent.child(name) : null;
+if ((shape == null ? objects : shape.kind().storedAs()) != FieldType.MAP || !(field instanceof Value.Struct map)) {
             value.opaque(field);
             return false;
         }
         value.beginMap(map.size());
         for (int i = 0; i < map.size(); i++) {
             value.key(map.name(i));
-            field(map.value(i), objects);
+            field(map.name(i), map.value(i), shape, objects);
         }
         value.endMap();
         return true;

@@ -26,7 +26,7 @@ public record ShapeReader(ShapeFilter filter, boolean strict) {
             return strict && type != FieldType.REGISTER ? Value.MISSING : stored.toValue();
         }
         if (type != shape.kind().storedAs() && stored.tag() != Tag.NULL) {
-            return filter.reject(shape, (type == FieldType.ATTACHMENT ? "an " : "a ") + type);
+            return filter.reject(shape.kind() == ShapeKind.OBJECT ? FieldShape.of(ShapeKind.REGISTER) : shape, (type == FieldType.ATTACHMENT ? "an " : "a ") + type);
         }
         if (type != FieldType.MAP) {
             return filter.value(shape, stored.toValue());

@@ -1,5 +1,7 @@
 package io.ibid.core.store.record;
 
+import io.ibid.core.query.schema.FieldShape;
+import io.ibid.core.query.schema.ShapeKind;
 import io.ibid.core.crdt.Edit;
 import io.ibid.core.crdt.Field;
 import io.ibid.core.crdt.FieldWriter;
@@ -39,29 +41,30 @@ public record TypedFields(Typing typing) {
      * always so, and {@link RecordWriter#inserted} then needs no cells.
      */
     public boolean arePlain(Value.Struct document) {
-        return !typing.hasDeclarations() && isPlainMap(document, 1);
+        return (typing.shape() != null || typing.declared().isEmpty()) && isPlainMap(document, typing.shape(), 1);
     }
 
-    private boolean isPlainMap(Value.Struct fields, int depth) {
+    private boolean isPlainMap(Value.Struct fields, @Nullable FieldShape shape, int depth) {
         if (StoreThreshold.FIELD_PATH_KEYS.isExceededBy(depth)) {
             return false;
         }
         for (int i = 0; i < fields.size(); i++) {
-            boolean isPlain = fields.value(i) instanceof Value.Struct inner
-                    ? isPlainObject(inner, depth)
-                    : !holdsUnstorable(fields.value(i));
-            if (!isPlain) {
+            if (!isPlain(fields.value(i), shape == null ? null : shape.child(fields.name(i)), depth)) {
                 return false;
             }
         }
         return true;
     }
 
-    private boolean isPlainObject(Value.Struct object, int depth) {
+    private boolean isPlain(Value value, @Nullable FieldShape shape, int depth) {
+if (shape == null) { return value instanceof Value.Struct object ? isPlainObject(object, depth) : !holdsUnstorable(value); }
+return shape.kind() == ShapeKind.MAP ? value instanceof Value.Struct map && !map.isEmpty() && isPlainMap(map, shape, depth + 1) : shape.kind().storedAs() == FieldType.REGISTER && !holdsUnstorable(value); }
+
+private boolean isPlainObject(Value.Struct object, int depth) {
         if (object.isEmpty() || (!typing.strict() && AttachmentToken.is(object))) {
             return false;
         }
-        return typing.objects() == FieldType.MAP ? isPlainMap(object, depth + 1) : !holdsUnstorable(object);
+        return typing.objects() == FieldType.MAP ? isPlainMap(object, null, depth + 1) : !holdsUnstorable(object);
     }
 
     /**

@@ -94,7 +94,7 @@ class RecordTest {
             Edit edit = document.edit(dot);
             edit.insert(true);
             assertThat(document.hasOnlyExist()).isTrue();
-            Encoded direct = writer.inserted(document.copy(), fields, typing.objects());
+            Encoded direct = writer.inserted(document.copy(), fields, typing);
             typedFields.insert(edit, fields);
             Encoded cells = writer.encode(document, Arrivals.PENDING, dot.hlc());
             assertThat(direct).usingRecursiveComparison().as("%s", fields).isEqualTo(cells);

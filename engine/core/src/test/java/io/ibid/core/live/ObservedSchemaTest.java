@@ -1,0 +1,46 @@
+package io.ibid.core.live;
+
+import java.util.List;
+import io.ibid.core.memory.MemoryAccounts;
+import io.ibid.core.memory.MemoryUse;
+import io.ibid.core.query.Schemas;
+import io.ibid.core.query.Statement;
+import io.ibid.core.query.plan.StatementOptions;
+import org.junit.jupiter.api.Test;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Observers under a schema follow documents that begin and cease to fit it. */
+class ObservedSchemaTest {
+    private static final StatementOptions DECLARED = StatementOptions.FLEXIBLE.withSchema(Schemas.parse("COLLECTION c (r STRING REQUIRED, n INTEGER)"));
+    private static final List<String> VALUES = List.of("1", "2", "\"a\"", "\"b\"", "null", "{\"a\":1}");
+    private static final List<String> QUERIES = List.of(
+            "SELECT * FROM c ORDER BY _id",
+            "SELECT * FROM c WHERE n = 1 ORDER BY _id",
+            "SELECT _id FROM c WHERE n IS MISSING ORDER BY _id",
+            "SELECT _id, n FROM c ORDER BY n DESC, _id LIMIT 2",
+            "SELECT COUNT(*) FROM c",
+            "SELECT r, SUM(n) FROM c WHERE _id IN (1, 2) GROUP BY r",
+            "SELECT n, COUNT(*) FROM c GROUP BY n ORDER BY n",
+            "SELECT x._id, y.r FROM c x JOIN c y ON y._id = x.n ORDER BY x._id",
+            "SELECT _id FROM c WHERE _id IN (SELECT n FROM c) ORDER BY _id");
+
+    @Test
+    void each_result_equals_that_of_a_query() {
+        try (LiveRun run = new LiveRun(1, MemoryAccounts.ofHeap(1 << 30).of(MemoryUse.OBSERVERS))) {
+            QUERIES.forEach(query -> run.watch(Statement.prepare(query, DECLARED), "{}"));
+            for (int change = 0; change < 150; change++) {
+                int id = run.random.nextInt(5);
+                if (run.random.nextInt(5) == 0) {
+                    run.delete(id);
+                } else {
+                    String field = List.of("r", "r", "n", "more").get(run.random.nextInt(4));
+                    run.upsert("{\"_id\":" + id + ",\"" + field + "\":" + VALUES.get(run.random.nextInt(VALUES.size())) + "}");
+                }
+                run.settle();
+                for (LiveRun.Watcher watcher : run.watchers) {
+                    assertThat(watcher.lines()).isNotEqualTo(LiveRun.FAILED).isEqualTo(run.now(watcher.select));
+                }
+            }
+        }
+    }
+}
