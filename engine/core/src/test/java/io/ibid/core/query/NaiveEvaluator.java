@@ -31,6 +31,7 @@ final class NaiveEvaluator {
     private final List<Value.Struct> rows;
     private final Value.Struct parameters;
     private final Map<String, Value> variables;
+private final NaiveSubqueries subqueries;
     /** The GROUP BY keys by their text, with the values that the group shows. */
     private final Map<String, Value> keys;
 
@@ -39,7 +40,7 @@ final class NaiveEvaluator {
      * @param rows the document, or those of the group, of which the first stands for all where there is no aggregate
      */
     NaiveEvaluator(List<String> aliases, List<Value.Struct> rows, Value.Struct parameters) {
-        this(aliases, rows, parameters, Map.of(), Map.of());
+        this(aliases, rows, parameters, Map.of(), Map.of(), NaiveSubqueries.NONE);
     }
 
     private NaiveEvaluator(
@@ -47,7 +48,8 @@ final class NaiveEvaluator {
             List<Value.Struct> rows,
             Value.Struct parameters,
             Map<String, Value> variables,
-            Map<String, Value> keys) {
+            Map<String, Value> keys, NaiveSubqueries subqueries) {
+this.subqueries = subqueries;
         this.aliases = aliases;
         this.rows = rows;
         this.parameters = parameters;
@@ -62,14 +64,25 @@ final class NaiveEvaluator {
     }
 
     NaiveEvaluator withKeys(Map<String, Value> groupKeys) {
-        return new NaiveEvaluator(aliases, rows, parameters, variables, groupKeys);
+        return new NaiveEvaluator(aliases, rows, parameters, variables, groupKeys, subqueries);
     }
 
     NaiveEvaluator withVariables(Map<String, Value> known) {
-        return new NaiveEvaluator(aliases, rows, parameters, known, keys);
+        return new NaiveEvaluator(aliases, rows, parameters, known, keys, subqueries);
     }
 
-    private @Nullable Value key(Expression expression) {
+    NaiveEvaluator with(NaiveSubqueries others) {
+return new NaiveEvaluator(aliases, rows, parameters, variables, keys, others);
+}
+
+/** Returns what a subquery of the current row sees. */
+private NaiveSubqueries nested() {
+NaiveSubqueries nested = subqueries;
+for (String alias : aliases) { nested = nested.inside(alias, names(List.of(alias))); }
+return nested;
+}
+
+private @Nullable Value key(Expression expression) {
         boolean readsVariable = Trees.any(
                 expression,
                 node -> node instanceof Expression.Names names
@@ -117,7 +130,12 @@ final class NaiveEvaluator {
                         in(
                                 evaluate(it.operand()),
                                 it.elements().stream().map(this::evaluate).toList()));
-            case Expression.InArray it -> {
+            case Expression.Subquery it -> nested().value(it);
+case Expression.InArray it when it.array() instanceof Expression.Subquery subquery -> {
+List<Value> column = nested().column(subquery);
+yield negated(it.negated(), column.isEmpty() ? Value.FALSE : in(evaluate(it.operand()), column));
+}
+case Expression.InArray it -> {
                 Value x = evaluate(it.operand());
                 Value array = evaluate(it.array());
                 Value absent = absent(x, array);
@@ -188,7 +206,10 @@ final class NaiveEvaluator {
         } else if (aliases.contains(names.getFirst())) {
             value = aliases.size() == 1 ? value : get(value, names.getFirst());
             from = 1;
-        } else if (aliases.size() > 1) {
+        } else if (names.size() > 1 && subqueries.outer().containsKey(names.getFirst())) {
+value = subqueries.outer().get(names.getFirst());
+from = 1;
+} else if (aliases.size() > 1) {
             value = NaiveJoin.unqualified(value, names.getFirst());
             from = 1;
         }
@@ -275,7 +296,7 @@ final class NaiveEvaluator {
                 inside.put(loop.index(), keys.get(i));
             }
             inside.put(loop.variable(), values.get(i));
-            body.run(new NaiveEvaluator(aliases, rows, parameters, inside, this.keys));
+            body.run(new NaiveEvaluator(aliases, rows, parameters, inside, this.keys, subqueries));
             if (loop.within()) {
                 visit(values.get(i), loop, body);
             }
@@ -303,9 +324,9 @@ final class NaiveEvaluator {
         if (aggregate.operand() == null) {
             return Value.of(rows.size());
         }
-        List<Value> values = rows.stream()
-                .map(row -> new NaiveEvaluator(aliases, List.of(row), parameters).evaluate(aggregate.operand()))
-                .toList();
+        List<NaiveEvaluator> each = rows.stream().map(row -> new NaiveEvaluator(aliases, List.of(row), parameters).with(subqueries)).toList();
+if (aggregate.kind() == Expression.AggregateKind.ARRAY_AGG) { return NaiveAggregates.array(aggregate, each); }
+List<Value> values = each.stream().map(row -> row.evaluate(aggregate.operand())).toList();
         return NaiveAggregates.aggregate(aggregate.kind(), aggregate.distinct(), values);
     }
 }

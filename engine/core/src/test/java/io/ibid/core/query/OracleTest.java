@@ -106,7 +106,7 @@ public class OracleTest {
 
     /** Nodes that the binder makes; the coverage is counted before it. */
     private static final List<String> BOUND =
-            List.of("AggregateValue", "Field", "GroupKey", "Unqualified", "Variable", "WholeDocument");
+            List.of("AggregateValue", "Field", "GroupKey", "Unqualified", "Variable", "WholeDocument", "OuterValue", "SubqueryCall", "SubqueryCall.kind EXISTS", "SubqueryCall.kind IN", "SubqueryCall.kind SCALAR");
 
     /** The constructs that only observers have. */
     private static final List<String> OBSERVED = List.of("Projector.Identified");
@@ -126,7 +126,7 @@ public class OracleTest {
         NavigableSet<String> required = new TreeSet<>();
         required.addAll(Coverage.possible(Command.Select.class));
         required.addAll(Coverage.possible(Plan.class));
-        for (List<String> elsewhere : List.of(BOUND, OBSERVED, OF_MUTATIONS, ofSearches(), JoinOracleTest.COVERED)) {
+        for (List<String> elsewhere : List.of(BOUND, OBSERVED, OF_MUTATIONS, ofSearches(), JoinOracleTest.COVERED, SubqueryOracleTest.COVERED)) {
             assertThat(required).containsAll(elsewhere);
             elsewhere.forEach(required::remove);
         }

@@ -194,6 +194,7 @@ class SelectCases extends ConditionCases {
     private String aggregate() {
         return switch (below(8)) {
             case 0, 1 -> pick("COUNT(*)", "count( * )", "Count(*)");
+case 2 -> arrayAggregate();
             default ->
                 join(
                         keyword(pick("COUNT", "SUM", "AVG", "MIN", "MAX", "MEDIAN", "MID")) + "(",
@@ -203,7 +204,11 @@ class SelectCases extends ConditionCases {
         };
     }
 
-    private String grouped(String select, String from) {
+    final String arrayAggregate() {
+return join(keyword("ARRAY_AGG") + "(", maybe(3) ? "DISTINCT" : "", pick("n", "a", "color", "_id", "[n, i]"), pick("", "", "ORDER BY n", "ORDER BY color DESC, b", "ORDER BY _id DESC"), ")");
+}
+
+private String grouped(String select, String from) {
         List<String> keys = new ArrayList<>();
         int count = below(4);
         for (int i = 0; i < count; i++) {
@@ -242,7 +247,7 @@ class SelectCases extends ConditionCases {
     }
 
     private static boolean hasAggregate(String columns) {
-        return columns.matches("(?is).*(count|sum|avg|min|max|median|mid) *\\(.*");
+        return columns.matches("(?is).*(count|sum|avg|min|max|median|mid|array_agg) *\\(.*");
     }
 
     /** An expression of the keys and aggregates of a group. */

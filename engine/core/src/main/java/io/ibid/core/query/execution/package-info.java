@@ -5,6 +5,9 @@
  * {@link io.ibid.core.query.execution.Schema} or {@link io.ibid.core.query.execution.Settings}, which {@code database}
  * and {@code settings} implement.
  *
+ * <p>{@code Subqueries} answers the subqueries of expressions. Each has a {@code SubqueryRunner} behind a
+ * {@code SubqueryCache}, and {@code PendingWrites} keeps a mutation's writes out of their sight.
+ *
  * <p>Called by {@link io.ibid.core.query.Statement}.
  */
 @NullMarked

@@ -123,11 +123,8 @@ final class OperandParser {
     }
 
     private Expression call(int at, TokenKind kind) {
-        if (kind == TokenKind.WORD && in.readsWord("ARRAY_AGG")) {
-            return aggregate(at, AggregateKind.ARRAY_AGG);
-        }
         switch (kind) {
-            case COUNT, SUM, AVG, MIN, MAX, MEDIAN, MID -> {
+            case COUNT, SUM, AVG, MIN, MAX, MEDIAN, MID, ARRAY_AGG -> {
                 return aggregate(at, AggregateKind.valueOf(kind.name()));
             }
             case EXISTS -> {

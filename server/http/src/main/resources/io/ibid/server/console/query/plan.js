@@ -15,6 +15,7 @@ const PURPOSES = {
   fetch: 'Reads the documents',
   filter: 'Keeps what matches',
   nlJoin: 'Joins row by row',
+  subquery: 'Runs a subquery',
   aggregate: 'Groups and aggregates',
   sort: 'Sorts in memory',
   offset: 'Skips rows',
