@@ -201,10 +201,11 @@ final class StatementPairs {
 
     /** Returns a statement whose rows have only one correct order, and whose columns all have names. */
     Pair select() {
-        return switch (random.nextInt(10)) { case 0, 1, 2 -> grouped();
+        return switch (random.nextInt(10)) {
+            case 0, 1, 2 -> grouped();
             case 3 -> distinct();
             case 4 -> joined();
-case 5, 6 -> withSubqueries();
+            case 5, 6 -> withSubqueries();
             default -> plain();
         };
     }
@@ -270,14 +271,15 @@ case 5, 6 -> withSubqueries();
     }
 
     private Pair aggregate() {
-        return switch (random.nextInt(8)) { case 0 -> Pair.of("COUNT(*)");
+        return switch (random.nextInt(8)) {
+            case 0 -> Pair.of("COUNT(*)");
             case 1 -> Pair.same("COUNT($0$1)", Pair.of(maybe(2) ? "DISTINCT " : ""), text(1, "f"));
             case 2 -> Pair.same("SUM($0)", number(1, "f"));
             case 3 -> Pair.same("AVG($0)", number(1, "f"));
             case 4 -> Pair.same("MIN($0)", maybe(2) ? text(1, "f") : number(1, "f"));
             case 5 -> Pair.same("MAX($0)", maybe(2) ? text(1, "f") : number(1, "f"));
             case 6 -> arrayAggregate("f");
-default -> Pair.same("SUM(DISTINCT $0)", number(1, "f"));
+            default -> Pair.same("SUM(DISTINCT $0)", number(1, "f"));
         };
     }
 
@@ -329,53 +331,66 @@ default -> Pair.same("SUM(DISTINCT $0)", number(1, "f"));
                 sorted(Pair.of("l")));
     }
 
-/** Returns ARRAY_AGG as JSON. Unlike SQLite's aggregate, it skips absent values and sorts ties by value. */
-private Pair arrayAggregate(String alias) {
-Pair value = field(alias, pick(List.of("area", "depth", "name", "mdn_url")));
-boolean ordered = maybe(2);
-String distinct = !ordered && maybe(2) ? "DISTINCT " : "";
-return Pair.written("serialize_json(ARRAY_AGG(" + distinct + "$0" + (ordered ? " ORDER BY $1))" : "))"),
-"nullif(json_group_array(" + distinct + "$0 ORDER BY " + (ordered ? "$1, " : "") + "$0) FILTER (WHERE $0 IS NOT NULL), '[]')",
-value, sorted(field(alias, pick(TEXTS))));
-}
+    /** Returns ARRAY_AGG as JSON. Unlike SQLite's aggregate, it skips absent values and sorts ties by value. */
+    private Pair arrayAggregate(String alias) {
+        Pair value = field(alias, pick(List.of("area", "depth", "name", "mdn_url")));
+        boolean ordered = maybe(2);
+        String distinct = !ordered && maybe(2) ? "DISTINCT " : "";
+        return Pair.written(
+                "serialize_json(ARRAY_AGG(" + distinct + "$0" + (ordered ? " ORDER BY $1))" : "))"),
+                "nullif(json_group_array(" + distinct + "$0 ORDER BY " + (ordered ? "$1, " : "")
+                        + "$0) FILTER (WHERE $0 IS NOT NULL), '[]')",
+                value,
+                sorted(field(alias, pick(TEXTS))));
+    }
 
-// ---- subqueries
+    // ---- subqueries
 
-/** Few documents pass the first condition, because SQLite may scan the table for each of them. */
-private Pair withSubqueries() {
-return Pair.same("SELECT $0 AS k, $1 AS x $2 WHERE $3 AND $4 ORDER BY k", field("f", "_id"), scalar("f"), from("f"),
-Pair.same("$0 BETWEEN " + pick(List.of("'b' AND 'bo'", "'g' AND 'h'", "'w' AND 'x'")), field("f", "name")), subqueryCondition("f"));
-}
+    /** Few documents pass the first condition, because SQLite may scan the table for each of them. */
+    private Pair withSubqueries() {
+        return Pair.same(
+                "SELECT $0 AS k, $1 AS x $2 WHERE $3 AND $4 ORDER BY k",
+                field("f", "_id"),
+                scalar("f"),
+                from("f"),
+                Pair.same(
+                        "$0 BETWEEN " + pick(List.of("'b' AND 'bo'", "'g' AND 'h'", "'w' AND 'x'")),
+                        field("f", "name")),
+                subqueryCondition("f"));
+    }
 
-/** The alias of a subquery is that of the enclosing statement with a further letter. */
-private Pair subqueryRows(String outer) {
-String inner = outer + "s";
-boolean nested = outer.length() > 1;
-String key = pick(nested ? List.of("name", "_id") : List.of("name", "name", "_id", "source_file", "mdn_url"));
-Pair own = !nested && maybe(4) ? subqueryCondition(inner) : condition(1, inner);
-return maybe(3) ? Pair.same("$0 WHERE $1", from(inner), own) : Pair.same("$0 WHERE $1 = $2 AND $3", from(inner), field(inner, key), field(outer, key), own);
-}
+    /** The alias of a subquery is that of the enclosing statement with a further letter. */
+    private Pair subqueryRows(String outer) {
+        String inner = outer + "s";
+        boolean nested = outer.length() > 1;
+        String key = pick(nested ? List.of("name", "_id") : List.of("name", "name", "_id", "source_file", "mdn_url"));
+        Pair own = !nested && maybe(4) ? subqueryCondition(inner) : condition(1, inner);
+        return maybe(3)
+                ? Pair.same("$0 WHERE $1", from(inner), own)
+                : Pair.same("$0 WHERE $1 = $2 AND $3", from(inner), field(inner, key), field(outer, key), own);
+    }
 
-private Pair scalar(String outer) {
-String inner = outer + "s";
-Pair rows = subqueryRows(outer);
-return switch (random.nextInt(4)) {
-case 0 -> Pair.same("(SELECT COUNT(*) $0)", rows);
-case 1 -> Pair.same("(SELECT SUM($0) $1)", number(1, inner), rows);
-case 2 -> Pair.same("(SELECT $0 $1)", arrayAggregate(inner), rows);
-default -> Pair.same("(SELECT $0 $1 ORDER BY $2 LIMIT 1)", text(1, inner), rows, sorted(field(inner, "_id")));
-};
-}
+    private Pair scalar(String outer) {
+        String inner = outer + "s";
+        Pair rows = subqueryRows(outer);
+        return switch (random.nextInt(4)) {
+            case 0 -> Pair.same("(SELECT COUNT(*) $0)", rows);
+            case 1 -> Pair.same("(SELECT SUM($0) $1)", number(1, inner), rows);
+            case 2 -> Pair.same("(SELECT $0 $1)", arrayAggregate(inner), rows);
+            default ->
+                Pair.same("(SELECT $0 $1 ORDER BY $2 LIMIT 1)", text(1, inner), rows, sorted(field(inner, "_id")));
+        };
+    }
 
-private Pair subqueryCondition(String outer) {
-String inner = outer + "s";
-String not = maybe(2) ? "NOT " : "";
-String path = pick(TEXTS);
-Pair rows = subqueryRows(outer);
-return switch (random.nextInt(3)) {
-case 0 -> Pair.same("(" + not + "EXISTS (SELECT * $0))", rows);
-case 1 -> Pair.same("($0 " + not + "IN (SELECT $1 $2))", field(outer, path), field(inner, path), rows);
-default -> Pair.same("($0 >= (SELECT AVG($1) $2))", field(outer, "depth"), field(inner, "depth"), rows);
-};
-}
+    private Pair subqueryCondition(String outer) {
+        String inner = outer + "s";
+        String not = maybe(2) ? "NOT " : "";
+        String path = pick(TEXTS);
+        Pair rows = subqueryRows(outer);
+        return switch (random.nextInt(3)) {
+            case 0 -> Pair.same("(" + not + "EXISTS (SELECT * $0))", rows);
+            case 1 -> Pair.same("($0 " + not + "IN (SELECT $1 $2))", field(outer, path), field(inner, path), rows);
+            default -> Pair.same("($0 >= (SELECT AVG($1) $2))", field(outer, "depth"), field(inner, "depth"), rows);
+        };
+    }
 }

@@ -80,7 +80,7 @@ public final class LiveSelect {
         this.arguments = arguments;
         this.command = select;
         Preparation preparation = new Preparation(statement.text(), statement.options());
-        Term term = select.from() == null ? Term.dual() : preparation.term(select.from(), select.directive());
+        Term term = preparation.firstTerm(select);
         Binder binder = preparation.binder(List.of(term));
         boolean hasOneTerm = select.joins().isEmpty() && statement.subqueries().isEmpty();
         boolean single = !term.system() && hasOneTerm;

@@ -1,9 +1,5 @@
 package io.ibid.core.live;
 
-import io.ibid.core.value.Json;
-import io.ibid.core.query.data.Target;
-import io.ibid.core.query.data.Typing;
-import io.ibid.core.value.Value;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.error.ErrorCode;
@@ -12,10 +8,14 @@ import io.ibid.core.memory.MemoryAccounts;
 import io.ibid.core.memory.MemoryUse;
 import io.ibid.core.query.RestrictedOracleTest;
 import io.ibid.core.query.Statement;
+import io.ibid.core.query.data.Target;
+import io.ibid.core.query.data.Typing;
 import io.ibid.core.query.plan.StatementOptions;
 import io.ibid.core.query.syntax.QueryException;
 import io.ibid.core.query.syntax.SelectGenerator;
 import io.ibid.core.threshold.Tuning;
+import io.ibid.core.value.Json;
+import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -241,36 +241,41 @@ public class LiveOracleTest {
     }
 
     @Test
-void a_query_follows_the_collections_of_its_subqueries() {
-try (LiveRun live = new LiveRun(1, memory(1 << 30))) {
-live.upsert("{\"_id\":\"1\"}");
-LiveRun.Watcher watcher = live.watch("SELECT _id FROM c WHERE EXISTS (SELECT 1 FROM d" + " WHERE d.open AND d.job = c._id AND d._id NOT IN (SELECT _id FROM e))");
-live.settle();
-insert(live, "d", "{\"_id\":1,\"job\":\"1\",\"open\":false}");
-assertThat(watcher.deliveries).isEqualTo(1);
-insert(live, "d", "{\"_id\":2,\"job\":\"1\",\"open\":true}");
-assertThat(watcher.lines()).hasSize(1);
-insert(live, "e", "{\"_id\":2}");
-assertThat(watcher.lines()).isEmpty();
-}
-}
+    void a_query_follows_the_collections_of_its_subqueries() {
+        try (LiveRun live = new LiveRun(1, memory(1 << 30))) {
+            live.upsert("{\"_id\":\"1\"}");
+            LiveRun.Watcher watcher = live.watch("SELECT _id FROM c WHERE EXISTS (SELECT 1 FROM d"
+                    + " WHERE d.open AND d.job = c._id AND d._id NOT IN (SELECT _id FROM e))");
+            live.settle();
+            insert(live, "d", "{\"_id\":1,\"job\":\"1\",\"open\":false}");
+            assertThat(watcher.deliveries).isEqualTo(1);
+            insert(live, "d", "{\"_id\":2,\"job\":\"1\",\"open\":true}");
+            assertThat(watcher.lines()).hasSize(1);
+            insert(live, "e", "{\"_id\":2}");
+            assertThat(watcher.lines()).isEmpty();
+        }
+    }
 
-private static void insert(LiveRun live, String collection, String document) {
-live.commit(tx -> tx.insert(collection, (Value.Struct) Json.parse(document), Typing.FLEXIBLE, Target.Conflict.FAIL, false));
-live.settle();
-}
+    private static void insert(LiveRun live, String collection, String document) {
+        live.commit(tx -> tx.insert(
+                collection, (Value.Struct) Json.parse(document), Typing.FLEXIBLE, Target.Conflict.FAIL, false));
+        live.settle();
+    }
 
-private static String withSubquery(Random random) {
-String inner = " FROM c r WHERE " + comparison(random) + pick(random, "", " AND r.a = l.a", " AND r._id = l.n") + ")";
-String outer = " FROM c l WHERE " + comparison(random);
-return pick(random, "SELECT _id, (SELECT COUNT(*)" + inner + outer,
-"SELECT *" + outer + pick(random, " AND", " OR", " AND NOT") + " EXISTS (SELECT 1" + inner,
-"SELECT COUNT(*)" + outer + " AND b IN (SELECT n" + inner,
-"SELECT *" + outer + " ORDER BY (SELECT MAX(n)" + inner + " LIMIT 2",
-"SELECT *" + outer + " LIMIT (SELECT COUNT(*) FROM c WHERE b = 1)");
-}
+    private static String withSubquery(Random random) {
+        String inner =
+                " FROM c r WHERE " + comparison(random) + pick(random, "", " AND r.a = l.a", " AND r._id = l.n") + ")";
+        String outer = " FROM c l WHERE " + comparison(random);
+        return pick(
+                random,
+                "SELECT _id, (SELECT COUNT(*)" + inner + outer,
+                "SELECT *" + outer + pick(random, " AND", " OR", " AND NOT") + " EXISTS (SELECT 1" + inner,
+                "SELECT COUNT(*)" + outer + " AND b IN (SELECT n" + inner,
+                "SELECT *" + outer + " ORDER BY (SELECT MAX(n)" + inner + " LIMIT 2",
+                "SELECT *" + outer + " LIMIT (SELECT COUNT(*) FROM c WHERE b = 1)");
+    }
 
-private static String grouped(Random random) {
+    private static String grouped(Random random) {
         String keys = pick(random, "", "", "a", "color", "b, a", "amount", "n + 1", "_id", "upper(color)");
         return "SELECT " + aggregate(random) + " AS x, " + aggregate(random) + pick(random, "", " * 2")
                 + (keys.isEmpty() ? "" : pick(random, "", ", " + keys, ", " + keys)) + " FROM c"
@@ -295,7 +300,9 @@ private static String grouped(Random random) {
         if (random.nextInt(10) == 0) {
             return join(random);
         }
-if (random.nextInt(10) == 0) { return withSubquery(random); }
+        if (random.nextInt(10) == 0) {
+            return withSubquery(random);
+        }
         if (random.nextInt(3) == 0) {
             return new SelectGenerator(random.nextLong()).select();
         }

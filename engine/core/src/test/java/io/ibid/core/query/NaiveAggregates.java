@@ -1,10 +1,10 @@
 package io.ibid.core.query;
 
-import io.ibid.core.query.syntax.Command;
-import io.ibid.core.query.syntax.Expression;
 import static io.ibid.core.query.NaiveFunctions.number;
 import static io.ibid.core.query.NaiveOperators.kind;
 
+import io.ibid.core.query.syntax.Command;
+import io.ibid.core.query.syntax.Expression;
 import io.ibid.core.query.syntax.Expression.AggregateKind;
 import io.ibid.core.value.Value;
 import io.ibid.core.value.ValueOrder;
@@ -47,19 +47,28 @@ final class NaiveAggregates {
     }
 
     /** Computes ARRAY_AGG by stable sorts, from the last key to the first. */
-static Value array(Expression.Aggregate aggregate, List<NaiveEvaluator> rows) {
-List<NaiveEvaluator> sorted = new ArrayList<>(rows);
-// Of equal values, the one that prints "Int" where the other prints "Float" comes first.
-sorted.sort(Comparator.comparing(row -> row.evaluate(aggregate.operand()), ValueOrder.TOTAL.thenComparing(Value::toString, Comparator.reverseOrder())));
-for (Command.OrderTerm term : aggregate.order().reversed()) {
-sorted.sort(Comparator.comparing(row -> row.evaluate(term.key()), term.descending() ? ValueOrder.TOTAL.reversed() : ValueOrder.TOTAL));
-}
-List<Value> values = sorted.stream().map(row -> row.evaluate(aggregate.operand())).filter(value -> !value.equals(Value.MISSING)).toList();
-List<Value> kept = aggregate.distinct() ? values.stream().map(value -> shown(values, value)).distinct().toList() : values;
-return kept.isEmpty() ? Value.MISSING : new Value.Array(kept);
-}
+    static Value array(Expression.Aggregate aggregate, List<NaiveEvaluator> rows) {
+        List<NaiveEvaluator> sorted = new ArrayList<>(rows);
+        // Of equal values, the one that prints "Int" where the other prints "Float" comes first.
+        sorted.sort(Comparator.comparing(
+                row -> row.evaluate(aggregate.operand()),
+                ValueOrder.TOTAL.thenComparing(Value::toString, Comparator.reverseOrder())));
+        for (Command.OrderTerm term : aggregate.order().reversed()) {
+            sorted.sort(Comparator.comparing(
+                    row -> row.evaluate(term.key()),
+                    term.descending() ? ValueOrder.TOTAL.reversed() : ValueOrder.TOTAL));
+        }
+        List<Value> values = sorted.stream()
+                .map(row -> row.evaluate(aggregate.operand()))
+                .filter(value -> !value.equals(Value.MISSING))
+                .toList();
+        List<Value> kept = aggregate.distinct()
+                ? values.stream().map(value -> shown(values, value)).distinct().toList()
+                : values;
+        return kept.isEmpty() ? Value.MISSING : new Value.Array(kept);
+    }
 
-/** Returns the representative of all values that equal this one. */
+    /** Returns the representative of all values that equal this one. */
     private static Value shown(List<Value> values, Value value) {
         return values.stream().filter(it -> ValueOrder.compare(it, value) == 0).reduce(value, NaiveOperators::shown);
     }

@@ -31,7 +31,7 @@ final class NaiveEvaluator {
     private final List<Value.Struct> rows;
     private final Value.Struct parameters;
     private final Map<String, Value> variables;
-private final NaiveSubqueries subqueries;
+    private final NaiveSubqueries subqueries;
     /** The GROUP BY keys by their text, with the values that the group shows. */
     private final Map<String, Value> keys;
 
@@ -48,8 +48,9 @@ private final NaiveSubqueries subqueries;
             List<Value.Struct> rows,
             Value.Struct parameters,
             Map<String, Value> variables,
-            Map<String, Value> keys, NaiveSubqueries subqueries) {
-this.subqueries = subqueries;
+            Map<String, Value> keys,
+            NaiveSubqueries subqueries) {
+        this.subqueries = subqueries;
         this.aliases = aliases;
         this.rows = rows;
         this.parameters = parameters;
@@ -72,17 +73,19 @@ this.subqueries = subqueries;
     }
 
     NaiveEvaluator with(NaiveSubqueries others) {
-return new NaiveEvaluator(aliases, rows, parameters, variables, keys, others);
-}
+        return new NaiveEvaluator(aliases, rows, parameters, variables, keys, others);
+    }
 
-/** Returns what a subquery of the current row sees. */
-private NaiveSubqueries nested() {
-NaiveSubqueries nested = subqueries;
-for (String alias : aliases) { nested = nested.inside(alias, names(List.of(alias))); }
-return nested;
-}
+    /** Returns what a subquery of the current row sees. */
+    private NaiveSubqueries nested() {
+        NaiveSubqueries nested = subqueries;
+        for (String alias : aliases) {
+            nested = nested.inside(alias, names(List.of(alias)));
+        }
+        return nested;
+    }
 
-private @Nullable Value key(Expression expression) {
+    private @Nullable Value key(Expression expression) {
         boolean readsVariable = Trees.any(
                 expression,
                 node -> node instanceof Expression.Names names
@@ -131,11 +134,12 @@ private @Nullable Value key(Expression expression) {
                                 evaluate(it.operand()),
                                 it.elements().stream().map(this::evaluate).toList()));
             case Expression.Subquery it -> nested().value(it);
-case Expression.InArray it when it.array() instanceof Expression.Subquery subquery -> {
-List<Value> column = nested().column(subquery);
-yield negated(it.negated(), column.isEmpty() ? Value.FALSE : in(evaluate(it.operand()), column));
-}
-case Expression.InArray it -> {
+            case Expression.InArray it
+            when it.array() instanceof Expression.Subquery subquery -> {
+                List<Value> column = nested().column(subquery);
+                yield negated(it.negated(), column.isEmpty() ? Value.FALSE : in(evaluate(it.operand()), column));
+            }
+            case Expression.InArray it -> {
                 Value x = evaluate(it.operand());
                 Value array = evaluate(it.array());
                 Value absent = absent(x, array);
@@ -207,9 +211,9 @@ case Expression.InArray it -> {
             value = aliases.size() == 1 ? value : get(value, names.getFirst());
             from = 1;
         } else if (names.size() > 1 && subqueries.outer().containsKey(names.getFirst())) {
-value = subqueries.outer().get(names.getFirst());
-from = 1;
-} else if (aliases.size() > 1) {
+            value = subqueries.outer().get(names.getFirst());
+            from = 1;
+        } else if (aliases.size() > 1) {
             value = NaiveJoin.unqualified(value, names.getFirst());
             from = 1;
         }
@@ -324,9 +328,14 @@ from = 1;
         if (aggregate.operand() == null) {
             return Value.of(rows.size());
         }
-        List<NaiveEvaluator> each = rows.stream().map(row -> new NaiveEvaluator(aliases, List.of(row), parameters).with(subqueries)).toList();
-if (aggregate.kind() == Expression.AggregateKind.ARRAY_AGG) { return NaiveAggregates.array(aggregate, each); }
-List<Value> values = each.stream().map(row -> row.evaluate(aggregate.operand())).toList();
+        List<NaiveEvaluator> each = rows.stream()
+                .map(row -> new NaiveEvaluator(aliases, List.of(row), parameters).with(subqueries))
+                .toList();
+        if (aggregate.kind() == Expression.AggregateKind.ARRAY_AGG) {
+            return NaiveAggregates.array(aggregate, each);
+        }
+        List<Value> values =
+                each.stream().map(row -> row.evaluate(aggregate.operand())).toList();
         return NaiveAggregates.aggregate(aggregate.kind(), aggregate.distinct(), values);
     }
 }

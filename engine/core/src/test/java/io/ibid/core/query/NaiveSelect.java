@@ -20,15 +20,15 @@ final class NaiveSelect {
     private final Command.Select select;
     private final Value.Struct parameters;
     private final List<String> terms;
-private final NaiveSubqueries subqueries;
+    private final NaiveSubqueries subqueries;
     private final Map<String, Expression> aliases = new LinkedHashMap<>();
 
     NaiveSelect(Command.Select select, Value.Struct parameters) {
-this(select, parameters, NaiveSubqueries.NONE);
-}
+        this(select, parameters, NaiveSubqueries.NONE);
+    }
 
-NaiveSelect(Command.Select select, Value.Struct parameters, NaiveSubqueries subqueries) {
-this.subqueries = subqueries;
+    NaiveSelect(Command.Select select, Value.Struct parameters, NaiveSubqueries subqueries) {
+        this.subqueries = subqueries;
         this.select = select;
         this.parameters = parameters;
         this.terms = select.from() == null ? List.of("dual") : NaiveJoin.aliases(select);
@@ -112,7 +112,9 @@ this.subqueries = subqueries;
     }
 
     private NaiveEvaluator evaluator(Group group) {
-        return new NaiveEvaluator(terms, group.documents, parameters).withKeys(group.keys).with(subqueries);
+        return new NaiveEvaluator(terms, group.documents, parameters)
+                .withKeys(group.keys)
+                .with(subqueries);
     }
 
     private Value value(Group group, Expression expression) {

@@ -105,8 +105,18 @@ public class OracleTest {
     }
 
     /** Nodes that the binder makes; the coverage is counted before it. */
-    private static final List<String> BOUND =
-            List.of("AggregateValue", "Field", "GroupKey", "Unqualified", "Variable", "WholeDocument", "OuterValue", "SubqueryCall", "SubqueryCall.kind EXISTS", "SubqueryCall.kind IN", "SubqueryCall.kind SCALAR");
+    private static final List<String> BOUND = List.of(
+            "AggregateValue",
+            "Field",
+            "GroupKey",
+            "Unqualified",
+            "Variable",
+            "WholeDocument",
+            "OuterValue",
+            "SubqueryCall",
+            "SubqueryCall.kind EXISTS",
+            "SubqueryCall.kind IN",
+            "SubqueryCall.kind SCALAR");
 
     /** The constructs that only observers have. */
     private static final List<String> OBSERVED = List.of("Projector.Identified");
@@ -126,7 +136,8 @@ public class OracleTest {
         NavigableSet<String> required = new TreeSet<>();
         required.addAll(Coverage.possible(Command.Select.class));
         required.addAll(Coverage.possible(Plan.class));
-        for (List<String> elsewhere : List.of(BOUND, OBSERVED, OF_MUTATIONS, ofSearches(), JoinOracleTest.COVERED, SubqueryOracleTest.COVERED)) {
+        for (List<String> elsewhere : List.of(
+                BOUND, OBSERVED, OF_MUTATIONS, ofSearches(), JoinOracleTest.COVERED, SubqueryOracleTest.COVERED)) {
             assertThat(required).containsAll(elsewhere);
             elsewhere.forEach(required::remove);
         }

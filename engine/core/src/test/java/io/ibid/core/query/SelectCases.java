@@ -194,7 +194,7 @@ class SelectCases extends ConditionCases {
     private String aggregate() {
         return switch (below(8)) {
             case 0, 1 -> pick("COUNT(*)", "count( * )", "Count(*)");
-case 2 -> arrayAggregate();
+            case 2 -> arrayAggregate();
             default ->
                 join(
                         keyword(pick("COUNT", "SUM", "AVG", "MIN", "MAX", "MEDIAN", "MID")) + "(",
@@ -205,10 +205,15 @@ case 2 -> arrayAggregate();
     }
 
     final String arrayAggregate() {
-return join(keyword("ARRAY_AGG") + "(", maybe(3) ? "DISTINCT" : "", pick("n", "a", "color", "_id", "[n, i]"), pick("", "", "ORDER BY n", "ORDER BY color DESC, b", "ORDER BY _id DESC"), ")");
-}
+        return join(
+                keyword("ARRAY_AGG") + "(",
+                maybe(3) ? "DISTINCT" : "",
+                pick("n", "a", "color", "_id", "[n, i]"),
+                pick("", "", "ORDER BY n", "ORDER BY color DESC, b", "ORDER BY _id DESC"),
+                ")");
+    }
 
-private String grouped(String select, String from) {
+    private String grouped(String select, String from) {
         List<String> keys = new ArrayList<>();
         int count = below(4);
         for (int i = 0; i < count; i++) {

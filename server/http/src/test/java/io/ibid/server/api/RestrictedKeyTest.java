@@ -88,33 +88,37 @@ class RestrictedKeyTest {
     }
 
     @Test
-void a_subquery_reads_only_what_the_key_may_read() throws Exception {
-server.execute("INSERT INTO south DOCUMENTS ({'price': 7})");
-String prices = "SELECT [(SELECT COUNT(price) FROM north), (SELECT COUNT(price) FROM south)] AS n";
-assertThat(query(south, prices)).contains("[0,1]");
-assertThat(query(north, prices)).contains("[0,0]");
-assertThat(query(north, "INSERT INTO north DOCUMENTS ({'n': (" + prices + ")}) RETURNING n")).contains("[0,0]");
-assertThat(query(north, "SELECT EXISTS (SELECT 1 FROM system:request_history)")).contains("system:request_history needs");
-assertThat(query(reader, "SELECT EXISTS (SELECT 1 FROM system:revocations)")).contains("role admin");
-try (Events live = new Events(server, north, prices)) {
-assertThat(live.next("items")).contains("[0,0]");
-server.execute("INSERT INTO north DOCUMENTS ({'price': 8})");
-assertThat(live.next("items")).contains("[1,0]");
-}
-}
+    void a_subquery_reads_only_what_the_key_may_read() throws Exception {
+        server.execute("INSERT INTO south DOCUMENTS ({'price': 7})");
+        String prices = "SELECT [(SELECT COUNT(price) FROM north), (SELECT COUNT(price) FROM south)] AS n";
+        assertThat(query(south, prices)).contains("[0,1]");
+        assertThat(query(north, prices)).contains("[0,0]");
+        assertThat(query(north, "INSERT INTO north DOCUMENTS ({'n': (" + prices + ")}) RETURNING n"))
+                .contains("[0,0]");
+        assertThat(query(north, "SELECT EXISTS (SELECT 1 FROM system:request_history)"))
+                .contains("system:request_history needs");
+        assertThat(query(reader, "SELECT EXISTS (SELECT 1 FROM system:revocations)"))
+                .contains("role admin");
+        try (Events live = new Events(server, north, prices)) {
+            assertThat(live.next("items")).contains("[0,0]");
+            server.execute("INSERT INTO north DOCUMENTS ({'price': 8})");
+            assertThat(live.next("items")).contains("[1,0]");
+        }
+    }
 
-@Test
-void a_rule_may_have_no_subquery() {
-String rules = "{'queriesByCollection': {'north': ['_id IN (SELECT _id FROM south)']}}";
-String key = "{'name': 'nested', 'role': 'read', 'permissions': {'read': " + rules + "}}";
-assertThat(server.call("POST", "/api/v5/keys", key).body()).contains("A subquery is not supported");
-}
+    @Test
+    void a_rule_may_have_no_subquery() {
+        String rules = "{'queriesByCollection': {'north': ['_id IN (SELECT _id FROM south)']}}";
+        String key = "{'name': 'nested', 'role': 'read', 'permissions': {'read': " + rules + "}}";
+        assertThat(server.call("POST", "/api/v5/keys", key).body()).contains("A subquery is not supported");
+    }
 
-private static String query(String key, String statement) {
-return server.send("POST", "/execute", key, RealServer.body(statement, "{}")).body();
-}
+    private static String query(String key, String statement) {
+        return server.send("POST", "/execute", key, RealServer.body(statement, "{}"))
+                .body();
+    }
 
-private static String newKey(String name, String role) {
+    private static String newKey(String name, String role) {
         return field(server.call("POST", "/api/v5/keys", "{'name': '" + name + "', 'role': '" + role + "'}"), "key");
     }
 

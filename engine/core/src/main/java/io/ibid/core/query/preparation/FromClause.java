@@ -38,7 +38,7 @@ final class FromClause {
 
     FromClause(Preparation preparation, Command.Select select) {
         this.preparation = preparation;
-        terms.add(select.from() == null ? Term.dual() : preparation.term(select.from(), select.directive()));
+        terms.add(preparation.firstTerm(select));
         for (Command.Join join : select.joins()) {
             if (join.kind() == Command.JoinKind.RIGHT && !steps.isEmpty()) {
                 throw preparation.error(

@@ -228,6 +228,11 @@ public final class Preparation {
         return schemaTerms.term(term, comment);
     }
 
+    /** Returns the term that follows FROM, or that of {@code system:dual}. */
+    public Term firstTerm(Command.Select select) {
+        return select.from() == null ? schemaTerms.dual(select.directive()) : term(select.from(), select.directive());
+    }
+
     public Binder binder(List<Term> terms) {
         return binder(terms, null);
     }

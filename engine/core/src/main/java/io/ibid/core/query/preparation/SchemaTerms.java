@@ -25,6 +25,14 @@ final class SchemaTerms {
         this.warnings = warnings;
     }
 
+    /** Returns the term of a SELECT without FROM, whose comment may still cover subqueries. */
+    Term dual(Command.@Nullable Directive comment) {
+        if (inherited == null) {
+            inherited = comment == null ? List.of() : List.of(comment);
+        }
+        return Term.dual();
+    }
+
     Term term(Command.FromTerm written, Command.@Nullable Directive comment) {
         Term term = Term.of(written, text, options);
         Set<String> declared = options.schema().collections().keySet();

@@ -76,7 +76,7 @@ final class MutationParser {
     Command.Update update(Command.@Nullable Directive directive) {
         int at = in.at();
         in.expect(TokenKind.UPDATE);
-        Command.FromTerm target = target(false);
+        Command.FromTerm target = target();
         List<Assignment> assignments = new ArrayList<>();
         if (in.accept(TokenKind.APPLY)) {
             do {
@@ -101,16 +101,20 @@ final class MutationParser {
                 at, directive, target, assignments, selects.where(), selects.rangeInAnyOrder(), selects.returning());
     }
 
-    private Command.FromTerm target(boolean mayHaveAlias) {
+    private Command.FromTerm target() {
         int at = in.at();
         Command.CollectionReference collection = selects.collection();
-        String alias = mayHaveAlias && (in.accept(TokenKind.AS) || isBareAlias()) ? in.name() : null;
+        String alias = in.accept(TokenKind.AS) || isBareAlias() ? in.name() : null;
         return new Command.FromTerm(at, collection, alias, selects.hints());
     }
 
-    /** A word is an alias only before WHERE or USE, so that a mistyped statement cannot evict a whole collection. */
+    /** A word is an alias only before these clauses, so that a mistyped statement cannot remove a whole collection. */
     private boolean isBareAlias() {
-        return in.isName() && (in.kind(1) == TokenKind.WHERE || in.kind(1) == TokenKind.USE);
+        return in.isName()
+                && switch (in.kind(1)) {
+                    case WHERE, USE, SET, UNSET, APPLY -> true;
+                    default -> false;
+                };
     }
 
     /** Reads {@code a.b[:key].c}. */
@@ -178,7 +182,7 @@ final class MutationParser {
         in.skip();
         in.expect(TokenKind.FROM);
         return new Command.Remove(
-                at, directive, evict, target(evict), selects.where(), selects.rangeInAnyOrder(), selects.returning());
+                at, directive, evict, target(), selects.where(), selects.rangeInAnyOrder(), selects.returning());
     }
 
     Command.Tombstone tombstone(Command.@Nullable Directive directive) {

@@ -74,7 +74,7 @@ public enum TokenKind {
 
     ADVISE(false),
     ARRAY(false),
-ARRAY_AGG(false),
+    ARRAY_AGG(false),
     ATTACHMENT(false),
     AVG(false),
     BINARY(false),

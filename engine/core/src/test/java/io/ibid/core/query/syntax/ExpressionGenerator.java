@@ -23,7 +23,8 @@ class ExpressionGenerator {
     private static final List<String> BINARY = List.of(
             "*", "/", "%", "+", "-", "||", "<<", ">>", "=", "==", "!=", "<>", "<", "<=", ">", ">=", "AND", "or", "XOR");
     private static final List<String> FUNCTIONS = List.of("lower", "CONTAINS", "substr", "coalesce", "`trim`", "type");
-    private static final List<String> AGGREGATES = List.of("COUNT", "sum", "AVG", "min", "MAX", "median", "MID", "array_agg");
+    private static final List<String> AGGREGATES =
+            List.of("COUNT", "sum", "AVG", "min", "MAX", "median", "MID", "array_agg");
 
     final Random random;
     final StringBuilder out = new StringBuilder();
@@ -108,7 +109,13 @@ class ExpressionGenerator {
             }
             case 9 -> {
                 leaf();
-                words("IN", pick(List.of(":list", "[1, 'x'] || f", "(SELECT a -- c\n FROM c)", "[(SELECT 1), EXISTS (SELECT * FROM c)]")));
+                words(
+                        "IN",
+                        pick(List.of(
+                                ":list",
+                                "[1, 'x'] || f",
+                                "(SELECT a -- c\n FROM c)",
+                                "[(SELECT 1), EXISTS (SELECT * FROM c)]")));
             }
             case 10 -> {
                 leaf();
