@@ -8,7 +8,7 @@ import { TaskRow } from './TaskRow';
 
 /** The star lets the last word be unfinished. */
 const TASKS = `SELECT _id, title, done, siblings(title) AS titles FROM tasks
-  WHERE deleted = false AND (:search = '' OR MATCH(title, :search || '*')) ORDER BY createdAt, _id`;
+  WHERE deleted = false AND (:search = '' OR MATCH(title, PLAIN_QUERY(:search))) ORDER BY createdAt, _id`;
 
 export function App() {
   const ditto = useDitto();

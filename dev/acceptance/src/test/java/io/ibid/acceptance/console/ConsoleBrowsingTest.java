@@ -76,7 +76,7 @@ class ConsoleBrowsingTest {
         browser.awaitText("No document matches");
         browser.type(Keys.ESCAPE);
         data.awaitIds("3", "2", "1");
-        browser.type("oslo");
+        browser.type("\"oslo tea");
         data.awaitIds("3");
         browser.type(Keys.ESCAPE);
         data.awaitIds("3", "2", "1");

@@ -92,6 +92,60 @@ class RollingUpgradeTest {
         }
     }
 
+    @Test
+    void a_full_text_index_is_rebuilt_once_no_server_of_0_4_0_may_lead() throws Exception {
+        String released = ReleasedBuild.V0_4_0.classPath(folder);
+        String search = "SELECT name FROM products WHERE MATCH(name, 'tshirt OR tea')";
+        LocalKafka kafka = LocalKafka.start(folder.resolve("kafka"), 1);
+        try (LocalCluster cluster =
+                new LocalCluster(folder, kafka.bootstrap(), Child.API_KEY, LocalCluster.SMALL_JVM)) {
+            IbidProcess older = cluster.addServer();
+            older.useBuild(released);
+            older.start();
+            execute(cluster, "INSERT INTO products DOCUMENTS ({'name': 'T-Shirt'})");
+            execute(cluster, "CREATE FULLTEXT INDEX IF NOT EXISTS by_words ON products (name)");
+            IbidProcess current = cluster.addServer();
+            current.start();
+            cluster.awaitHealthy();
+            IbidProcess last = cluster.addServer();
+            last.useBuild(released);
+            last.start();
+            cluster.awaitHealthy();
+
+            // Only the current release finds the shirt, which shows who leads.
+            for (int turn = 0; !execute(cluster, search).contains("T-Shirt"); turn++) {
+                assertThat(turn).as("restarts until the current release leads").isLessThan(6);
+                IbidProcess restarted = turn % 2 == 0 ? older : last;
+                restarted.stop();
+                restarted.start();
+                cluster.awaitHealthy();
+            }
+            execute(cluster, "INSERT INTO products DOCUMENTS ({'name': 'green tea'})");
+            assertThat(execute(cluster, "SELECT state FROM system:indexes")).contains("building");
+
+            current.stop();
+            awaitIndex(cluster, search);
+            assertThat(execute(cluster, search)).contains("green tea").doesNotContain("T-Shirt");
+
+            current.start();
+            older.stop();
+            last.stop();
+            awaitIndex(cluster, search);
+            assertThat(execute(cluster, search)).contains("green tea", "T-Shirt");
+        } finally {
+            kafka.kill();
+            kafka.close();
+        }
+    }
+
+    private static String execute(LocalCluster cluster, String statement) {
+        return cluster.retry(server -> server.execute(statement)).toString();
+    }
+
+    private static void awaitIndex(LocalCluster cluster, String search) {
+        cluster.await("the index", () -> execute(cluster, "EXPLAIN " + search), plan -> plan.contains("searchScan"));
+    }
+
     private static void upgrade(IbidProcess server) {
         server.stop();
         server.useBuild(System.getProperty("java.class.path"));

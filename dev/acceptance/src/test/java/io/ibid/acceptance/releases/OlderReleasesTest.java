@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** What the real build of an earlier release does with data that has full-text and array indexes. */
 @Tag("long")
 class OlderReleasesTest {
-    private static final String REFUSAL = "its format is \"ibid with full-text or array indexes, version 1\"";
+    private static final String REFUSAL = "its format is \"ibid with full-text or array indexes, version 2\"";
     private static final String NAMES = "SELECT name FROM products";
 
     @TempDir
@@ -50,6 +50,29 @@ class OlderReleasesTest {
         query(data, "DROP INDEX by_tag ON products");
         assertThat(old("dql", "--data", data, NAMES).output()).contains("green tea");
         old("check", "--data", data).output();
+    }
+
+    @Test
+    void a_full_text_index_of_release_0_4_0_is_rebuilt() throws Exception {
+        classPath = ReleasedBuild.V0_4_0.classPath(folder);
+        Path data = folder.resolve("data");
+        String create = "CREATE FULLTEXT INDEX IF NOT EXISTS by_words ON products (name, lines.name)";
+        String search = NAMES + " WHERE MATCH([name, lines.name], 'tshirt mueller')";
+        old("dql", "--data", data, create).output();
+        old(
+                        "dql",
+                        "--data",
+                        data,
+                        "INSERT INTO products DOCUMENTS ({'name': 'T-Shirt', 'lines': [{'name': 'Mueller'}]})")
+                .output();
+
+        current("check", "--data", data);
+        assertThat(query(data, search)).contains("T-Shirt");
+        query(data, create);
+        assertThat(query(data, "EXPLAIN " + search)).contains("searchScan");
+        assertThat(query(data, search)).contains("T-Shirt");
+        current("check", "--data", data);
+        assertRefuses("dql", "--data", data, NAMES);
     }
 
     private void assertRefuses(Object... words) throws Exception {

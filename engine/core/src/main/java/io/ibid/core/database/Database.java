@@ -202,7 +202,7 @@ public final class Database {
         attachments.collect(
                 () -> TimeUnit.SECONDS.toMillis(parameters.current().get(Catalogue.ATTACHMENT_GRACE_SECONDS)));
         this.logins = new LoginChanges(this, env, config, trimming);
-        this.indexing = new Indexing(writer);
+        this.indexing = new Indexing(writer, env.timers());
         writer.whenRecovered(indexing::resume);
         this.damageWatch = new DamageWatch(this, env);
         damageWatch.start();

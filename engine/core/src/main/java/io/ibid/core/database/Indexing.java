@@ -1,6 +1,7 @@
 package io.ibid.core.database;
 
 import io.ibid.core.env.Logs;
+import io.ibid.core.env.Timers;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.error.RetriedOnFullHeap;
@@ -23,10 +24,13 @@ import org.slf4j.Logger;
 /**
  * Creates and drops indexes. Builds new ones and deletes the entries of dropped ones in steps that queue for the write
  * lock, so that any other writer waits for one step at most. Each step is durable, and {@link #resume} continues after
- * a restart. Loop only.
+ * a restart. It also rebuilds the full-text indexes of release 0.4.0. Loop only.
  */
 public final class Indexing {
     private static final Logger LOG = Logs.of(Indexing.class);
+
+    /** How often a deferred rebuild checks whether it may begin. */
+    private static final long RECHECK_MS = 2_000;
 
     /** IDLE and WORKING alternate until the database closes. In WORKING exactly one step is in flight. */
     private enum Phase {
@@ -36,14 +40,18 @@ public final class Indexing {
     }
 
     private final Writer writer;
+    private final Timers timers;
     /** The callbacks that wait for a build, by index number. */
     private final TreeMap<Integer, List<Consumer<@Nullable Throwable>>> waiting = new TreeMap<>();
 
     private volatile BooleanSupplier hasOlderReplica = () -> false;
+    private volatile BooleanSupplier defersRebuild = () -> false;
+    private Timers.@Nullable Timer recheck;
     private int stepMax = Integer.MAX_VALUE;
     private Phase phase = Phase.IDLE;
 
-    Indexing(Writer writer) {
+    Indexing(Writer writer, Timers timers) {
+        this.timers = timers;
         this.writer = writer;
     }
 
@@ -52,11 +60,13 @@ public final class Indexing {
      *
      * @param ifNotExists whether to accept an existing index of that name, and to wait for its build if that is in
      *     flight
-     * @param done called with null when the index is built and statements use it, or with the failure
+     * @param done called with null when the index is built and statements use it, or with the failure. It does not wait
+     *     for a {@linkplain #deferRebuildWhile deferred} build
      */
     public void create(IndexShape shape, boolean ifNotExists, Consumer<@Nullable Throwable> done) {
         int[] number = new int[1];
         boolean[] isReady = new boolean[1];
+        boolean[] isOutdated = new boolean[1];
         submit(
                 head -> {
                     Change change = IndexWork.create(head, shape, ifNotExists);
@@ -68,12 +78,18 @@ public final class Indexing {
                                         + " a full-text or array index; upgrade every server first");
                     }
                     number[0] = known == null ? head.indexes().lastNumber() + 1 : known.number();
+                    boolean isDeferred =
+                            known == null && shape.kind() == IndexShape.Kind.FULLTEXT && defersRebuild.getAsBoolean();
+                    isOutdated[0] = isDeferred || (known != null && known.isOutdated());
                     isReady[0] = known != null && known.isReady();
-                    return change;
+                    return isDeferred ? IndexWork.createOutdated(head, shape) : change;
                 },
                 failure -> {
                     if (failure != null || isReady[0]) {
                         done.accept(failure);
+                    } else if (isOutdated[0]) {
+                        resume();
+                        done.accept(null);
                     } else {
                         waiting.computeIfAbsent(number[0], key -> new ArrayList<>())
                                 .add(done);
@@ -128,6 +144,14 @@ public final class Indexing {
         hasOlderReplica = condition;
     }
 
+    /**
+     * Builds no full-text index while the condition holds, so that a server of release 0.4.0 can still lead the database.
+     * Any thread.
+     */
+    public void deferRebuildWhile(BooleanSupplier condition) {
+        defersRebuild = condition;
+    }
+
     /** Limits the size of a step, so that a test needs few documents for many steps. */
     public void setStepMax(int documents) {
         stepMax = documents;
@@ -143,7 +167,15 @@ public final class Indexing {
 
     private void step() {
         Change[] change = new Change[1];
-        submit(head -> change[0] = IndexWork.next(head, stepMax), failure -> {
+        boolean[] hasOutdated = new boolean[1];
+        Decision next = head -> {
+            hasOutdated[0] = !head.indexes().outdated().isEmpty();
+            change[0] = hasOutdated[0] && !defersRebuild.getAsBoolean()
+                    ? IndexWork.replaceOutdated(head)
+                    : IndexWork.next(head, stepMax);
+            return change[0];
+        };
+        submit(next, failure -> {
             if (failure != null) {
                 if (phase != Phase.STOPPED) {
                     // An immediate retry would fail in the same way; the next start tries again.
@@ -158,8 +190,20 @@ public final class Indexing {
                 step();
             } else {
                 pause();
+                if (hasOutdated[0]) {
+                    resumeLater();
+                }
             }
         });
+    }
+
+    private void resumeLater() {
+        if (recheck == null && phase != Phase.STOPPED) {
+            recheck = timers.after(RECHECK_MS, () -> {
+                recheck = null;
+                resume();
+            });
+        }
     }
 
     /**
@@ -196,6 +240,9 @@ public final class Indexing {
     /** Starts no more steps. Unfinished work resumes when the database is opened again. */
     public void stop() {
         phase = Phase.STOPPED;
+        if (recheck != null) {
+            recheck.cancel();
+        }
         endAll(closed());
     }
 

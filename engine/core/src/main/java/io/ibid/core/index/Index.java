@@ -14,6 +14,9 @@ import java.util.List;
 /** An index of a store. Immutable. */
 public final class Index {
 
+    /** The {@link Tokenizer#VERSION} of release 0.4.0. */
+    public static final int FIRST_WORDS_VERSION = 1;
+
     private static final int READY = 0;
     private static final int BUILDING = 1;
     private static final int DROPPED = 2;
@@ -63,6 +66,15 @@ public final class Index {
         public static final Dropped START = new Dropped(new byte[0]);
     }
 
+    /**
+     * A full-text index that is defined with the words of release 0.4.0. It is neither used nor maintained, and waits to
+     * be replaced.
+     *
+     * @param started whether that release has begun the build, and would therefore trust the entries. This state is
+     *     always encoded as a build that has not begun
+     */
+    public record Outdated(boolean started) implements State {}
+
     Index with(State next) {
         return new Index(number, shape, next, format);
     }
@@ -88,6 +100,10 @@ public final class Index {
         return state instanceof Ready;
     }
 
+    public boolean isOutdated() {
+        return state instanceof Outdated;
+    }
+
     public boolean isDropped() {
         return state instanceof Dropped;
     }
@@ -98,6 +114,7 @@ public final class Index {
             case Ready ready -> true;
             case Building(byte[] behind, long passed) -> Arrays.compareUnsigned(id.orderedKey(), behind) <= 0;
             case Dropped dropped -> false;
+            case Outdated outdated -> false;
         };
     }
 
@@ -117,12 +134,21 @@ public final class Index {
             case Building(byte[] behind, long passed) ->
                 out.varint(BUILDING).blob(behind).varint(passed);
             case Dropped dropped -> out.varint(DROPPED);
+            case Outdated outdated -> out.varint(BUILDING).blob(new byte[0]).varint(0);
         }
         // A dropped index omits its kind, so that older releases can read the definition and remove the entries.
         if (shape.isInverted() && !isDropped()) {
-            out.varint(shape.kind().ordinal()).varint(version(shape.kind()));
+            out.varint(shape.kind().ordinal()).varint(isOutdated() ? FIRST_WORDS_VERSION : version(shape.kind()));
         }
         return out.toByteArray();
+    }
+
+    /** Returns the version of the words that a release must know to open a store with this index, or 0 for none. */
+    public int requiredVersion() {
+        if (!shape.isInverted() || isDropped()) {
+            return 0;
+        }
+        return shape.kind() == IndexShape.Kind.FULLTEXT && !isOutdated() ? Tokenizer.VERSION : FIRST_WORDS_VERSION;
     }
 
     private static int version(IndexShape.Kind kind) {
@@ -159,7 +185,9 @@ public final class Index {
         if (in.position() < bytes.length) {
             kind = IndexShape.Kind.values()[in.varint(IndexShape.Kind.ARRAY.ordinal())];
             long version = in.varint();
-            if (version != version(kind)) {
+            if (kind == IndexShape.Kind.FULLTEXT && version == FIRST_WORDS_VERSION) {
+                state = new Outdated(!(state instanceof Building building && building.behind().length == 0));
+            } else if (version != version(kind)) {
                 throw new MalformedException("The index " + name + " has the unknown version " + version);
             }
         }

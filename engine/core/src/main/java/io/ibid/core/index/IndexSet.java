@@ -14,10 +14,11 @@ import org.jspecify.annotations.Nullable;
 public final class IndexSet {
 
     /** The set of a store that has never had an index. */
-    public static final IndexSet NONE = new IndexSet(new TreeMap<>(), 0, new Finished(List.of()));
+    public static final IndexSet NONE = new IndexSet(new TreeMap<>(), 0, new Finished(List.of(), List.of()));
 
     private final TreeMap<Integer, Index> byNumber;
     private final TreeMap<String, List<Index>> kept = new TreeMap<>();
+    private final List<Index> outdated;
     private final int lastNumber;
     private final Finished finished;
 
@@ -34,7 +35,14 @@ public final class IndexSet {
                 .filter(Index::isReady)
                 .map(Index::shape)
                 .toList();
-        this.finished = ready.equals(before.all) ? before : new Finished(ready);
+        List<IndexShape> awaited = byNumber.values().stream()
+                .filter(index ->
+                        index.shape().kind() == IndexShape.Kind.FULLTEXT && !index.isReady() && !index.isDropped())
+                .map(Index::shape)
+                .toList();
+        this.finished =
+                ready.equals(before.all) && awaited.equals(before.awaited) ? before : new Finished(ready, awaited);
+        this.outdated = byNumber.values().stream().filter(Index::isOutdated).toList();
     }
 
     /**
@@ -57,9 +65,17 @@ public final class IndexSet {
         return byNumber.isEmpty();
     }
 
-    /** Returns whether there is a full-text or array index that is not dropped. */
-    public boolean hasInverted() {
-        return byNumber.values().stream().anyMatch(index -> index.shape().isInverted() && !index.isDropped());
+    public List<Index> outdated() {
+        return outdated;
+    }
+
+    /** Returns the greatest {@link Index#requiredVersion}. */
+    public int requiredVersion() {
+        int version = 0;
+        for (Index index : byNumber.values()) {
+            version = Math.max(version, index.requiredVersion());
+        }
+        return version;
     }
 
     /** Returns the greatest index number ever assigned. */
@@ -127,13 +143,15 @@ public final class IndexSet {
         return new IndexSet(next, lastNumber, finished);
     }
 
-    /** The finished indexes. Successive sets share one instance for as long as their finished indexes are the same. */
+    /** The finished indexes. Successive sets share one instance for as long as its contents are the same. */
     private static final class Finished implements IndexCatalogue {
         private final List<IndexShape> all;
+        private final List<IndexShape> awaited;
         private final SortedMap<String, List<IndexShape>> ordered = new TreeMap<>();
         private final SortedMap<String, List<IndexShape>> inverted = new TreeMap<>();
 
-        Finished(List<IndexShape> shapes) {
+        Finished(List<IndexShape> shapes, List<IndexShape> awaited) {
+            this.awaited = awaited;
             all = shapes;
             List<IndexShape> byName = new ArrayList<>(shapes);
             byName.sort(Comparator.comparing(IndexShape::name));
@@ -150,6 +168,13 @@ public final class IndexSet {
         @Override
         public List<IndexShape> inverted(String collection) {
             return inverted.getOrDefault(collection, List.of());
+        }
+
+        @Override
+        public List<IndexShape> awaited(String collection) {
+            return awaited.stream()
+                    .filter(shape -> shape.collection().equals(collection))
+                    .toList();
         }
     }
 }

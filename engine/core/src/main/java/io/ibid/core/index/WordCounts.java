@@ -2,7 +2,6 @@ package io.ibid.core.index;
 
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
-import java.util.Arrays;
 
 /**
  * The value of a full-text entry, which holds what RANK needs (docs/internals/search.md). One instance encodes the
@@ -13,8 +12,11 @@ import java.util.Arrays;
  */
 public final class WordCounts {
 
+    /** Stands for the occurrences of a word that is not written in a field, but is another form of its words. */
+    public static final int OTHER_FORM = -1;
+
     private static final int HUSK = 1;
-    private static final int ARRAY = 2;
+    private static final int NESTED = 2;
     private static final int OCCURRENCES_SHIFT = 2;
     private static final int USUAL = 1 << OCCURRENCES_SHIFT;
 
@@ -27,17 +29,17 @@ public final class WordCounts {
         details = new int[keys];
     }
 
-    public void setField(int key, int wordsInField, boolean isArray) {
+    public void setField(int key, int wordsInField, boolean isNested) {
         words[key] = wordsInField;
-        details[key] = isArray ? ARRAY : 0;
+        details[key] = isNested ? NESTED : 0;
     }
 
     /** Returns the value for a word with these occurrences in the fields that were {@linkplain #setField set}. */
     public byte[] encode(int[] occurrences, boolean isHusk) {
         out.clear();
         for (int key = 0; key < words.length; key++) {
-            if (occurrences[key] > 0) {
-                int detail = occurrences[key] << OCCURRENCES_SHIFT | details[key] | (isHusk ? HUSK : 0);
+            if (occurrences[key] != 0) {
+                int detail = Math.max(0, occurrences[key]) << OCCURRENCES_SHIFT | details[key] | (isHusk ? HUSK : 0);
                 out.varint(((long) words[key] * words.length + key) * 2 + (detail == USUAL ? 0 : 1));
                 if (detail != USUAL) {
                     out.varint(detail);
@@ -53,7 +55,10 @@ public final class WordCounts {
      * @throws io.ibid.core.value.MalformedException if the value is damaged
      */
     public boolean decode(byte[] value, int length) {
-        Arrays.fill(details, 0);
+        for (int key = 0; key < words.length; key++) {
+            words[key] = 0;
+            details[key] = 0;
+        }
         ByteReader in = new ByteReader(value, 0, length);
         int detail;
         do {
@@ -74,7 +79,7 @@ public final class WordCounts {
         return words[key];
     }
 
-    public boolean isArray(int key) {
-        return (details[key] & ARRAY) != 0;
+    public boolean isNested(int key) {
+        return (details[key] & NESTED) != 0;
     }
 }

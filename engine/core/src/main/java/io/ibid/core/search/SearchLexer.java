@@ -1,7 +1,6 @@
 package io.ibid.core.search;
 
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -13,23 +12,24 @@ import org.jspecify.annotations.Nullable;
 final class SearchLexer {
     private static final String QUOTES = "\"“”„‟«»＂";
     private static final String STARS = "*＊";
-    /** One of these characters between two words makes the words a phrase, as in t-shirt, o'clock and 3.5. */
-    private static final String JOINERS = "-‐‑–'‘’ʼ._/:@&・";
+    private static final String SPACES = " \t\r\n\u00a0\u3000";
 
-    /** Deeper parentheses are ignored, which bounds the recursion. */
-    private static final int DEPTH_MAX = 8;
     /**
      * This many tokens hold more terms than the parser keeps, even if each term has AND NOT and the deepest
      * parentheses.
      */
-    private static final int TOKENS_MAX = (SearchQuery.TERMS_MAX + 2) * (3 + 2 * DEPTH_MAX);
+    private static final int TOKENS_MAX = (SearchQuery.TERMS_MAX + 2) * (3 + 2 * SearchQuery.DEPTH_MAX);
 
     /** A term or a parenthesis. */
     static final class Token {
         /** The token as typed, if it is a parenthesis or one bare word (which may be an operator); otherwise empty. */
         String symbol;
 
-        final List<byte[]> words = new ArrayList<>();
+        /** The offsets of a term's words in the query. */
+        int start;
+
+        int end;
+        int words;
         boolean prefix;
         boolean truncated;
 
@@ -48,22 +48,46 @@ final class SearchLexer {
     /** How many opening parentheses wait for their first term. */
     private int unopened;
 
-    private SearchLexer(String text) {
-        this.text = text;
-    }
+    private boolean isAfterDigit;
+    private boolean isTooDeep;
 
-    static List<Token> tokens(String text) {
-        SearchLexer lexer = new SearchLexer(text);
+    SearchLexer(String text) {
+        this.text = text;
         Tokenizer tokenizer = new Tokenizer();
         int end = 0;
-        for (tokenizer.reset(text); lexer.tokens.size() < TOKENS_MAX && tokenizer.next(); end = tokenizer.end()) {
-            lexer.readPunctuation(end, tokenizer.start());
-            lexer.addWord(tokenizer);
+        for (tokenizer.reset(text); tokens.size() < TOKENS_MAX && tokenizer.next(); end = tokenizer.end()) {
+            readPunctuation(end, tokenizer.start());
+            addWord(tokenizer);
         }
-        if (lexer.tokens.size() < TOKENS_MAX) {
-            lexer.readPunctuation(end, text.length());
+        if (tokens.size() < TOKENS_MAX) {
+            readPunctuation(end, text.length());
         }
-        return lexer.tokens;
+    }
+
+    List<Token> tokens() {
+        return tokens;
+    }
+
+    /** Returns whether parentheses around a term were ignored. */
+    boolean isTooDeep() {
+        return isTooDeep;
+    }
+
+    /** See {@link SearchQuery#plain}. */
+    static String escape(String typed) {
+        int end = typed.length();
+        boolean isFinished = false;
+        while (end > 0 && Tokenizer.isSeparator(typed.codePointBefore(end))) {
+            end -= Character.charCount(typed.codePointBefore(end));
+            isFinished |= SPACES.indexOf(typed.charAt(end)) >= 0;
+        }
+        StringBuilder query = new StringBuilder(end + 1);
+        for (int at = 0; at < end; at++) {
+            char c = typed.charAt(at);
+            boolean isSyntax = c == '(' || c == ')' || QUOTES.indexOf(c) >= 0 || STARS.indexOf(c) >= 0;
+            query.append(isSyntax ? ' ' : c >= 'A' && c <= 'Z' ? (char) (c | 0x20) : c);
+        }
+        return query.append(isFinished || end == 0 ? "" : "*").toString();
     }
 
     private void addWord(Tokenizer tokenizer) {
@@ -72,23 +96,28 @@ final class SearchLexer {
                 tokens.add(new Token("("));
             }
             phrase = new Token(quoted ? "" : text.substring(tokenizer.start(), tokenizer.end()));
+            phrase.start = tokenizer.start();
             tokens.add(phrase);
+            isTooDeep |= depth > SearchQuery.DEPTH_MAX;
         } else {
             phrase.symbol = "";
             phrase.prefix = false;
         }
-        if (phrase.words.size() < SearchQuery.PHRASE_WORDS_MAX) {
-            phrase.words.add(Arrays.copyOf(tokenizer.bytes(), tokenizer.length()));
+        phrase.end = tokenizer.end();
+        isAfterDigit = WordForms.isDigit(tokenizer.bytes()[tokenizer.length() - 1]);
+        if (phrase.words < SearchQuery.PHRASE_WORDS_MAX) {
+            phrase.words++;
         } else {
             phrase.truncated = true;
         }
     }
 
     private void readPunctuation(int from, int to) {
-        if (to == from + 1 && JOINERS.indexOf(text.charAt(from)) >= 0) {
+        boolean hasJoiner = from < to && WordForms.isJoiner(text.charAt(from));
+        if (hasJoiner && to == from + 1) {
             return;
         }
-        // A star counts directly after a word, or directly after the quote that closes a phrase.
+        // A star counts directly after a word, its joiner (wi-* finds WiFi), or the quote that closes a phrase.
         Token starred = phrase;
         for (int at = from; at < to; at++) {
             char c = text.charAt(at);
@@ -96,8 +125,9 @@ final class SearchLexer {
                 starred.prefix = true;
                 starred.symbol = "";
             }
-            starred = null;
-            if (QUOTES.indexOf(c) >= 0) {
+            starred = hasJoiner && at == from ? starred : null;
+            boolean isInchMark = isAfterDigit && at == from && !quoted;
+            if (QUOTES.indexOf(c) >= 0 && !isInchMark) {
                 starred = quoted ? phrase : null;
                 quoted = !quoted;
                 phrase = null;
@@ -109,9 +139,9 @@ final class SearchLexer {
     }
 
     private void readParenthesis(char c) {
-        if (c == '(' && ++depth <= DEPTH_MAX) {
+        if (c == '(' && ++depth <= SearchQuery.DEPTH_MAX) {
             unopened++;
-        } else if (c == ')' && depth > 0 && depth-- <= DEPTH_MAX) {
+        } else if (c == ')' && depth > 0 && depth-- <= SearchQuery.DEPTH_MAX) {
             if (unopened > 0) {
                 unopened--;
             } else {

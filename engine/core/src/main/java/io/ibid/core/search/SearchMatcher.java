@@ -3,14 +3,14 @@ package io.ibid.core.search;
 import io.ibid.core.search.SearchQuery.Node;
 import io.ibid.core.search.SearchQuery.Term;
 import io.ibid.core.value.Value;
-import java.util.Arrays;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Tests and ranks documents for one query, in one pass over their words. Confined to one thread.
  *
- * <p>A document is given as its fields. A field has words if it is a string or an array with strings.
+ * <p>A document is given as its fields. A field has the words of all strings in it.
  */
 public final class SearchMatcher {
     private static final int WORDS_PER_CHECK = 64;
@@ -18,28 +18,38 @@ public final class SearchMatcher {
     private final Node root;
     private final Term[] terms;
     private final Runnable check;
-    private final Tokenizer tokenizer = new Tokenizer();
-    /** One mask for each term. Bit n is set if the last n words read from the string are the term's first n words. */
-    private final long[] partialMatches;
+    private final TermMatcher[] matchers;
+    private final WordForms forms = new WordForms(this::readForm);
+    private final Consumer<String> stringReader = this::readString;
 
-    /** A mask with one bit set for each term that occurs in the document. */
-    private int found;
-    /** How often the ranked terms occur in the current field. */
-    private int occurrences;
+    /** For the low six bits of a form's first byte, a mask of the terms that the form may advance. */
+    private final int[] termsByFirstByte = new int[64];
+
+    /** The position of the current string. Strings lie apart, so that no phrase continues in the next one. */
+    private long origin;
+
     /** How many words the current field has. */
     private int words;
 
-    /** @param check is called for each string and after every few words, and throws to stop the work */
+    /** @param check is called for each value and after every few words, and throws to stop the work */
     public SearchMatcher(SearchQuery query, Runnable check) {
         this.check = check;
         root = query.root();
         terms = query.terms().toArray(new Term[0]);
-        partialMatches = new long[terms.length];
+        matchers = new TermMatcher[terms.length];
+        for (Term term : terms) {
+            matchers[term.index()] = new TermMatcher(term);
+            for (Spelling spelling : term.spellings()) {
+                for (int first = spelling.low()[0]; first <= spelling.high()[0]; first++) {
+                    termsByFirstByte[first & 63] |= 1 << term.index();
+                }
+            }
+        }
     }
 
     /**
      * Returns the elements of an array, or a list of just the value if it is no array. For the first argument of MATCH,
-     * the result is the fields. For a field, the result is its values, of which only the strings have words.
+     * the result is the fields.
      */
     public static List<Value> elements(Value value) {
         return value instanceof Value.Array array ? array.elements() : List.of(value);
@@ -75,87 +85,66 @@ public final class SearchMatcher {
         return occurrences == 0 ? 0 : weight * occurrences / Math.sqrt(words);
     }
 
+    /**
+     * Returns how often a term counts in a field that has it. Other spellings count once, and only in the absence of the
+     * typed one, because one word can have several forms with the same prefix.
+     *
+     * @param literal how often the term is written as it was typed
+     */
+    public static int occurrences(int literal) {
+        return Math.max(1, literal);
+    }
+
     public boolean matches(List<Value> fields) {
-        found = 0;
+        reset();
         for (int i = 0; i < fields.size(); i++) {
-            readField(fields.get(i));
+            SearchedField.forEachString(fields.get(i), check, stringReader);
         }
-        return found != 0 && holds(root);
+        return holds(root);
     }
 
     /** Returns the rank, whether or not the document matches. A field beyond the weights has the weight 1. */
     public double rank(List<Value> fields, double[] weights) {
         double rank = 0;
         for (int i = 0; i < fields.size(); i++) {
-            readField(fields.get(i));
+            reset();
+            SearchedField.forEachString(fields.get(i), check, stringReader);
+            int occurrences = 0;
+            for (Term term : terms) {
+                occurrences += term.ranked() ? matchers[term.index()].occurrences() : 0;
+            }
             rank += fieldRank(i < weights.length ? weights[i] : 1, occurrences, words);
         }
         return rank;
     }
 
-    private void readField(Value field) {
-        occurrences = 0;
+    private void reset() {
         words = 0;
-        if (field instanceof Value.Array array) {
-            for (Value element : array.elements()) {
-                readString(element);
-            }
-        } else {
-            readString(field);
+        for (TermMatcher matcher : matchers) {
+            matcher.reset();
         }
     }
 
-    private void readString(Value value) {
-        check.run();
-        if (terms.length == 0 || !(value instanceof Value.Text text)) {
-            return;
-        }
-        Arrays.fill(partialMatches, 0);
-        for (tokenizer.reset(text.value()); tokenizer.next(); ) {
-            if (++words % WORDS_PER_CHECK == 0) {
-                check.run();
-            }
-            for (Term term : terms) {
-                advance(term);
-            }
+    private void readString(String text) {
+        if (terms.length > 0) {
+            origin += 1L << Integer.SIZE;
+            forms.split(text);
         }
     }
 
-    /** Extends the term's partial matches by the current word, which may also begin a new match. */
-    private void advance(Term term) {
-        int lastWord = term.words().size() - 1;
-        long extended = 0;
-        for (long rest = partialMatches[term.index()] | 1; rest != 0; rest &= rest - 1) {
-            int matched = Long.numberOfTrailingZeros(rest);
-            if (!isCurrentWord(term.words().get(matched), term.prefix() && matched == lastWord)) {
-                continue;
-            }
-            if (matched < lastWord) {
-                extended |= 2L << matched;
-            } else {
-                found |= 1 << term.index();
-                occurrences += term.ranked() ? 1 : 0;
-            }
+    private void readForm(byte[] bytes, int offset, int length, int from, int to, boolean written) {
+        if (written && ++words % WORDS_PER_CHECK == 0) {
+            check.run();
         }
-        partialMatches[term.index()] = extended;
-    }
-
-    private boolean isCurrentWord(byte[] word, boolean prefix) {
-        if (prefix ? tokenizer.length() < word.length : tokenizer.length() != word.length) {
-            return false;
+        for (int rest = termsByFirstByte[bytes[offset] & 63]; rest != 0; rest &= rest - 1) {
+            matchers[Integer.numberOfTrailingZeros(rest)].advance(
+                    bytes, offset, length, origin + from, origin + to, written);
         }
-        byte[] current = tokenizer.bytes();
-        for (int i = 0; i < word.length; i++) {
-            if (current[i] != word[i]) {
-                return false;
-            }
-        }
-        return true;
     }
 
     private boolean holds(Node node) {
         if (node instanceof Term term) {
-            return (found & (1 << term.index())) != 0;
+            return matchers[term.index()].occurrences() > 0;
         }
         if (node instanceof SearchQuery.Not not) {
             return holds(not.wanted()) && !holds(not.unwanted());

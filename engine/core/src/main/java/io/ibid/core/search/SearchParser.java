@@ -17,18 +17,23 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 final class SearchParser {
+    private final String text;
+    private final boolean tooDeep;
     private final List<SearchLexer.Token> tokens;
     private final List<Term> terms = new ArrayList<>();
     private int next;
     private boolean truncated;
 
     SearchParser(String text) {
-        tokens = SearchLexer.tokens(text);
+        this.text = text;
+        SearchLexer lexer = new SearchLexer(text);
+        tokens = lexer.tokens();
+        tooDeep = lexer.isTooDeep();
     }
 
     SearchQuery query() {
         Node root = tokens.isEmpty() ? null : any(true);
-        return new SearchQuery(root == null ? new SearchQuery.Or(List.of()) : root, terms, truncated);
+        return new SearchQuery(root == null ? new SearchQuery.Or(List.of()) : root, terms, truncated, tooDeep);
     }
 
     /** Parses the rule {@code any}. Each rule returns null if all its terms are beyond the limit. */
@@ -76,7 +81,9 @@ final class SearchParser {
             return null;
         }
         truncated |= token.truncated;
-        Term term = new Term(terms.size(), token.words, token.prefix && !token.truncated, ranked);
+        List<Spelling> spellings =
+                Spelling.of(text.substring(token.start, token.end), token.words, token.prefix && !token.truncated);
+        Term term = new Term(terms.size(), token.words, spellings, ranked);
         terms.add(term);
         return term;
     }

@@ -1,5 +1,6 @@
 package io.ibid.core.search;
 
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -9,14 +10,39 @@ import java.util.List;
  * @param terms the leaves of the condition, in the order of the text
  * @param truncated whether terms beyond {@link #TERMS_MAX}, or a phrase's words beyond {@link #PHRASE_WORDS_MAX}, were
  *     ignored
+ * @param tooDeep whether parentheses beyond {@link #DEPTH_MAX} were ignored
  */
-public record SearchQuery(Node root, List<Term> terms, boolean truncated) {
+public record SearchQuery(Node root, List<Term> terms, boolean truncated, boolean tooDeep) {
     public static final int TERMS_MAX = 32;
     public static final int PHRASE_WORDS_MAX = 64;
+
+    /** Deeper parentheses are ignored, which bounds the recursion. */
+    public static final int DEPTH_MAX = 8;
 
     /** Parses any text, and never fails. */
     public static SearchQuery parse(String text) {
         return new SearchParser(text).query();
+    }
+
+    /**
+     * Returns the query for all words of a text, in which nothing is syntax. The last word is a prefix unless a space
+     * follows it.
+     */
+    public static String plain(String typed) {
+        return SearchLexer.escape(typed);
+    }
+
+    /** Returns a warning for each limit that the query exceeds. */
+    public List<String> warnings() {
+        List<String> warnings = new ArrayList<>();
+        if (truncated) {
+            warnings.add("MATCH and RANK ignored a search query's terms beyond " + TERMS_MAX
+                    + ", or a phrase's words beyond " + PHRASE_WORDS_MAX);
+        }
+        if (tooDeep) {
+            warnings.add("MATCH and RANK ignored a search query's parentheses beyond a depth of " + DEPTH_MAX);
+        }
+        return warnings;
     }
 
     /** A condition on a document's words. A condition is always false for a document that has none of its terms. */
@@ -35,9 +61,10 @@ public record SearchQuery(Node root, List<Term> terms, boolean truncated) {
      * A word, or a phrase: several words that follow each other in one string.
      *
      * @param index the term's place in {@link SearchQuery#terms}
-     * @param words one or more, in UTF-8 as the {@link Tokenizer} yields them; they must not be changed
-     * @param prefix whether the last word stands for every word that begins with it
+     * @param words the number of its words, at least one
+     * @param spellings the term occurs where consecutive forms fit spellings that cover all its words. The first is the
+     *     first word as it was typed
      * @param ranked whether RANK counts the term, which it does unless the term follows a NOT
      */
-    public record Term(int index, List<byte[]> words, boolean prefix, boolean ranked) implements Node {}
+    public record Term(int index, int words, List<Spelling> spellings, boolean ranked) implements Node {}
 }

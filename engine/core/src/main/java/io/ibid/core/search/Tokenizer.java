@@ -14,23 +14,19 @@ import java.nio.charset.StandardCharsets;
  */
 public final class Tokenizer {
     /**
-     * The version of the table and the rules. Stored indexes depend on both, so a change that alters any word needs a
+     * The version of the table and the rules. Stored indexes depend on both, so a change that alters any word or form needs a
      * new version.
      */
-    public static final int VERSION = 1;
+    public static final int VERSION = 2;
 
     /** A longer word is cut after the last whole character that fits. */
     public static final int WORD_BYTES_MAX = 64;
 
-    private static final int FIRST_LEADING_JAMO = 0x1100;
-    private static final int LEADING_JAMOS = 19;
-    private static final int FIRST_VOWEL_JAMO = 0x1161;
-    private static final int VOWEL_JAMOS = 21;
-    /** The code point before the first trailing jamo, which stands for a syllable without one. */
-    private static final int NO_TRAILING_JAMO = 0x11a7;
+    private static final int COMBINING_DIAERESIS = 0x308;
+    private static final int COMBINING_RING = 0x30a;
 
-    private static final int TRAILING_JAMOS = 28;
-    private static final int FIRST_SYLLABLE = 0xac00;
+    /** This bit is set in the ASCII letters, and clear in the digits. */
+    private static final int LETTER_BIT = 0x40;
 
     private final byte[] bytes = new byte[WORD_BYTES_MAX];
     private String text = "";
@@ -49,9 +45,21 @@ public final class Tokenizer {
 
     private int lastEnd;
 
+    private boolean hasDigit;
+    /** Bit n is set if byte n stands for ä, ö, ø or ü. */
+    private long umlauts;
+    /** Bit n is set if byte n stands for å. */
+    private long rings;
+
     /** Returns whether a code point ends a word, as spaces, punctuation and emoji do. */
     public static boolean isSeparator(int codePoint) {
-        return WordTable.kind(WordTable.rangeOf(codePoint)) == WordTable.SEPARATOR;
+        return codePoint < 0x80
+                ? !isAsciiLetterOrDigit(codePoint)
+                : WordTable.kind(WordTable.rangeOf(codePoint)) == WordTable.SEPARATOR;
+    }
+
+    private static boolean isAsciiLetterOrDigit(int c) {
+        return (char) ((c | 0x20) - 'a') < 26 || (char) (c - '0') < 10;
     }
 
     /** Starts before the first word of a string. A lone surrogate in it separates words. */
@@ -66,6 +74,9 @@ public final class Tokenizer {
         length = 0;
         capacity = WORD_BYTES_MAX;
         unspaced = false;
+        hasDigit = false;
+        umlauts = 0;
+        rings = 0;
         lastEnd = -1;
         do {
             readAscii();
@@ -98,6 +109,25 @@ public final class Tokenizer {
         return position;
     }
 
+    boolean isUnspaced() {
+        return unspaced;
+    }
+
+    boolean hasDigit() {
+        return hasDigit;
+    }
+
+    /** Returns whether the word has a letter that is also written as two, as ü is as ue. */
+    boolean hasDigraph() {
+        return (umlauts | rings) != 0;
+    }
+
+    /** Returns the second letter of the digraph for one of the word's bytes, or 0. */
+    byte digraph(int offset) {
+        long bit = 1L << offset;
+        return (byte) ((umlauts & bit) != 0 ? 'e' : (rings & bit) != 0 ? 'a' : 0);
+    }
+
     /** Consumes characters until the word ends or a character is beyond ASCII. */
     private void readAscii() {
         if (unspaced) {
@@ -106,15 +136,17 @@ public final class Tokenizer {
         String text = this.text;
         int at = position;
         int size = length;
+        int commonBits = LETTER_BIT;
         for (int end = text.length(); at < end; at++) {
             char c = text.charAt(at);
             int lower = c | 0x20;
-            if ((char) (lower - 'a') < 26 || (char) (c - '0') < 10) {
+            if (isAsciiLetterOrDigit(c)) {
                 if (size == 0) {
                     start = at;
                 }
                 if (size < capacity) {
                     bytes[size++] = (byte) lower;
+                    commonBits &= lower;
                 }
             } else if (size > 0 || c >= 0x80) {
                 break;
@@ -122,6 +154,7 @@ public final class Tokenizer {
         }
         position = at;
         length = size;
+        hasDigit |= commonBits == 0;
     }
 
     /** Consumes one code point of the folded text, or returns false if the word ends before it. */
@@ -146,6 +179,10 @@ public final class Tokenizer {
         }
         if (kind != WordTable.SEPARATOR && kind != WordTable.IGNORED) {
             append(codePoint);
+            hasDigit |= codePoint <= '9';
+        }
+        if (original <= COMBINING_RING && length > 0 && length < capacity) {
+            markDigraph(original);
         }
         if (part++ == lastPart) {
             part = 0;
@@ -156,7 +193,7 @@ public final class Tokenizer {
 
     private void append(int next) {
         int codePoint = next;
-        int syllable = lastEnd == length ? composeHangul(last, next) : 0;
+        int syllable = lastEnd == length ? Hangul.compose(last, next) : 0;
         if (syllable != 0) {
             codePoint = syllable;
             length -= 3;
@@ -178,18 +215,15 @@ public final class Tokenizer {
         lastEnd = length;
     }
 
-    /** Returns the syllable that two code points form (Unicode, section 3.12), or 0. */
-    private static int composeHangul(int first, int second) {
-        int leading = first - FIRST_LEADING_JAMO;
-        int vowel = second - FIRST_VOWEL_JAMO;
-        if (leading >= 0 && leading < LEADING_JAMOS && vowel >= 0 && vowel < VOWEL_JAMOS) {
-            return FIRST_SYLLABLE + (leading * VOWEL_JAMOS + vowel) * TRAILING_JAMOS;
+    /** Notes if the character, which has just been consumed, gives the word's last letter a digraph. */
+    private void markDigraph(int original) {
+        long lastByte = 1L << (length - 1);
+        int letter = bytes[length - 1];
+        switch (original) {
+            case 'ä', 'Ä', 'ö', 'Ö', 'ü', 'Ü', 'ø', 'Ø', COMBINING_DIAERESIS ->
+                umlauts |= letter == 'a' || letter == 'o' || letter == 'u' ? lastByte : 0;
+            case 'å', 'Å', COMBINING_RING -> rings |= letter == 'a' ? lastByte : 0;
+            default -> {}
         }
-        int syllable = first - FIRST_SYLLABLE;
-        int trailing = second - NO_TRAILING_JAMO;
-        boolean open = syllable >= 0
-                && syllable < LEADING_JAMOS * VOWEL_JAMOS * TRAILING_JAMOS
-                && syllable % TRAILING_JAMOS == 0;
-        return open && trailing > 0 && trailing < TRAILING_JAMOS ? first + trailing : 0;
     }
 }

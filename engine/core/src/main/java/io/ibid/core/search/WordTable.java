@@ -23,7 +23,7 @@ final class WordTable {
     static final int MARK = 3;
     /** An accent or an invisible character, which neither ends a word nor is part of it. */
     static final int IGNORED = 4;
-    /** Stands for one or more code points of the kinds {@link #LETTER}, {@link #UNSPACED} and {@link #MARK}. */
+    /** Stands for one or more code points that are neither ignored nor folded. Only a fraction has separators. */
     static final int FOLDED = 5;
 
     private static final WordTable TABLE = new WordTable();

@@ -109,7 +109,7 @@ record Opening(Names names, Image image, long lease, boolean hasNewMarker) {
     }
 
     private static void create(Batch batch, StoreIdentity identity, Randomness randomness) {
-        Metadata.putFormat(batch, false);
+        Metadata.putFormat(batch, 0);
         batch.put(Keys.meta(Keys.HEAD), Metadata.Head.NONE.encode());
         putIdentity(batch, identity, randomness);
     }

@@ -27,7 +27,7 @@ class IndexingTermTest {
     private static List<ErrorCode> failuresOfCreate(Decided... outcomes) {
         Iterator<Decided> writes = List.of(outcomes).iterator();
         List<ErrorCode> failures = new ArrayList<>();
-        new Indexing((decision, done) -> done.accept(writes.next()))
+        new Indexing((decision, done) -> done.accept(writes.next()), (delayMs, task) -> () -> {})
                 .create(
                         new IndexShape("things", "by_n", List.of(new IndexShape.Key(Path.of("n"), false)), true),
                         false,

@@ -30,6 +30,7 @@ final class FunctionCalls {
             joinstr T T A X*
             regexp_like B T R G?
             match B T S
+            plain_query T S
             rank N A S A?
             trim T T T?
             ltrim T T T?

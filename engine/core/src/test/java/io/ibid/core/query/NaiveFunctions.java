@@ -62,6 +62,9 @@ final class NaiveFunctions {
 
     static Value call(String written, List<Value> arguments, long nowMs) {
         String name = written.toLowerCase(Locale.ROOT);
+        if (name.equals("plain_query")) {
+            return NaiveSearch.plain(arguments.getFirst());
+        }
         if (name.equals("match") || name.equals("rank")) {
             return NaiveSearch.call(name, arguments);
         }

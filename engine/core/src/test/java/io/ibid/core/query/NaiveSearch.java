@@ -1,13 +1,15 @@
 package io.ibid.core.query;
 
 import io.ibid.core.search.SearchQuery;
+import io.ibid.core.search.Spelling;
 import io.ibid.core.search.Tokenizer;
+import io.ibid.core.search.WordForms;
 import io.ibid.core.value.Value;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/** MATCH and RANK on lists of words. The tokenizer and the parser are the engine's, and have their own tests. */
+/** MATCH and RANK on lists of forms. The forms and the parser are the engine's, and have their own tests. */
 final class NaiveSearch {
 
     private NaiveSearch() {}
@@ -38,13 +40,30 @@ final class NaiveSearch {
                     .filter(SearchQuery.Term::ranked)
                     .mapToInt(term -> occurrences(term, field))
                     .sum();
-            int words =
-                    elements(field).stream().mapToInt(it -> words(it).size()).sum();
+            int words = strings(field).stream()
+                    .mapToInt(
+                            it -> (int) forms(it).stream().filter(Form::written).count())
+                    .sum();
             if (occurrences > 0) {
                 rank += (i < given.size() ? number(given.get(i)) : 1) * occurrences / Math.sqrt(words);
             }
         }
         return Value.of(rank);
+    }
+
+    static Value plain(Value argument) {
+        if (!(argument instanceof Value.Text(String typed))) {
+            return argument.equals(Value.NULL) ? argument : Value.MISSING;
+        }
+        StringBuilder query = new StringBuilder();
+        int end = 0;
+        for (int at = 0; at < typed.length(); at = query.length()) {
+            int c = typed.codePointAt(at);
+            query.appendCodePoint("()*＊\"“”„‟«»＂".indexOf(c) >= 0 ? ' ' : c < 0x80 ? Character.toLowerCase(c) : c);
+            end = Tokenizer.isSeparator(c) ? end : query.length();
+        }
+        boolean isFinished = typed.substring(end).chars().anyMatch(c -> " \t\r\n\u00a0\u3000".indexOf(c) >= 0);
+        return Value.of(query.substring(0, end) + (isFinished || end == 0 ? "" : "*"));
     }
 
     private static double number(Value value) {
@@ -64,14 +83,29 @@ final class NaiveSearch {
     }
 
     private static int occurrences(SearchQuery.Term term, Value field) {
-        StringBuilder phrase = new StringBuilder();
-        term.words().forEach(word -> phrase.append(' ').append(new String(word, StandardCharsets.UTF_8)));
-        String wanted = phrase + (term.prefix() ? "" : " ");
-        int count = 0;
-        for (Value string : elements(field)) {
-            String text = " " + String.join(" ", words(string)) + " ";
-            for (int at = text.indexOf(wanted); at >= 0; at = text.indexOf(wanted, at + 1)) {
-                count++;
+        int literal = 0;
+        boolean isFound = false;
+        for (String string : strings(field)) {
+            literal += matches(term, 0, forms(string), 0, true);
+            isFound |= matches(term, 0, forms(string), 0, false) > 0;
+        }
+        return literal == 0 && isFound ? 1 : literal;
+    }
+
+    /** Counts the ways in which the term continues with this word at a position. Its first word may be anywhere. */
+    private static int matches(SearchQuery.Term term, int word, List<Form> forms, int position, boolean literally) {
+        int count = word == term.words() ? 1 : 0;
+        for (Spelling spelling : term.spellings()) {
+            String low = new String(spelling.low(), StandardCharsets.UTF_8);
+            String high = new String(spelling.high(), StandardCharsets.UTF_8) + (spelling.prefix() ? "\uffff" : "");
+            for (Form form : forms) {
+                if (spelling.from() == word
+                        && (word == 0 || form.from == position)
+                        && (!literally || (spelling.typed() && form.written))
+                        && form.text.compareTo(low) >= 0
+                        && form.text.compareTo(high) <= 0) {
+                    count += matches(term, spelling.to(), forms, form.to, literally);
+                }
             }
         }
         return count;
@@ -81,13 +115,27 @@ final class NaiveSearch {
         return value instanceof Value.Array(List<Value> elements) ? elements : List.of(value);
     }
 
-    private static List<String> words(Value value) {
-        List<String> words = new ArrayList<>();
-        Tokenizer tokenizer = new Tokenizer();
-        tokenizer.reset(value instanceof Value.Text(String text) ? text : "");
-        while (tokenizer.next()) {
-            words.add(tokenizer.word());
+    private static List<String> strings(Value value) {
+        List<String> strings = new ArrayList<>();
+        if (value instanceof Value.Text(String text)) {
+            strings.add(text);
+        } else if (value instanceof Value.Array(List<Value> elements)) {
+            elements.forEach(element -> strings.addAll(strings(element)));
+        } else if (value instanceof Value.Struct map) {
+            for (int i = 0; i < map.size(); i++) {
+                strings.addAll(strings(map.value(i)));
+            }
         }
-        return words;
+        return strings;
+    }
+
+    private record Form(String text, int from, int to, boolean written) {}
+
+    private static List<Form> forms(String text) {
+        List<Form> forms = new ArrayList<>();
+        WordForms.Sink sink = (bytes, offset, length, from, to, written) ->
+                forms.add(new Form(new String(bytes, offset, length, StandardCharsets.UTF_8), from, to, written));
+        new WordForms(sink).split(text);
+        return forms;
     }
 }

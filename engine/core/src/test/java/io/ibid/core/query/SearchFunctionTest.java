@@ -48,7 +48,7 @@ class SearchFunctionTest {
 
     @Test
     void other_values_have_no_words() {
-        for (String value : List.of("NULL", "MISSING", "1", "{'a': '1'}", "[1]", "[[['1']]]")) {
+        for (String value : List.of("NULL", "MISSING", "1", "{'1': 1}", "[1]")) {
             check("match(" + value + ", '1')", "false");
             check("rank(" + value + ", '1')", "0.0");
         }
@@ -69,6 +69,8 @@ class SearchFunctionTest {
     void rank_sums_weighted_occurrences_over_the_root_of_each_fields_length() {
         check("rank('tea tea teapot milk', 'tea')", "1.0");
         check("rank('tea tea teapot milk', 'tea* milk')", "2.0");
+        check("rank('T-Shirt für Müller', 't* m*')", "1.0");
+        check("rank('T-Shirt für Müller', 'tshirt mueller')", "1.0");
         check("rank('a a a b', '\"a a\"')", "1.0");
         check("rank('tea with some milk', 'tea NOT milk')", "0.5");
         check("rank([MISSING, 'tea', 'tea'], 'tea', [100, 2.5])", "3.5");
@@ -111,6 +113,14 @@ class SearchFunctionTest {
         assertThat(dql.warnings(search, "{\"q\":\"" + "tea ".repeat(33) + "\"}"))
                 .containsExactly(
                         "MATCH and RANK ignored a search query's terms beyond 32, or a phrase's words beyond 64");
+    }
+
+    @Test
+    void the_ninth_level_of_parentheses_gives_a_warning() {
+        String search = "SELECT _id FROM products WHERE MATCH(name, '" + "(".repeat(7);
+        assertThat(dql.warnings(search + "a (b OR c)')", "{}")).isEmpty();
+        assertThat(dql.warnings(search + "(a (b OR c)')", "{}"))
+                .containsExactly("MATCH and RANK ignored a search query's parentheses beyond a depth of 8");
     }
 
     @Test

@@ -16,9 +16,10 @@ class SearchQueryTest {
             case SearchQuery.Or or -> print(or.operands(), " | ");
             case SearchQuery.Not not -> print(List.of(not.wanted(), not.unwanted()), " - ");
             case SearchQuery.Term term ->
-                term.words().stream()
-                        .map(word -> new String(word, StandardCharsets.UTF_8))
-                        .collect(Collectors.joining("+", "", term.prefix() ? "*" : ""));
+                term.spellings().stream()
+                        .filter(Spelling::typed)
+                        .map(word -> new String(word.low(), StandardCharsets.UTF_8) + (word.prefix() ? "*" : ""))
+                        .collect(Collectors.joining("+"));
         };
     }
 
@@ -62,7 +63,7 @@ class SearchQueryTest {
         check("bru**", "bru*");
         check("bre\u0301＊", "bre*");
         check("tea *", "tea");
-        check("coca-*", "coca");
+        check("coca-*", "coca*");
         check("\"green te*", "green+te*");
         check("\"green te\"*", "green+te*");
         check("\"green te*\"", "green+te*");
@@ -96,7 +97,7 @@ class SearchQueryTest {
     @Test
     void any_text_parses_and_keeps_its_words() {
         List<String> pieces =
-                List.of("x", " x ", " OR ", " NOT ", " AND ", "(", ")", "\"", "*", "-", " ", "茶", "㌔", "\u0301");
+                List.of("x", " x ", " OR ", " NOT ", " AND ", "(", ")", "\"", "*", "-", " ", "茶", "㌔", "½", "\u0301");
         Random random = new Random(1);
         for (int i = 0; i < 2_000; i++) {
             StringBuilder typed = new StringBuilder();

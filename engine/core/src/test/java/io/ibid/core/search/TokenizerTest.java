@@ -41,9 +41,9 @@ class TokenizerTest {
 
     @Test
     void other_forms_of_a_character_are_folded() {
-        check("ﬁne ＴＥＡ１２ m² 𝐁𝐨𝐥𝐝 ١٢٣ 500㎖ 1½", "fine tea12 m2 bold 123 500ml 1½");
+        check("ﬁne ＴＥＡ１２ m² 𝐁𝐨𝐥𝐝 ١٢٣ 500㎖ 1½", "fine tea12 m2 bold 123 500ml 1 1 2");
         check("ｶﾞｽ", words("ガス"));
-        check("㌔g", "キ ロ g");
+        check("㌔g", "き ろ g");
     }
 
     @Test
@@ -55,7 +55,7 @@ class TokenizerTest {
 
     @Test
     void each_letter_of_a_script_without_spaces_is_a_word() {
-        check("iPhone15手机2台、ラーメンé𠮷", "iphone15 手 机 2 台 ラ ー メ ン e 𠮷");
+        check("iPhone15手机2台、ラーメンé𠮷", "iphone15 手 机 2 台 ら ー め ん e 𠮷");
     }
 
     @Test

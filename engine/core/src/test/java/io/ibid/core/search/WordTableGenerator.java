@@ -56,11 +56,33 @@ public final class WordTableGenerator {
     private static final Set<String> ACCENT_SCRIPTS =
             Set.of("Inherited", "Cyrillic", "Greek", "Coptic", "Hebrew", "Arabic", "Syriac");
 
-    /** Letters that Unicode does not decompose, and what people type for them. */
-    private static final Map<Character, String> SPELLINGS = Map.of(
-            'æ', "ae", 'œ', "oe", 'ð', "d", 'þ', "th", 'ı', "i", 'ŋ', "n", 'ٱ', "ا", 'ی', "ي", 'ى', "ي", 'ک', "ك");
+    /** Letters that Unicode does not decompose, each followed by what people type for it. */
+    private static final List<String> SPELLINGS = List.of(
+            "æae",
+            "œoe",
+            "ðd",
+            "þth",
+            "ıi",
+            "ŋn",
+            "ٱا",
+            "یي",
+            "ىي",
+            "کك",
+            "ةه",
+            "ۃه",
+            "ہه",
+            "ەه",
+            "\u0901\u0902",
+            "ৎত্",
+            "ൺണ്",
+            "ൻന്",
+            "ർര്",
+            "ൽല്",
+            "ൾള്",
+            "ൿക്");
 
     private static final Pattern MODIFIED_LATIN = Pattern.compile("LATIN SMALL LETTER ([A-Z]) WITH .*");
+    private static final int FRACTION_SLASH = 0x2044;
     private static final int TATWEEL = 0x640;
     private static final int ZERO_WIDTH_SPACE = 0x200b;
 
@@ -91,8 +113,11 @@ public final class WordTableGenerator {
             }
         }
         rows("UnicodeData.txt").forEach(this::readCharacter);
-        SPELLINGS.forEach((letter, spelling) ->
-                steps.put((int) letter, spelling.codePoints().toArray()));
+        SPELLINGS.forEach(
+                pair -> steps.put(pair.codePointAt(0), pair.codePoints().skip(1).toArray()));
+        for (int katakana = 'ァ'; katakana <= 'ヶ'; katakana++) {
+            steps.put(katakana, new int[] {katakana - 'ァ' + 'ぁ'});
+        }
     }
 
     public static void main(String[] arguments) throws IOException {
@@ -105,6 +130,11 @@ public final class WordTableGenerator {
         Matcher latin = MODIFIED_LATIN.matcher(row[1]);
         if (latin.matches()) {
             steps.put(point, new int[] {Character.toLowerCase(latin.group(1).charAt(0))});
+        } else if (row[2].equals("Mn") && row[1].endsWith("SIGN NUKTA")) {
+            steps.put(point, new int[0]);
+        } else if (decomposition.startsWith("<fraction>")) {
+            // A slash in front keeps 1½ from becoming 11/2.
+            steps.put(point, codePoints(decomposition.replace("<fraction>", Integer.toHexString(FRACTION_SLASH))));
         } else if (row[2].equals("Nd") && point > '9') {
             steps.put(point, new int[] {row[6].charAt(0)});
         } else if (!decomposition.isEmpty() && isDecomposed(point, decomposition)) {
@@ -168,7 +198,7 @@ public final class WordTableGenerator {
                 next = new Range(point, Kind.IGNORED);
             } else if (separators == folded.length) {
                 next = new Range(point, Kind.SEPARATOR);
-            } else if (separators > 0 || (folded.length == 1 && folded[0] == point)) {
+            } else if ((separators > 0 && folded[0] != FRACTION_SLASH) || (folded.length == 1 && folded[0] == point)) {
                 next = new Range(point, plainKind(point));
             } else {
                 next = new Range(point, Kind.FOLDED, folded);

@@ -11,20 +11,20 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class WordTableTest {
 
-    /** Stored indexes hold these words. If this test fails, undo the change, or give the tokenizer a new version. */
+    /** Stored indexes hold these forms. If this test fails, undo the change, or give the tokenizer a new version. */
     @Test
-    void the_words_of_version_1_never_change() {
+    void the_words_of_version_2_never_change() {
         CRC32 checksum = new CRC32();
-        Tokenizer tokenizer = new Tokenizer();
+        WordForms forms = new WordForms((bytes, offset, length, from, to, written) -> {
+            checksum.update(bytes, offset, length);
+            checksum.update(written ? ' ' : '~');
+        });
         for (int point = 0; point <= Character.MAX_CODE_POINT; point++) {
             String character = Character.toString(point);
-            for (tokenizer.reset("a" + character + "字" + character + "b"); tokenizer.next(); ) {
-                checksum.update(tokenizer.bytes(), 0, tokenizer.length());
-                checksum.update(' ');
-            }
+            forms.split("a" + character + "字" + character + "b" + character + "1" + character + "2");
         }
-        assertThat(Tokenizer.VERSION).isEqualTo(1);
-        assertThat(checksum.getValue()).isEqualTo(3_959_413_769L);
+        assertThat(Tokenizer.VERSION).isEqualTo(2);
+        assertThat(checksum.getValue()).isEqualTo(3_426_958_127L);
     }
 
     @Test

@@ -104,8 +104,13 @@ class InvertedIndexTest {
                 .value();
     }
 
+    /** Returns a word without digits, which therefore has one form. */
+    private static String word(int number) {
+        return number == 0 ? "w" : word(number / 26) + (char) ('a' + number % 26);
+    }
+
     private static String words(int count) {
-        return IntStream.range(0, count).mapToObj(i -> "w" + i).collect(Collectors.joining(" "));
+        return IntStream.range(0, count).mapToObj(InvertedIndexTest::word).collect(Collectors.joining(" "));
     }
 
     private String stored(byte[] key) {
@@ -133,8 +138,8 @@ class InvertedIndexTest {
             Postings tea = reader.postings(TEA);
             return List.of(
                     tea.next(),
-                    List.of(tea.occurrences(0), tea.words(0), tea.isArray(0)),
-                    List.of(tea.occurrences(1), tea.words(1), tea.isArray(1)));
+                    List.of(tea.occurrences(0), tea.words(0), tea.isNested(0)),
+                    List.of(tea.occurrences(1), tea.words(1), tea.isNested(1)));
         });
         assertThat(counts).containsExactly(true, List.of(1, 2, false), List.of(2, 4, true));
     }
@@ -147,7 +152,7 @@ class InvertedIndexTest {
         store.index("a", ARRAY, "t");
 
         assertThat(stored(Keys.meta(Keys.INDEXES, 1))).isEqualTo("0463617273016f01010001016e00");
-        assertThat(stored(Keys.meta(Keys.INDEXES, 2))).isEqualTo("046361727301660002000101740001016e000101");
+        assertThat(stored(Keys.meta(Keys.INDEXES, 2))).isEqualTo("046361727301660002000101740001016e000102");
         assertThat(stored(Keys.meta(Keys.INDEXES, 3))).isEqualTo("04636172730161000100010174000200");
         assertThat(stored(HexFormat.of().parseHex("58023874656100386100"))).isEqualTo("0b08");
     }
@@ -196,7 +201,7 @@ class InvertedIndexTest {
             store.delete("a");
             store.delete("b");
             other.update("a", set("t", "[\"tea\"]"));
-            other.update("b", set("t", "[[\"tea\"]]"));
+            other.update("b", set("t", "\"tea " + words(10_000) + "\""));
             TestUnit.pull(store, other);
         }
         for (IndexShape index : indexes) {
@@ -303,7 +308,7 @@ class InvertedIndexTest {
         IntStream.range(0, 100).forEach(i -> upsert("{'_id':'d%d','t':'%s'}".formatted(i, words(20))));
         try (Published state = store.store.published()) {
             Source source = state.source(ReadSettings.SHOWN);
-            assertThat(source.estimate(index, Span.of(Value.of("w1")))).isBetween(50L, 200L);
+            assertThat(source.estimate(index, Span.of(Value.of(word(1))))).isBetween(50L, 200L);
             assertThat(source.estimate(index, Span.prefix("w"))).isBetween(1_000L, 4_000L);
             assertThat(source.estimate(index, TEA)).isZero();
         }
@@ -339,7 +344,7 @@ class InvertedIndexTest {
     void the_store_has_another_format_only_while_it_has_such_an_index() {
         upsert("{'_id':'a','t':['tea']}");
         store.index("f", FULLTEXT, "t");
-        assertThat(format(store.storage)).isEqualTo(INVERTED_FORMAT + " 1");
+        assertThat(format(store.storage)).isEqualTo(INVERTED_FORMAT + " 2");
         store.createIndex("a", ARRAY, "t");
         store.dropIndex("f");
         assertThat(format(store.storage)).isEqualTo(INVERTED_FORMAT + " 1");
@@ -363,6 +368,6 @@ class InvertedIndexTest {
                         .toByteArray());
         newer.write(batch);
         assertThatThrownBy(() -> new TestStore(1, newer))
-                .hasMessageContaining("its format is \"" + INVERTED_FORMAT + " 2\"");
+                .hasMessageContaining("its format is \"" + INVERTED_FORMAT + " 3\"");
     }
 }

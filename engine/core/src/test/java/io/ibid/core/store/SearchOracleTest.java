@@ -22,7 +22,8 @@ class SearchOracleTest {
     private static final int ROUNDS = 10;
     private static final String NO_INDEX = "USE INDEX ''";
     private static final String[] WORDS = {
-        "tea", "tea", "Teapot", "team", "toast", "the", "the", "the", "green", "Grün", "crème", "a", "b2", "茶", "緑茶"
+        "tea", "tea", "Teapot", "team", "toast", "the", "the", "the", "green", "Grün", "crème", "a", "b2", "茶", "緑茶",
+        "gruen", "t-ea", "tea-pot", "b", "2", "½", "달걀", "닭"
     };
     private static final String[] ELEMENTS = {
         "\"tea\"",
@@ -34,6 +35,7 @@ class SearchOracleTest {
         "null",
         "[\"team\"]",
         "{\"k\":1}",
+        "{\"note\":\"green toast\"}",
         "\"" + "x".repeat(1_100) + "1\"",
         "\"" + "x".repeat(1_100) + "2\""
     };
@@ -60,7 +62,7 @@ class SearchOracleTest {
     private void search(SearchedStore here, SearchedStore there, int seed) {
         here.store.settings = new WriteSettings(new ReadSettings(seed % 2 == 1), 1 << 20, 1 << 20);
         here.index("words", Kind.FULLTEXT, "name", "text", "tags");
-        here.index("nested", Kind.FULLTEXT, "name", "m.note");
+        here.index("nested", Kind.FULLTEXT, "name", "m.note", "tags.note", "m");
         here.index("tags", Kind.ARRAY, "tags");
         here.index("n", Kind.ORDERED, "n");
         here.store.transact(transaction -> write(here, transaction, 60));
@@ -111,7 +113,13 @@ class SearchOracleTest {
         String text = "\"" + joined(1 + random.nextInt(5), " ", WORDS) + "\"";
         String array = "[" + joined(random.nextInt(4), ",", ELEMENTS) + "]";
         if (random.nextInt(12) == 0) {
-            return pick(text, array, "7", "null", "{\"k\":\"tea\"}");
+            return pick(
+                    text,
+                    array,
+                    "7",
+                    "null",
+                    "{\"k\":\"tea\"}",
+                    "{\"k\":{\"at\":[1],\"value\":{\"note\":\"the tea\"}}}");
         }
         return field.equals("tags") ? array : field.equals("m") ? "{\"note\":" + text + "}" : text;
     }
@@ -182,7 +190,7 @@ class SearchOracleTest {
             case 1 -> "(" + element + pick(" IN", " IN", " NOT IN") + " tags)";
             case 2 -> "(" + pick("ANY", "ANY", "EVERY") + " t IN tags SATISFIES t = " + element + " END)";
             case 3 -> "(ANY i:t IN tags SATISFIES " + pick("1 = t", "1 = i", "'tea' = t") + " END)";
-            case 4 -> "MATCH(" + fields() + ", :q || '*')";
+            case 4 -> "MATCH(" + fields() + ", " + pick(":q || '*')", "PLAIN_QUERY(:q))");
             case 5 ->
                 "array_contains_any(tags, ["
                         + joined(random.nextInt(4), ",", ELEMENTS).replace('"', '\'') + "])";
@@ -200,13 +208,15 @@ class SearchOracleTest {
                 "[name, text]",
                 "[tags, text, name]",
                 "[m.note, name]",
+                "tags.note",
+                "[m, tags.note]",
                 "[text, text]");
     }
 
     private String query(int depth) {
         return switch (random.nextInt(depth == 0 ? 4 : 8)) {
             case 0, 1 -> pick(WORDS);
-            case 2 -> pick("t*", "t*", "te*", "tea*", "gr*", "z*", "b*", "nothing");
+            case 2 -> pick("t*", "t*", "te*", "tea*", "gr*", "z*", "b*", "nothing", "grü*", "tea-p*", "닭*", "다*");
             case 3 -> random.nextBoolean() ? pick(WORDS) : "\"" + joined(2, " ", WORDS) + pick("\"", "\"*");
             default -> "(" + query(depth - 1) + pick(" ", " OR ", " NOT ") + query(depth - 1) + ")";
         };

@@ -123,7 +123,7 @@ class SearchPlanTest {
             assertThat(work(store, SEARCH + " LIMIT 20", "w*")).isEqualTo(new Work(0, 20));
             // The first documents lack the prefix, so the search continues in the index.
             Work late = work(store, SEARCH + " LIMIT 1", "z*");
-            assertThat(late.entries()).isEqualTo(300);
+            assertThat(late.entries()).isEqualTo(600); // such as z1234 and its part z
             assertThat(late.documents()).isBetween(2L, 100L);
             // Only the sort reads documents: the 20 that it returns.
             assertThat(work(store, BEST, "tea wide").documents()).isZero();

@@ -29,7 +29,11 @@ final class SearchedStore implements AutoCloseable {
     Predicate<DocumentId> permitted;
 
     SearchedStore(int device) {
-        store = new TestStore(device);
+        this(new TestStore(device));
+    }
+
+    SearchedStore(TestStore store) {
+        this.store = store;
     }
 
     void index(String name, IndexShape.Kind kind, String... fields) {

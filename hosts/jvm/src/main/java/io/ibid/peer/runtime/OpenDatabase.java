@@ -199,6 +199,7 @@ public final class OpenDatabase implements AutoCloseable {
         database.store().register(supportBundles);
 
         loop.runSoon(() -> database.listen(commit -> commits.published(commit.id())));
+        deferRebuildWhile(() -> options.leadership() != null); // until the cluster has reported its releases
         loop.runSoon(engine::start);
         if (options.server()) {
             attachments.fetchAutomatically();
@@ -570,6 +571,11 @@ public final class OpenDatabase implements AutoCloseable {
     /** See {@link io.ibid.core.database.Indexing#setHasOlderReplica}. */
     public void setHasOlderReplica(BooleanSupplier condition) {
         database.indexing().setHasOlderReplica(condition);
+    }
+
+    /** See {@link io.ibid.core.database.Indexing#deferRebuildWhile}. */
+    public void deferRebuildWhile(BooleanSupplier condition) {
+        database.indexing().deferRebuildWhile(condition);
     }
 
     /**

@@ -12,6 +12,7 @@ import io.ibid.peer.runtime.folder.Inspection;
 import io.ibid.runtime.encryption.EncryptionKey;
 import io.ibid.runtime.statement.ExecuteOptions;
 import io.ibid.runtime.statement.Execution;
+import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -83,6 +84,20 @@ class IndexStatementsTest {
             run(database, "CREATE FULLTEXT INDEX IF NOT EXISTS earlier ON cars (name)");
             run(database, "CREATE INDEX by_name ON cars (name)");
             assertThat(run(database, "SELECT _id FROM system:indexes")).hasSize(2);
+        }
+    }
+
+    @Test
+    void a_full_text_index_is_built_once_no_replica_runs_release_0_4_0() {
+        String building = "SELECT _id FROM system:indexes WHERE state = 'building'";
+        try (OpenDatabase database = OpenDatabase.open(DatabaseOptions.peer(null, "test"))) {
+            database.deferRebuildWhile(() -> true);
+            run(database, "CREATE FULLTEXT INDEX words ON cars (name)");
+            run(database, "CREATE FULLTEXT INDEX IF NOT EXISTS words ON cars (name)");
+            run(database, "CREATE INDEX by_tag ON cars (DISTINCT tags)");
+            assertThat(run(database, building)).hasSize(1);
+            database.deferRebuildWhile(() -> false);
+            Wait.until(() -> run(database, building).isEmpty());
         }
     }
 

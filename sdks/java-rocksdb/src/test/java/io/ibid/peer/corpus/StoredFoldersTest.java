@@ -96,9 +96,9 @@ class StoredFoldersTest {
         assertWholeAndSyncing();
     }
 
-    /** The integrity check computes every entry again, so this fails if a word or an entry's format changes. */
+    /** The integrity check computes every entry again, so this fails if an entry's format changes. */
     @Test
-    void stored_full_text_and_array_indexes_still_agree_with_their_documents() throws IOException {
+    void a_stored_array_index_is_kept_and_a_full_text_index_is_rebuilt() throws IOException {
         unzip("0.4.0-search");
         DatabaseOptions options = DatabaseOptions.peer(folder.resolve("demo"), "demo");
         assertThat(Inspection.run(options)).isEmpty();
@@ -109,6 +109,10 @@ class StoredFoldersTest {
             assertThat(FolderFixture.rows(database, "SELECT _id FROM products WHERE MATCH([name, tags], 'creme bru*')"))
                     .containsExactly("{\"_id\":1}");
             FolderFixture.execute(database, "UPDATE products SET name = 'coffee', tags = [2]");
+            String search = "SELECT _id FROM products WHERE MATCH(name, 'coffee')";
+            FolderFixture.await(() ->
+                    FolderFixture.rows(database, "EXPLAIN " + search).toString().contains("searchScan"));
+            assertThat(FolderFixture.rows(database, search)).contains("{\"_id\":1}");
         }
         assertThat(Inspection.run(options)).isEmpty();
     }

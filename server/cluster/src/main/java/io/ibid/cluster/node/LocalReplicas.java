@@ -20,7 +20,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,7 +39,7 @@ final class LocalReplicas implements Membership.Replicas {
     private final ClusterObjects objects;
     private final ClusterMeters meters;
     private final Member server;
-    private final BooleanSupplier hasOlderServer;
+    private final Supplier<List<String>> serverVersions;
     private final DataFolder data;
     private final DroppedDatabases dropped;
 
@@ -53,14 +53,14 @@ final class LocalReplicas implements Membership.Replicas {
             Connection connection,
             ClusterMeters meters,
             Member server,
-            BooleanSupplier hasOlderServer) {
+            Supplier<List<String>> serverVersions) {
         this.options = options;
         this.catalog = connection.catalog();
         this.connection = connection;
         this.objects = connection.objects();
         this.meters = meters;
         this.server = server;
-        this.hasOlderServer = hasOlderServer;
+        this.serverVersions = serverVersions;
         this.data = new DataFolder(options);
         this.dropped = new DroppedDatabases(data, connection);
     }
@@ -219,7 +219,7 @@ final class LocalReplicas implements Membership.Replicas {
                     server.address(),
                     connection.openLog(options, topic),
                     shared,
-                    new ServingListener(server, options, hasOlderServer));
+                    new ServingListener(server, options, serverVersions));
         } catch (RuntimeException e) {
             shared.close();
             throw e;

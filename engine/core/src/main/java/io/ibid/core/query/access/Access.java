@@ -97,10 +97,12 @@ public final class Access {
     }
 
     /**
-     * Returns whether an inner term may be scanned in full for each outer row, which only an explicit directive allows.
+     * Returns whether an inner term may be scanned in full for each outer row. An explicit directive allows that, and
+     * so does a full-text index while it is rebuilt, so that an upgrade breaks no join.
      */
-    boolean mayBeScanned() {
-        return directives.indexes() != null && directives.indexes().isEmpty();
+    boolean mayBeScanned(IndexCatalogue catalogue) {
+        return (directives.indexes() != null && directives.indexes().isEmpty())
+                || !catalogue.awaited(term.collection()).isEmpty();
     }
 
     /** Returns whether the conditions restrict the ids in a way that a scan can use. */

@@ -1,6 +1,7 @@
 package io.ibid.core.query.access;
 
 import io.ibid.core.query.data.IndexShape;
+import io.ibid.core.query.expression.SearchArguments;
 import io.ibid.core.query.plan.Projector;
 import io.ibid.core.query.syntax.Expression;
 import io.ibid.core.query.syntax.Trees;
@@ -33,10 +34,16 @@ public record FieldUse(boolean whole, SortedSet<Path> paths) {
         for (Expression expression : expressions) {
             whole |= Trees.any(expression, node -> switch (node) {
                 case Expression.WholeDocument document -> document.term() == term;
-                case Expression.Call call ->
-                    call.name().equalsIgnoreCase("siblings")
+                case Expression.Call call -> {
+                    for (Expression searched : SearchArguments.fields(call)) {
+                        if (searched instanceof Expression.Field field && field.term() == term) {
+                            paths.add(Path.of(field.path().key(0)));
+                        }
+                    }
+                    yield call.name().equalsIgnoreCase("siblings")
                             && call.arguments().getFirst() instanceof Expression.Field field
                             && field.term() == term;
+                }
                 case Expression.Unqualified field -> {
                     if (term < field.terms()) {
                         paths.add(Path.of(field.path().key(0)));

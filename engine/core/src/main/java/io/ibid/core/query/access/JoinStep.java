@@ -41,7 +41,7 @@ public record JoinStep(
      */
     Plan over(Plan rows, Source source, Scope scope) {
         Plan inner = AccessChooser.choose(access, requirements, source, scope).rows();
-        if (!advised && !access.mayBeScanned() && isScan(inner)) {
+        if (!advised && !access.mayBeScanned(source.indexes()) && isScan(inner)) {
             Term term = access.term();
             throw QueryException.at(
                     QUERY_EVALUATION,

@@ -8,6 +8,7 @@ import io.ibid.core.query.plan.Lookups.Estimate;
 import io.ibid.core.query.plan.Lookups.Kind;
 import io.ibid.core.query.plan.Lookups.Node;
 import io.ibid.core.search.SearchQuery;
+import io.ibid.core.search.Spelling;
 import io.ibid.core.value.Value;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -34,7 +35,7 @@ public final class LookupPlanner {
     private final Source source;
     private final double documents;
     private final Map<Span, Node> leaves = new LinkedHashMap<>();
-    private final List<Integer> ranked = new ArrayList<>();
+    private final List<int[]> ranked = new ArrayList<>();
 
     private LookupPlanner(IndexShape index, Source source) {
         this.index = index;
@@ -60,7 +61,7 @@ public final class LookupPlanner {
             root = inexact(or(elements)); // the entry of a long element has only its beginning
         } else {
             SearchQuery query = SearchQuery.parse(wanted instanceof Value.Text text ? text.value() : "");
-            warns = query.truncated() || !(wanted instanceof Value.Text);
+            warns = !query.warnings().isEmpty() || !(wanted instanceof Value.Text);
             root = planner.node(query.root());
         }
         return new Lookups(new ArrayList<>(planner.leaves.keySet()), root, planner.ranked, warns);
@@ -81,20 +82,38 @@ public final class LookupPlanner {
         return nodes;
     }
 
+    /** A document with the term has, for each of the term's words, a spelling that covers it. */
     private Node term(SearchQuery.Term term) {
-        List<Node> words = new ArrayList<>();
-        for (byte[] bytes : term.words()) {
-            String word = new String(bytes, StandardCharsets.UTF_8);
-            boolean isPrefix = term.prefix() && words.size() == term.words().size() - 1;
-            words.add(leaf(isPrefix ? Span.prefix(word) : Span.of(Value.of(word))));
-        }
-        if (words.size() > 1) {
+        if (term.words() > 1) {
+            List<Node> words = new ArrayList<>();
+            for (int word = 0; word < term.words(); word++) {
+                words.add(or(spellings(term, word)));
+            }
             return inexact(and(words, PHRASE_WORDS_MAX));
         }
+        List<Node> spellings = spellings(term, 0);
         if (term.ranked()) {
-            ranked.add(words.getFirst().span());
+            int[] spans = new int[spellings.size()];
+            for (int i = 0; i < spans.length; i++) {
+                spans[i] = spellings.get(i).span();
+            }
+            ranked.add(spans);
         }
-        return words.getFirst();
+        return or(spellings);
+    }
+
+    private List<Node> spellings(SearchQuery.Term term, int word) {
+        List<Node> nodes = new ArrayList<>();
+        for (Spelling spelling : term.spellings()) {
+            if (spelling.from() <= word && word < spelling.to()) {
+                String low = new String(spelling.low(), StandardCharsets.UTF_8);
+                nodes.add(leaf(
+                        spelling.prefix()
+                                ? Span.prefixes(low, new String(spelling.high(), StandardCharsets.UTF_8))
+                                : Span.of(Value.of(low))));
+            }
+        }
+        return nodes;
     }
 
     private Node leaf(Span span) {
@@ -129,6 +148,9 @@ public final class LookupPlanner {
     }
 
     private static Node or(List<Node> operands) {
+        if (operands.size() == 1) {
+            return operands.getFirst();
+        }
         boolean exact = true;
         double entries = 0;
         double sorted = 0;

@@ -30,6 +30,9 @@ final class IndexCandidates implements AutoCloseable {
     /** Whether the statement's types hide no indexed field, so that a posting proves that a document has its word. */
     private final boolean trusted;
 
+    /** Whether the types may nevertheless hide strings in the arrays and maps of a field. */
+    private final boolean mayHideNested;
+
     /** The postings by the number of their span, opened when they are first needed. */
     private final @Nullable TermPostings[] postings;
 
@@ -51,6 +54,7 @@ private boolean isSuspect;
         this.meter = meter;
         keys = Objects.requireNonNull(Lookups.keys(index, scan.search().fields()));
         trusted = reader.isExact();
+        mayHideNested = scan.term().typing().strict() || scan.term().typing().hasDeclarations();
         postings = new TermPostings[lookups.spans().size()];
     }
 
@@ -91,7 +95,7 @@ isSuspect = !reader.vouchesFor(id);
 
     /** Returns whether the current candidate is known to match, without a test of its document. */
     boolean isMatch() {
-        return trusted && !isSuspect && !isLoose && lookups.root().exact();
+        return trusted && !isLoose && !isSuspect && lookups.root().exact();
     }
 
     /** Returns a lower bound for the id of the node's next document from {@code from} on, or null if it has none. */
@@ -129,7 +133,7 @@ isSuspect = !reader.vouchesFor(id);
             case AND -> !anyIs(false, operands, id);
             case OR -> anyIs(true, operands, id);
             // The unwanted word may be in a field that the statement does not see.
-            case EXCEPT -> holds(operands.get(0), id) && !(trusted && !isSuspect && holds(operands.get(1), id));
+            case EXCEPT -> holds(operands.get(0), id) && !(trusted && holds(operands.get(1), id) && !isSuspect);
         };
     }
 
@@ -147,7 +151,8 @@ isSuspect = !reader.vouchesFor(id);
             return false;
         }
         for (int key : keys) {
-            if (index.kind() == IndexShape.Kind.ARRAY || term.occurrences(key) > 0) {
+            if (index.kind() == IndexShape.Kind.ARRAY || term.words(key) > 0) {
+                isSuspect |= mayHideNested && term.isNested(key);
                 return true;
             }
         }
@@ -167,19 +172,31 @@ isSuspect = !reader.vouchesFor(id);
             int key = fields[i];
             int occurrences = 0;
             int words = 0;
-            for (int span : lookups.ranked()) {
-                TermPostings term = postings(span);
-                if (Arrays.equals(term.seek(id), id) && term.occurrences(key) > 0) {
-                    if (!bracketed && term.isArray(key)) {
+            for (int[] spans : lookups.ranked()) {
+                int spelling = firstPresent(spans, id, key);
+                if (spelling >= 0) {
+                    TermPostings term = postings(spans[spelling]);
+                    if ((!bracketed || mayHideNested) && term.isNested(key)) {
                         return Double.NaN;
                     }
-                    occurrences += term.occurrences(key);
+                    occurrences += SearchMatcher.occurrences(spelling == 0 ? term.occurrences(key) : 0);
                     words = term.words(key);
                 }
             }
             rank += SearchMatcher.fieldRank(i < weights.length ? weights[i] : 1, occurrences, words);
         }
         return rank;
+    }
+
+    /** Returns the place of the first of these spans that a document has in a field, or -1. */
+    private int firstPresent(int[] spans, byte[] id, int key) {
+        for (int i = 0; i < spans.length; i++) {
+            TermPostings term = postings(spans[i]);
+            if (Arrays.equals(term.seek(id), id) && term.words(key) > 0) {
+                return i;
+            }
+        }
+        return -1;
     }
 
     private TermPostings postings(int number) {

@@ -23,7 +23,7 @@ final class PostingBuffer {
     /** The offset of each id, followed by the end of the last one. */
     private int[] offsets;
 
-    /** For each posting and index key, the occurrences and then the field's words, which are negated for an array. */
+    /** For each posting and index key, the occurrences and then the field's words, which are negated if it is nested. */
     private int[] counts;
 
     private int size;
@@ -60,7 +60,7 @@ final class PostingBuffer {
         int at = append(id, 0, id.length);
         for (int key = 0; 2 * key < width; key++) {
             counts[at + 2 * key] = posting.occurrences(key);
-            counts[at + 2 * key + 1] = posting.isArray(key) ? -posting.words(key) : posting.words(key);
+            counts[at + 2 * key + 1] = posting.isNested(key) ? -posting.words(key) : posting.words(key);
         }
     }
 
@@ -71,10 +71,10 @@ final class PostingBuffer {
                 ? (size - 1) * width
                 : append(other.ids, from, other.offsets[number + 1] - from);
         for (int i = 0; i < width; i += 2) {
-            int occurrences = other.counts[number * width + i];
-            if (occurrences > 0) {
-                counts[at + i] += occurrences;
-                counts[at + i + 1] = other.counts[number * width + i + 1];
+            int words = other.counts[number * width + i + 1];
+            if (words != 0) {
+                counts[at + i] += other.counts[number * width + i];
+                counts[at + i + 1] = words;
             }
         }
     }
@@ -119,7 +119,7 @@ final class PostingBuffer {
         return Math.abs(counts[number * width + 2 * key + 1]);
     }
 
-    boolean isArray(int number, int key) {
+    boolean isNested(int number, int key) {
         return counts[number * width + 2 * key + 1] < 0;
     }
 

@@ -107,8 +107,8 @@ final class PrefixPostings implements TermPostings {
     }
 
     @Override
-    public boolean isArray(int key) {
-        return window.isArray(at, key);
+    public boolean isNested(int key) {
+        return window.isNested(at, key);
     }
 
     @Override

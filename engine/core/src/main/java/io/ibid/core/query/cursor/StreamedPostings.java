@@ -50,7 +50,7 @@ final class StreamedPostings implements TermPostings {
     }
 
     @Override
-    public boolean isArray(int key) {
-        return postings.isArray(key);
+    public boolean isNested(int key) {
+        return postings.isNested(key);
     }
 }

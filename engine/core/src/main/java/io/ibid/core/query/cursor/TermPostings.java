@@ -7,14 +7,14 @@ interface TermPostings {
     /** Moves to the first document whose id is at least {@code from}, which never decreases. Returns its id, or null. */
     byte @Nullable [] seek(byte[] from);
 
-    /** Returns how often the term occurs in the current document's field of that index key. */
+    /** Returns how often the term is written in the current document's field of that index key. */
     int occurrences(int key);
 
-    /** Returns the number of all words in a field in which the term occurs. */
+    /** Returns the number of all words in a field, or 0 unless the term is among its forms. */
     int words(int key);
 
-    /** Returns whether a field in which the term occurs is an array. */
-    boolean isArray(int key);
+    /** Returns whether a field with the term has its strings in arrays or maps. */
+    boolean isNested(int key);
 
     /** Releases the memory that the postings hold. */
     default void release() {}

@@ -18,4 +18,9 @@ public interface IndexCatalogue {
     default List<IndexShape> inverted(String collection) {
         return List.of();
     }
+
+    /** Returns the full-text indexes of a user collection that cannot be read yet, as after an upgrade. */
+    default List<IndexShape> awaited(String collection) {
+        return List.of();
+    }
 }

@@ -18,14 +18,14 @@ public interface Postings extends AutoCloseable {
     /** Returns the document's id as an ordered key, in an array that the caller may keep but not change. */
     byte[] id();
 
-    /** Returns how often the word occurs in the field of that index key. Only for a full-text index. */
+    /** Returns how often the word is written in the field of that index key. Only for a full-text index. */
     int occurrences(int key);
 
-    /** Returns the number of words in a field in which the word {@linkplain #occurrences occurs}. */
+    /** Returns the number of words in a field, or 0 unless the word is among its forms. */
     int words(int key);
 
-    /** Returns whether a field in which the word {@linkplain #occurrences occurs} is an array of strings. */
-    boolean isArray(int key);
+    /** Returns whether a field with the word has its strings in arrays or maps. */
+    boolean isNested(int key);
 
     @Override
     void close();

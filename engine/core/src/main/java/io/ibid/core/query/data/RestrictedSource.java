@@ -239,8 +239,8 @@ return access.mayReadAll(collection) ? source.countIncomplete(collection, typing
         }
 
         @Override
-        public boolean isArray(int key) {
-            return postings.isArray(key);
+        public boolean isNested(int key) {
+            return postings.isNested(key);
         }
 
         @Override

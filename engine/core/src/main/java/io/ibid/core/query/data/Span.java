@@ -30,9 +30,14 @@ public record Span(
 
     /** Returns the span of the words that begin with a prefix. */
     public static Span prefix(String prefix) {
+        return prefixes(prefix, prefix);
+    }
+
+    /** Returns the span of the words that begin with any prefix in a range. */
+    public static Span prefixes(String least, String greatest) {
         // No word contains U+10FFFF, the greatest code point.
         return new Span(
-                List.of(), new Bound(Value.of(prefix), true), new Bound(Value.of(prefix + "\uDBFF\uDFFF"), false));
+                List.of(), new Bound(Value.of(least), true), new Bound(Value.of(greatest + "\uDBFF\uDFFF"), false));
     }
 
     /** One end of a range, which is inclusive if {@code included} is true. */

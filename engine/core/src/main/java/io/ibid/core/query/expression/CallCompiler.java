@@ -51,7 +51,7 @@ final class CallCompiler {
         if (function == null) {
             throw new AssertionError("unbound function " + call.name());
         }
-        Evaluator[] arguments = compiler.compileAll(call.arguments()).toArray(new Evaluator[0]);
+        Evaluator[] arguments = SearchArguments.compile(call, compiler).toArray(new Evaluator[0]);
         if (!function.deterministic()) {
             compiler.markUnknown();
         }

@@ -214,11 +214,7 @@ public final class Scope implements Invocation, MisfitListener {
             searches = new LinkedHashMap<>();
         }
         SearchQuery search = SearchQuery.parse(query);
-        if (search.truncated()) {
-            warnings()
-                    .add("MATCH and RANK ignored a search query's terms beyond " + SearchQuery.TERMS_MAX
-                            + ", or a phrase's words beyond " + SearchQuery.PHRASE_WORDS_MAX);
-        }
+        search.warnings().forEach(warning -> warnings().add(warning));
         matcher = new SearchMatcher(search, limits::check);
         searches.put(query, matcher);
         return matcher;

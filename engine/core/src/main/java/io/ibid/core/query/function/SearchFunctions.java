@@ -1,10 +1,11 @@
 package io.ibid.core.query.function;
 
 import io.ibid.core.search.SearchMatcher;
+import io.ibid.core.search.SearchQuery;
 import io.ibid.core.value.Value;
 import java.util.List;
 
-/** MATCH and RANK. They are not strict in their first argument, in which an absent value merely has no words. */
+/** The functions of search. In the first argument of MATCH and RANK, an absent value merely has no words. */
 final class SearchFunctions {
 
     private SearchFunctions() {}
@@ -12,7 +13,14 @@ final class SearchFunctions {
     static List<Function> all() {
         return List.of(
                 Function.lenient("match", 2, 2, SearchFunctions::match),
-                Function.lenient("rank", 2, 3, SearchFunctions::rank));
+                Function.lenient("rank", 2, 3, SearchFunctions::rank),
+                Function.strict("plain_query", 1, 1, SearchFunctions::plainQuery));
+    }
+
+    private static Value plainQuery(Value[] arguments, Invocation in) {
+        return arguments[0] instanceof Value.Text(String typed)
+                ? Value.of(SearchQuery.plain(typed))
+                : in.wrongType("plain_query");
     }
 
     private static Value match(Value[] arguments, Invocation in) {

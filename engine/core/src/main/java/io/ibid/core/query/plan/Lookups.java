@@ -11,10 +11,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param spans the distinct words, prefixes or elements
  * @param root combines the documents of the spans to the candidates, which include all matches
- * @param ranked the number of a span for each term that RANK counts; complete if the root is exact
+ * @param ranked for each term that RANK counts, the numbers of its spans, with the typed spelling first; complete if
+ *     the root is exact
  * @param warns whether the function warns about its query
  */
-public record Lookups(List<Span> spans, Node root, List<Integer> ranked, boolean warns) {
+public record Lookups(List<Span> spans, Node root, List<int[]> ranked, boolean warns) {
     /** How a node finds its documents. */
     public enum Kind {
         SPAN,

@@ -4,6 +4,7 @@ import io.ibid.core.query.access.RowRequirements;
 import io.ibid.core.query.data.IndexShape;
 import io.ibid.core.query.expression.Compiled;
 import io.ibid.core.query.expression.Compiler;
+import io.ibid.core.query.expression.SearchArguments;
 import io.ibid.core.query.plan.FieldTest;
 import io.ibid.core.query.plan.Plan;
 import io.ibid.core.query.plan.Restriction;
@@ -189,7 +190,7 @@ final class Restrictions {
     private Restriction call(Expression.Call call) {
         List<Expression> arguments = call.arguments();
         if (call.name().equalsIgnoreCase("match")) {
-            return search(IndexShape.Kind.FULLTEXT, listed(arguments.get(0)), arguments.get(1), call);
+            return search(IndexShape.Kind.FULLTEXT, SearchArguments.fields(call), arguments.get(1), call);
         }
         if (call.name().equalsIgnoreCase("array_contains")) {
             return element(arguments.get(0), arguments.get(1), call);
@@ -240,7 +241,7 @@ final class Restrictions {
             return null;
         }
         List<Expression> arguments = call.arguments();
-        List<Path> fields = paths(listed(arguments.getFirst()));
+        List<Path> fields = paths(SearchArguments.fields(call));
         if (fields == null || !arguments.stream().skip(1).allMatch(Compiler::isRowIndependent)) {
             return null;
         }
@@ -252,11 +253,6 @@ final class Restrictions {
                 compiler.apply(arguments.get(1)),
                 arguments.size() > 2 ? compiler.apply(arguments.get(2)) : null,
                 byId && !joins);
-    }
-
-    /** Returns the elements of an array literal, or else the expression itself. */
-    private static List<Expression> listed(Expression texts) {
-        return texts instanceof Expression.ArrayLiteral array ? array.elements() : List.of(texts);
     }
 
     /** Returns the paths of the expressions, or null unless there are some, and all are fields of the term. */

@@ -66,7 +66,7 @@ final class EntryCheck {
     private void entry(byte[] key, byte[] value) {
         Index index = image.indexes().find(EntryFormat.number(key));
         check.expect(index != null, TABLE, key, "its index does not exist");
-        if (index == null || index.isDropped()) {
+        if (index == null || index.isDropped() || index.isOutdated()) {
             return;
         }
         Entry entry = index.format().read(key, value);
@@ -80,7 +80,7 @@ final class EntryCheck {
 
     private void posting(byte[] key, byte[] value) {
         Index index = image.indexes().find(EntryFormat.number(key));
-        if (index != null && index.shape().isInverted() && !index.isDropped()) {
+        if (index != null && index.shape().isInverted() && !index.isDropped() && !index.isOutdated()) {
             Entry entry = index.format().read(key, value);
             if (unclaimed[bucket(entry)] != 0) {
                 requireDocument(index, entry);

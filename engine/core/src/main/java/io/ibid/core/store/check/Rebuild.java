@@ -180,18 +180,20 @@ public final class Rebuild {
     /** Keeps the readable definitions, and writes the format that they need. */
     private void indexDefinitions() {
         tables.clear(Keys.META, Keys.INDEX_NUMBER);
-        boolean[] hasInverted = {false};
+        int[] version = {0};
         tables.forEach(Keys.meta(Keys.INDEXES), (key, value) -> {
             int number = Keys.reader(key).skip(1).fixed32();
             Corruption.check(number >= 1, key, "no index has this number");
             Index index = Index.decode(number, value);
-            hasInverted[0] |= index.shape().isInverted();
+            version[0] = Math.max(version[0], index.requiredVersion());
             if (index.isDropped()) {
                 tables.batch().remove(key);
+            } else if (index.isOutdated()) {
+                tables.batch().put(key, index.encode()); // its entries are not rebuilt
             }
             tables.batch().put(Keys.meta(Keys.INDEX_NUMBER), Metadata.number(number));
         });
-        Metadata.putFormat(tables.batch(), hasInverted[0]);
+        Metadata.putFormat(tables.batch(), version[0]);
     }
 
     /** Keeps the feeds' definitions and drops their outboxes, so each feed begins with {@code requeryRequired}. */

@@ -59,6 +59,16 @@ public final class IndexWork {
                 ErrorCode.QUERY_EVALUATION, "an index with the given name already exists on the given collection");
     }
 
+    /** Creates a full-text index for a store that release 0.4.0 must still open. {@link #create} has accepted it. */
+    public static Change createOutdated(Head head, IndexShape shape) {
+        return step(head, new IndexStep.CreateOutdated(shape));
+    }
+
+    /** Begins to rebuild the outdated indexes. Release 0.4.0 rejects the store from then on. */
+    public static Change replaceOutdated(Head head) {
+        return step(head, new IndexStep.ReplaceOutdated());
+    }
+
     /**
      * Drops an index, built or not.
      *
@@ -89,6 +99,7 @@ public final class IndexWork {
         return switch (index.state()) {
             case Index.Building building -> build(head, index, building, stepMax);
             case Index.Dropped dropped -> clear(head, index, dropped, stepMax);
+            case Index.Outdated outdated -> throw new AssertionError("outdated: " + index.shape());
             case Index.Ready ready -> throw new AssertionError("finished, but not: " + index.shape());
         };
     }

@@ -3,6 +3,7 @@ package io.ibid.core.store.image;
 import io.ibid.core.index.Entry;
 import io.ibid.core.index.Index;
 import io.ibid.core.index.IndexSet;
+import io.ibid.core.query.data.IndexShape;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.Cursor;
 import io.ibid.core.storage.Snapshot;
@@ -93,16 +94,16 @@ public final class IndexTable {
     }
 
     public void step(IndexStep step) {
-        boolean hadInverted = indexes.hasInverted();
+        int versionBefore = indexes.requiredVersion();
         switch (step) {
-            case IndexStep.Create create -> {
-                indexes = indexes.created(create.shape());
-                batch.put(Keys.meta(Keys.INDEX_NUMBER), Metadata.number(indexes.lastNumber()));
-                define(indexes.lastNumber());
-            }
-            case IndexStep.Drop drop -> {
-                indexes = indexes.moved(drop.number(), Index.Dropped.START);
-                define(drop.number());
+            case IndexStep.Create create -> create(create.shape(), false);
+            case IndexStep.CreateOutdated create -> create(create.shape(), true);
+            case IndexStep.Drop drop -> drop(drop.number());
+            case IndexStep.ReplaceOutdated replace -> {
+                for (Index index : indexes.outdated()) {
+                    drop(index.number());
+                    create(index.shape(), false);
+                }
             }
             case IndexStep.Build build -> {
                 build.entries().forEach(entry -> batch.put(entry.key(), entry.value()));
@@ -120,9 +121,36 @@ public final class IndexTable {
                 }
             }
         }
-        if (indexes.hasInverted() != hadInverted) {
-            Metadata.putFormat(batch, !hadInverted);
+        if (indexes.requiredVersion() != versionBefore) {
+            Metadata.putFormat(batch, indexes.requiredVersion());
         }
+    }
+
+    /**
+     * Replaces the outdated indexes that have entries by empty ones. Every change does that, since it does not maintain
+     * those entries, and a server of release 0.4.0 may lead next.
+     */
+    public void discardOutdatedEntries() {
+        for (Index index : indexes.outdated()) {
+            if (index.state() instanceof Index.Outdated outdated && outdated.started()) {
+                drop(index.number());
+                create(index.shape(), true);
+            }
+        }
+    }
+
+    private void create(IndexShape shape, boolean isOutdated) {
+        indexes = indexes.created(shape);
+        if (isOutdated) {
+            indexes = indexes.moved(indexes.lastNumber(), new Index.Outdated(false));
+        }
+        batch.put(Keys.meta(Keys.INDEX_NUMBER), Metadata.number(indexes.lastNumber()));
+        define(indexes.lastNumber());
+    }
+
+    private void drop(int number) {
+        indexes = indexes.moved(number, Index.Dropped.START);
+        define(number);
     }
 
     private void define(int number) {

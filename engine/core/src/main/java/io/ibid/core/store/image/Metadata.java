@@ -4,6 +4,7 @@ import io.ibid.core.crdt.Actor;
 import io.ibid.core.crdt.Author;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.index.Index;
 import io.ibid.core.search.Tokenizer;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.Cursor;
@@ -125,11 +126,13 @@ public final class Metadata {
             return false;
         }
         String found = describeFormat(format);
-        if (!found.equals(MAGIC + " " + FORMAT) && !found.equals(INVERTED_MAGIC + " " + Tokenizer.VERSION)) {
+        if (!found.equals(MAGIC + " " + FORMAT)
+                && !found.equals(INVERTED_MAGIC + " " + Index.FIRST_WORDS_VERSION)
+                && !found.equals(INVERTED_MAGIC + " " + Tokenizer.VERSION)) {
             throw new IbidException(
                     ErrorCode.STORE_FORMAT,
                     "Cannot open the store: its format is \"" + found + "\", and this version reads only \"" + MAGIC
-                            + " " + FORMAT + "\" and \"" + INVERTED_MAGIC + " " + Tokenizer.VERSION + "\"");
+                            + " " + FORMAT + "\" and \"" + INVERTED_MAGIC + " " + Tokenizer.VERSION + "\" or lower");
         }
         return true;
     }
@@ -147,13 +150,13 @@ public final class Metadata {
         });
     }
 
-    /** @param hasInverted whether the store has a full-text or array index */
-    public static void putFormat(Batch batch, boolean hasInverted) {
+    /** @param wordsVersion the greatest {@link Index#requiredVersion} of the store's indexes */
+    public static void putFormat(Batch batch, int wordsVersion) {
         batch.put(
                 Keys.meta(Keys.FORMAT),
                 new ByteWriter(16)
-                        .text(hasInverted ? INVERTED_MAGIC : MAGIC)
-                        .varint(hasInverted ? Tokenizer.VERSION : FORMAT)
+                        .text(wordsVersion > 0 ? INVERTED_MAGIC : MAGIC)
+                        .varint(wordsVersion > 0 ? wordsVersion : FORMAT)
                         .toByteArray());
     }
 

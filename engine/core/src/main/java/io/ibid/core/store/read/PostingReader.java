@@ -246,8 +246,8 @@ return reader.typing().shape() == null || !((writes != null && writes.contains(i
         }
 
         @Override
-        public boolean isArray(int key) {
-            return counts.isArray(key);
+        public boolean isNested(int key) {
+            return counts.isNested(key);
         }
 
         @Override

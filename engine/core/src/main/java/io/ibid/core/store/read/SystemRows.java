@@ -166,6 +166,8 @@ public final class SystemRows implements SystemTarget {
                 long all = moment.image().count(index.shape().collection()).visible(false);
                 double progress = all == 0 ? 0 : (double) building.passed() / all;
                 row.put("state", Value.of("building")).put("progress", Value.of(Math.min(progress, 1)));
+            } else if (index.isOutdated()) {
+                row.put("state", Value.of("building")).put("progress", Value.of(0.0));
             }
             return row.build();
         }

@@ -116,7 +116,11 @@ public final class DocumentEntries {
             return false;
         }
         for (IndexShape.Key key : index.shape().keys()) {
-            if (!isOfId(key.path()) && !haveSame(before, after, key.path())) {
+            // The path of a full-text key may continue in any element of its first field.
+            Path path = index.shape().kind() == IndexShape.Kind.FULLTEXT
+                    ? Path.of(key.path().key(0))
+                    : key.path();
+            if (!isOfId(path) && !haveSame(before, after, path)) {
                 return false;
             }
         }

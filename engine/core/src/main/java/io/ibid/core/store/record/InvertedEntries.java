@@ -7,10 +7,12 @@ import io.ibid.core.index.EntryFormat;
 import io.ibid.core.index.EntryWriter;
 import io.ibid.core.index.WordCounts;
 import io.ibid.core.query.data.IndexShape;
-import io.ibid.core.search.Tokenizer;
+import io.ibid.core.search.SearchedField;
+import io.ibid.core.search.WordForms;
 import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -18,7 +20,7 @@ import java.util.Map;
 import java.util.TreeSet;
 
 /**
- * Computes a document's entries in a full-text or array index: one for each distinct word or element.
+ * Computes a document's entries in a full-text or array index: one for each distinct form of a word, or element.
  *
  * <p>A <i>loose</i> document has a single entry instead, which every scan reads. A document is loose if its entries
  * would be too many or too large, or if a statement could see words or elements that they lack. Used once.
@@ -35,6 +37,11 @@ final class InvertedEntries {
 
     private boolean isLoose;
 
+    /** The index key whose field is being split, and the words that it has had so far. */
+    private int currentKey;
+
+    private int currentWords;
+
     /** @param flags {@link Entry#HUSK} or 0 */
     InvertedEntries(EntryFormat format, Record record, int flags) {
         this.format = format;
@@ -45,7 +52,7 @@ final class InvertedEntries {
 
     List<Entry> entries() {
         isLoose = RecordFlags.has(record.flags(), RecordFlags.HIDDEN) && hasHiddenVariant();
-        List<Entry> entries = format.shape().kind() == IndexShape.Kind.FULLTEXT ? words() : elements();
+        List<Entry> entries = isFullText() ? words() : elements();
         return isLoose ? List.of(format.loose(record.id(), flags)) : entries;
     }
 
@@ -58,7 +65,7 @@ final class InvertedEntries {
                 if (field == null) {
                     break;
                 }
-                if (!field.hidden().isEmpty()) {
+                if (isFullText() ? hidesAtAnyDepth(field) : !field.hidden().isEmpty()) {
                     return true;
                 }
                 at = field.shown();
@@ -67,8 +74,22 @@ final class InvertedEntries {
         return false;
     }
 
-    private Value value(int key) {
-        Path path = fields.get(key);
+    private static boolean hidesAtAnyDepth(Field field) {
+        if (field.shown() instanceof Node.Branch map) {
+            for (int i = 0; i < map.size(); i++) {
+                if (hidesAtAnyDepth(map.field(i))) {
+                    return true;
+                }
+            }
+        }
+        return !field.hidden().isEmpty();
+    }
+
+    private boolean isFullText() {
+        return format.shape().kind() == IndexShape.Kind.FULLTEXT;
+    }
+
+    private Value value(Path path) {
         return DocumentEntries.isOfId(path)
                 ? DocumentEntries.ofId(record, path)
                 : record.guarded(() -> record.view().valueAt(path));
@@ -76,19 +97,15 @@ final class InvertedEntries {
 
     private List<Entry> words() {
         WordCounts counts = new WordCounts(fields.size());
-        for (int key = 0; key < fields.size(); key++) {
-            Value value = value(key);
-            int words = 0;
-            if (value instanceof Value.Array(List<Value> elements)) {
-                for (Value element : elements) {
-                    // MATCH(field, ...) sees the words of an inner array, and MATCH([field], ...) does not.
-                    isLoose |= element instanceof Value.Array;
-                    words += count(key, element);
-                }
-            } else {
-                words = count(key, value);
-            }
-            counts.setField(key, words, value instanceof Value.Array);
+        WordForms forms =
+                new WordForms((bytes, offset, length, from, to, written) -> count(bytes, offset, length, written));
+        for (currentKey = 0; currentKey < fields.size() && !isLoose; currentKey++) {
+            Path path = fields.get(currentKey);
+            Value value = SearchedField.follow(value(path.depth() == 1 ? path : Path.of(path.key(0))), path);
+            currentWords = 0;
+            SearchedField.forEachString(value, () -> {}, forms::split);
+            boolean isString = value instanceof Value.Text && (path.depth() == 1 || value.equals(value(path)));
+            counts.setField(currentKey, currentWords, !isString);
         }
         List<Entry> entries = new ArrayList<>();
         if (!isLoose) {
@@ -98,29 +115,29 @@ final class InvertedEntries {
         return entries;
     }
 
-    /** Counts the occurrences of a string's words, and returns their sum. Other values have no words. */
-    private int count(int key, Value value) {
-        int words = 0;
-        if (value instanceof Value.Text(String text)) {
-            Tokenizer tokenizer = new Tokenizer();
-            for (tokenizer.reset(text); !isLoose && tokenizer.next(); words++) {
-                String word = tokenizer.word();
-                int[] byKey = occurrences.get(word);
-                if (byKey == null) {
-                    byKey = new int[fields.size()];
-                    occurrences.put(word, byKey);
-                    checkSize(occurrences.size());
-                }
-                byKey[key]++;
-            }
+    private void count(byte[] bytes, int offset, int length, boolean written) {
+        if (isLoose) {
+            return;
         }
-        return words;
+        String form = new String(bytes, offset, length, StandardCharsets.UTF_8);
+        int[] byKey = occurrences.get(form);
+        if (byKey == null) {
+            byKey = new int[fields.size()];
+            occurrences.put(form, byKey);
+            checkSize(occurrences.size());
+        }
+        if (written) {
+            currentWords++;
+            byKey[currentKey] = Math.max(0, byKey[currentKey]) + 1;
+        } else if (byKey[currentKey] == 0) {
+            byKey[currentKey] = WordCounts.OTHER_FORM;
+        }
     }
 
     private List<Entry> elements() {
         // 1 and 1.0 have one key, and so have long elements that begin alike.
         TreeSet<Entry> entries = new TreeSet<>(Entry.BY_KEY);
-        Value value = value(0);
+        Value value = value(fields.getFirst());
         isLoose |= value instanceof Value.Struct; // ANY visits the values of an object
         if (value instanceof Value.Array(List<Value> elements)) {
             for (int i = 0; i < elements.size() && !isLoose; i++) {

@@ -58,8 +58,7 @@ function SortAdvice({ collection, sort, count }) {
 }
 
 function SearchAdvice({ collection, search, count, onCreated }) {
-  // An index would end the search inside maps, since it holds only strings and arrays of them.
-  if (search.isIndexed || !search.paths?.length || search.paths.some(([name]) => search.nested.has(name))) return null;
+  if (search.isIndexed || !search.paths?.length) return null;
   return html`
     <${IndexAdvice} statement="CREATE FULLTEXT INDEX by_words ON ${quote(collection)} (${search.paths.map(quotePath).join(', ')})" onCreated=${onCreated}>
       Without a full-text index, a search may read all ${plural(count, 'document')}.

@@ -12,7 +12,6 @@ const FULLTEXT_INDEXES = "SELECT fields FROM system:indexes WHERE `collection` =
  * @typedef {object} Search
  * @property {string} text
  * @property {string[][]} [paths] the fields to search; undefined while they load
- * @property {Set<string>} [nested] the names of those fields whose text lies inside maps
  * @property {boolean} [isIndexed]
  */
 
@@ -22,8 +21,7 @@ async function loadFields(selection, signal) {
   const [index] = await rows(FULLTEXT_INDEXES, { collection: selection.collection });
   if (index) return { paths: index.fields.map(({ key }) => key), isIndexed: true };
   const first = await rows(...selectTextFields(selection, WINDOW_ROWS));
-  const namesIn = (column) => new Set(first.flatMap((row) => row[column]));
-  return { paths: [...namesIn('~texts')].sort().map((name) => [name]), nested: namesIn('~maps'), isIndexed: false };
+  return { paths: [...new Set(first.flatMap((row) => row['~texts']))].sort().map((name) => [name]), isIndexed: false };
 }
 
 /**

@@ -84,9 +84,7 @@ function keyset({ collection, sort }, cursor, isDescending, args) {
 
 /** The last word may be unfinished. */
 function matches({ collection, search }, args) {
-  const textOf = (path) =>
-    search.nested?.has(path[0]) ? `ARRAY \`~text\` FOR \`~text\` WITHIN [${qualified(collection, path)}] WHEN is_string(\`~text\`) END` : qualified(collection, path);
-  return `MATCH([${search.paths.map(textOf).join(', ')}], ${args.add(search.text)} || '*')`;
+  return `MATCH([${search.paths.map((path) => qualified(collection, path)).join(', ')}], PLAIN_QUERY(${args.add(search.text)}))`;
 }
 
 function selectFrom(select, selection, cursor, isDescending, limit) {
@@ -105,10 +103,10 @@ export const selectForwards = (selection, cursor, limit) => selectFrom(selectRow
  */
 export const selectBackwards = (selection, cursor, limit) => selectFrom(selectRows(selection.collection), selection, cursor, !selection.isDescending, limit);
 
-/** Returns the statement and arguments that list, for each of the first rows, its fields with text at any depth, and those with a map. */
+/** Returns the statement and arguments that list, for each of the first rows, its fields with text at any depth. */
 export function selectTextFields(selection, limit) {
   const name = quote(selection.collection);
-  const namesWith = (type) => `ARRAY \`~name\` FOR \`~name\`:\`~value\` IN ${name} WHEN ANY \`~inner\` WITHIN [\`~value\`] SATISFIES type(\`~inner\`) = '${type}' END END`;
-  const select = `SELECT ${UNDECLARED} ${namesWith('string')} AS \`~texts\`, ${namesWith('object')} AS \`~maps\` FROM ${name}`;
+  const names = `ARRAY \`~name\` FOR \`~name\`:\`~value\` IN ${name} WHEN ANY \`~inner\` WITHIN [\`~value\`] SATISFIES type(\`~inner\`) = 'string' END END`;
+  const select = `SELECT ${UNDECLARED} ${names} AS \`~texts\` FROM ${name}`;
   return selectFrom(select, selection, null, selection.isDescending, limit);
 }

@@ -1,0 +1,238 @@
+package io.ibid.core.search;
+
+import static io.ibid.core.search.Tokenizer.WORD_BYTES_MAX;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+
+/**
+ * Yields the <i>forms</i> of a string: its words as written, and what else people type for them. These are the parts of
+ * a word with letters and digits (500, ml), joined words (tshirt), digraphs (mueller), and Arabic words without their
+ * article. Stored indexes hold the forms, so a change needs a new {@link Tokenizer#VERSION}.
+ *
+ * <p>A form reaches from one <i>position</i> to another. Word n begins at position n × {@link #WORD_POSITIONS}, and
+ * its parts at the positions that follow. Splitting allocates nothing. Confined to one thread.
+ */
+public final class WordForms {
+    static final int WORD_POSITIONS = 8;
+
+    /** The most words of a form. Only a form at the start of a compound, such as an ISBN, has that many. */
+    static final int COMPOUND_WORDS_MAX = 8;
+
+    private static final int JOINED_WORDS_MAX = 3;
+    private static final int GROUP_DIGITS_MIN = 3;
+
+    /** A word with more parts is probably a hash, and is not split. */
+    private static final int PARTS_MAX = 6;
+
+    private static final String HYPHENS = "-‐‑–－_";
+    private static final String JOINERS = HYPHENS + "'‘’ʼʻʾʿ`´׳״./:@&・";
+    private static final String SPACES = " \u00a0\u202f";
+
+    /** The Arabic article, alone and after the particles that are written together with it. */
+    private static final byte[][] ARTICLES = {utf8("ال"), utf8("لل"), utf8("وال"), utf8("بال"), utf8("كال"), utf8("فال")
+    };
+
+    /** Receives the forms. Those that end at a position come before those that begin there. */
+    public interface Sink {
+        /**
+         * @param bytes a reused buffer with the form in UTF-8
+         * @param written whether the form is a word of the {@link Tokenizer}
+         */
+        void form(byte[] bytes, int offset, int length, int from, int to, boolean written);
+    }
+
+    /** What connects a word with the one before it. */
+    private enum Link {
+        NONE,
+        /** A space between a letter and a digit. */
+        SPACE,
+        /** A character such as a hyphen, which makes the words a <i>compound</i>. */
+        JOINER
+    }
+
+    private final Sink sink;
+    private final Tokenizer tokenizer = new Tokenizer();
+
+    /** The latest linked words, without gaps. The last one is the current word. */
+    private final byte[] run = new byte[COMPOUND_WORDS_MAX * WORD_BYTES_MAX];
+
+    /** The offset of each word in {@link #run}, and of the run's end. */
+    private final int[] offsets = new int[COMPOUND_WORDS_MAX + 1];
+
+    /** For each byte of the run, the second letter of its digraph, or 0. All are 0 unless {@link #hasDigraphs}. */
+    private final byte[] digraphs = new byte[run.length];
+
+    private final byte[] expanded = new byte[WORD_BYTES_MAX + 2];
+    private final int[] partOffsets = new int[PARTS_MAX + 1];
+    private boolean hasDigraphs;
+    private int runWords;
+
+    public WordForms(Sink sink) {
+        this.sink = sink;
+    }
+
+    /** Returns whether the character connects two words, as in t-shirt, o'clock and 3.5. */
+    static boolean isJoiner(char c) {
+        return c != ' ' && JOINERS.indexOf(c) >= 0;
+    }
+
+    /** Passes the forms of a string to the sink. */
+    public void split(String text) {
+        int words = 0;
+        int compoundWords = 0;
+        int previousEnd = 0;
+        runWords = 0;
+        for (tokenizer.reset(text); tokenizer.next(); words++) {
+            int from = words * WORD_POSITIONS;
+            sink.form(tokenizer.bytes(), 0, tokenizer.length(), from, from + WORD_POSITIONS, true);
+            if (tokenizer.isUnspaced()) {
+                runWords = 0;
+                continue;
+            }
+            Link link = runWords > 0 && tokenizer.start() == previousEnd + 1
+                    ? link(text.charAt(previousEnd), compoundWords)
+                    : Link.NONE;
+            previousEnd = tokenizer.end();
+            compoundWords = link == Link.JOINER ? compoundWords + 1 : 1;
+            addToRun(link);
+            emitOtherForms(from, compoundWords);
+        }
+    }
+
+    private Link link(char gap, int compoundWords) {
+        boolean afterDigit = isDigit(run[offsets[runWords] - 1]);
+        boolean beforeDigit = isDigit(tokenizer.bytes()[0]);
+        if (afterDigit != beforeDigit && SPACES.indexOf(gap) >= 0) {
+            return Link.SPACE;
+        }
+        if (afterDigit && beforeDigit && HYPHENS.indexOf(gap) < 0 && !isGrouped(compoundWords)) {
+            return Link.NONE;
+        }
+        return isJoiner(gap) ? Link.JOINER : Link.NONE;
+    }
+
+    /** Returns whether the last two words are groups of one number, as in 702.611.50, unlike 1.5, 1/5 and 129.99. */
+    private boolean isGrouped(int compoundWords) {
+        return offsets[runWords] - offsets[runWords - 1] >= GROUP_DIGITS_MIN
+                && (compoundWords > 1 || tokenizer.length() >= GROUP_DIGITS_MIN);
+    }
+
+    private void addToRun(Link link) {
+        if (link == Link.NONE) {
+            runWords = 0;
+            if (hasDigraphs) {
+                Arrays.fill(digraphs, (byte) 0);
+                hasDigraphs = false;
+            }
+        } else if (runWords == COMPOUND_WORDS_MAX) {
+            dropFirstWord();
+        }
+        int start = offsets[runWords];
+        System.arraycopy(tokenizer.bytes(), 0, run, start, tokenizer.length());
+        offsets[++runWords] = start + tokenizer.length();
+        hasDigraphs |= tokenizer.hasDigraph();
+        for (int i = 0; hasDigraphs && i < tokenizer.length(); i++) {
+            digraphs[start + i] = tokenizer.digraph(i);
+        }
+    }
+
+    private void dropFirstWord() {
+        int dropped = offsets[1];
+        System.arraycopy(run, dropped, run, 0, offsets[runWords] - dropped);
+        System.arraycopy(digraphs, dropped, digraphs, 0, offsets[runWords] - dropped);
+        for (int i = 0; i < runWords; i++) {
+            offsets[i] = offsets[i + 1] - dropped;
+        }
+        runWords--;
+    }
+
+    /** Emits the forms that end in the current word, which begins at the position {@code from}. */
+    private void emitOtherForms(int from, int compoundWords) {
+        int start = offsets[runWords - 1];
+        int end = offsets[runWords];
+        int to = from + WORD_POSITIONS;
+        if (tokenizer.hasDigraph()) {
+            emitDigraphs(start, end, from, to);
+        }
+        if ((run[start] & 0xfe) == 0xd8) { // the first byte of U+0600 to U+067F
+            emitWithoutArticle(start, end, from);
+        }
+        if (tokenizer.hasDigit()) {
+            emitParts(start, end, from);
+        }
+        for (int joined = 2; joined <= runWords; joined++) {
+            if (joined <= JOINED_WORDS_MAX || joined == compoundWords) {
+                emit(offsets[runWords - joined], end, to - joined * WORD_POSITIONS, to);
+            }
+        }
+    }
+
+    /** A rest that is shorter than the article suggests that the letters belong to the word. */
+    private void emitWithoutArticle(int start, int end, int from) {
+        for (byte[] article : ARTICLES) {
+            int rest = start + article.length;
+            if (end - rest >= article.length && Spelling.compare(run, start, article.length, article) == 0) {
+                emit(rest, end, from, from + WORD_POSITIONS);
+            }
+        }
+    }
+
+    /** Splits a word between letters and digits. Emits each part, and the word's two sides at each such place. */
+    private void emitParts(int start, int end, int from) {
+        int parts = 0;
+        for (int at = start; at < end; at++) {
+            if (at == start || isDigit(run[at]) != isDigit(run[at - 1])) {
+                if (parts == PARTS_MAX) {
+                    return;
+                }
+                partOffsets[parts++] = at;
+            }
+        }
+        for (int part = 1; part < parts; part++) {
+            emit(start, partOffsets[part], from, from + part);
+            if (part > 1) {
+                emit(partOffsets[part - 1], partOffsets[part], from + part - 1, from + part);
+            }
+            emit(partOffsets[part], end, from + part, from + WORD_POSITIONS);
+        }
+    }
+
+    private void emit(int start, int end, int from, int to) {
+        emitTruncated(run, start, end - start, from, to);
+        if (hasDigraphs) {
+            emitDigraphs(start, end, from, to);
+        }
+    }
+
+    private void emitDigraphs(int start, int end, int from, int to) {
+        int length = 0;
+        int at = start;
+        for (; at < end && length <= WORD_BYTES_MAX; at++) {
+            expanded[length++] = run[at];
+            if (digraphs[at] != 0) {
+                expanded[length++] = digraphs[at];
+            }
+        }
+        if (length > at - start) {
+            emitTruncated(expanded, 0, length, from, to);
+        }
+    }
+
+    /** Cuts a form where the tokenizer would cut it as a word. */
+    private void emitTruncated(byte[] bytes, int offset, int length, int from, int to) {
+        int kept = Math.min(length, WORD_BYTES_MAX);
+        while (kept < length && (bytes[offset + kept] & 0xc0) == 0x80) {
+            kept--;
+        }
+        sink.form(bytes, offset, kept, from, to, false);
+    }
+
+    static boolean isDigit(byte b) {
+        return b >= '0' && b <= '9';
+    }
+
+    private static byte[] utf8(String text) {
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+}
