@@ -362,6 +362,19 @@ class StoreThresholdTest {
     }
 
     @Test
+    void a_list_is_renumbered_at_a_long_position_and_does_not_grow_beyond_its_limit() {
+        String insert = "UPDATE COLLECTION c (l LIST) SET l = array_insert(l, 1, 2)";
+        try (Tuning.Scope scope = install(Tuning.production().with(StoreThreshold.LIST_ELEMENTS, 3).with(StoreThreshold.LIST_POSITION_NUMBERS, 3))) {
+            withStore(store -> {
+                commit(store, "INSERT INTO COLLECTION c (l LIST) DOCUMENTS ({'l': [1, 3]})");
+                commit(store, insert);
+                assertThatThrownBy(() -> execute(begin(store), insert + " WHERE l = [1, 2, 3]"))
+                        .hasMessageContaining("would have 4 elements, and the limit is 3");
+            });
+        }
+    }
+
+    @Test
     void a_tombstone_keeps_only_the_fields_that_fit() {
         try (Tuning.Scope scope = install(Tuning.production())) {
             Value.Struct fields = (Value.Struct) Json.parse("{\"a\":\"" + "x".repeat(64) + "\",\"b\":1}");

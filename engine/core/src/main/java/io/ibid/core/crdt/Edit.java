@@ -155,6 +155,12 @@ public final class Edit implements FieldWriter {
         write(slotKey(path, FieldType.MAP), Cell.MAP_MARKER);
     }
 
+    /** Whether the map at a path was written explicitly, so that it stays when its last field is removed. */
+    public boolean hasMapMarker(Path path) {
+        Slot slot = document.slots.get(slotKey(path, FieldType.MAP));
+        return slot != null && slot.isLive();
+    }
+
     @Override
     public void attachment(Path path, Value.Struct token) {
         write(slotKey(path, FieldType.ATTACHMENT), new Cell.Attachment(token));

@@ -66,8 +66,8 @@ public record StoredList(List<Element> elements, List<String> remains) {
     }
 
     /** Returns whether a field is a map that has an element, and so was most likely written as a list. */
-    public static boolean resembles(View field) {
-        return field.fieldType() == FieldType.MAP && !of(field).elements.isEmpty();
+    public static boolean resembles(Value field) {
+        return field instanceof Value.Struct map && !of(map).elements.isEmpty();
     }
 
     private static @Nullable Element element(String key, View entry) {

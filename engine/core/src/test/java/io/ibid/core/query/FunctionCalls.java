@@ -76,6 +76,9 @@ final class FunctionCalls {
             least X X X X?
             array_append A A X X?
             array_prepend A X A
+            array_move A A X X
+            array_update A A X O
+            array_delete A A X
             array_insert A A I X
             array_put A A X X?
             array_remove A A X X?

@@ -26,7 +26,7 @@ final class NaiveAdditions {
     private static final Set<String> TEXTS = Set.of("replace", "reverse", "title");
     private static final Set<String> OBJECTS = Set.of("object_put", "object_remove");
     private static final Set<String> WITH_VALUES =
-            Set.of("array_append", "array_prepend", "array_insert", "array_put", "array_remove", "array_replace");
+            Set.of("array_append", "array_prepend", "array_insert", "array_put", "array_remove", "array_replace", "array_move", "array_update", "array_delete");
     private static final Set<String> OF_ARRAYS = Set.of(
             "array_concat",
             "array_union",
@@ -245,6 +245,9 @@ final class NaiveAdditions {
             case "array_append" -> list.addAll(values);
             case "array_prepend" -> list.addAll(0, values);
             case "array_remove" -> list.removeIf(element -> !element.equals(Value.NULL) && among(element, values));
+            case "array_move", "array_update", "array_delete" -> {
+                return byId(name, list, a.get(1), a.getLast());
+            }
             case "array_put" -> {
                 return put(list, values);
             }
@@ -262,6 +265,30 @@ final class NaiveAdditions {
             }
         }
         return new Value.Array(list);
+    }
+
+    private static Value byId(String name, List<Value> list, Value id, Value last) {
+        if (name.equals("array_update") && !(last instanceof Value.Struct)) {
+            return last.equals(Value.NULL) ? last : Value.MISSING;
+        }
+        int at = placeOf(list, id);
+        int before = last.equals(Value.NULL) ? list.size() : placeOf(list, last);
+        if (at >= 0 && name.equals("array_delete")) {
+            list.remove(at);
+        } else if (at >= 0 && name.equals("array_update")) {
+            Value.Struct changes = (Value.Struct) last;
+            for (int i = 0; i < changes.size(); i++) {
+                list.set(at, ((Value.Struct) list.get(at)).with(changes.name(i), changes.value(i)));
+            }
+        } else if (at >= 0 && before >= 0) {
+            list.add(before, list.set(at, Value.MISSING));
+            list.remove(Value.MISSING);
+        }
+        return new Value.Array(list);
+    }
+
+    private static int placeOf(List<Value> list, Value id) {
+        return list.stream().map(it -> !id.equals(Value.NULL) && it instanceof Value.Struct object && among(object.get("_id"), List.of(id))).toList().indexOf(true);
     }
 
     private static Value replaced(List<Value> list, Value old, Value replacement, Value limit) {

@@ -1,5 +1,7 @@
 package io.ibid.core.query.data;
 
+import java.util.Collection;
+import java.util.List;
 import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
 
@@ -12,8 +14,13 @@ public sealed interface Modification {
      * Assigns a value, which is never MISSING. An object that is assigned to a MAP is merged into it.
      *
      * @param isArgument whether the app has passed the value, whose integers may then be whole floats of JavaScript
+     * @param moved for a LIST, the ids that the operand has passed to {@code array_move}
      */
-    record Set(Path path, Value value, boolean isArgument) implements Modification {
+    record Set(Path path, Value value, boolean isArgument, Collection<String> moved) implements Modification {
+        public Set(Path path, Value value, boolean isArgument) {
+            this(path, value, isArgument, List.of());
+        }
+
         public Set(Path path, Value value) {
             this(path, value, false);
         }

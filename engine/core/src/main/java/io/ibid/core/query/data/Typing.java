@@ -89,6 +89,11 @@ public final class Typing {
         return shape != null || equals(FLEXIBLE);
     }
 
+    /** Returns a typing that shows the map at a path, even if a value of another type hides it. */
+    public static Typing ofMapAt(Path path) {
+        return new Typing(new TreeMap<>(Collections.singletonMap(path, FieldType.MAP)), false);
+    }
+
     /** Returns whether the statement or a schema declares any field. */
     public boolean hasDeclarations() {
         return shape != null || !declared.isEmpty();

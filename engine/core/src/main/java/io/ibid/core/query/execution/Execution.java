@@ -264,10 +264,9 @@ public final class Execution {
         try (Cursor rows = open(update, update.rows(), source)) {
             while (rows.next()) {
                 DocumentId id = current().documentId();
-                List<Modification> modifications =
-                        new ArrayList<>(update.changes().size());
-                for (Program.Change change : update.changes()) {
-                    modifications.add(modification(change));
+                List<Modification> modifications = modifications(update, new ListAssignments(update, source, scope));
+                if (modifications == null) {
+                    continue;
                 }
                 SchemaWrites.check(update, id, modifications, target, scope.limits, text);
                 writes.submit(
@@ -304,10 +303,32 @@ public final class Execution {
         }
     }
 
-    private Modification modification(Program.Change change) {
-        Path path = change.path().resolve(arguments, text);
+    /** Returns null if the current document must stay as it is, because it would lose an undeclared list. */
+    private @Nullable List<Modification> modifications(Program.Update update, ListAssignments lists) {
+        List<Modification> modifications = new ArrayList<>(update.changes().size());
+        for (Program.Change change : update.changes()) {
+            Path path = change.path().resolve(arguments, text);
+            Compiled operand = change.operand();
+            boolean isComputed = operand != null && change.kind() == Program.ChangeKind.SET && ListAssignments.isComputed(operand.expression());
+            if (operand != null && isComputed && update.typing().isList(path)) {
+                try {
+                    modifications.add(lists.toList(path, operand, current()));
+                } catch (IbidException failure) {
+                    throw placed(failure, operand.at());
+                }
+                continue;
+            }
+            Value value = operand == null ? Value.MISSING : operand.evaluate(scope);
+            if (isComputed && ListAssignments.isAbsent(value) && lists.warnOfUndeclared(path, current().documentId())) {
+                return null;
+            }
+            modifications.add(modification(change, path, value));
+        }
+        return modifications;
+    }
+
+    private Modification modification(Program.Change change, Path path, Value value) {
         Compiled operand = change.operand();
-        Value value = operand == null ? Value.MISSING : operand.evaluate(scope);
         int at = operand == null ? change.at() : operand.at();
         return switch (change.kind()) {
             case SET -> {

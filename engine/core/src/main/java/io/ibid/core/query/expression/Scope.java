@@ -1,5 +1,7 @@
 package io.ibid.core.query.expression;
 
+import java.util.Set;
+import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.query.data.MisfitListener;
 import io.ibid.core.query.data.ResultRow;
 import io.ibid.core.query.data.Row;
@@ -51,6 +53,9 @@ public final class Scope implements Invocation, MisfitListener {
 
     /** The recent search queries. Their number is bounded, because each document may supply its own. */
     private @Nullable Map<String, SearchMatcher> searches;
+
+    /** Collects the ids of {@code array_move} while the new value of a list is computed. */
+    public @Nullable Set<String> movedIds;
 
     /** The keys of the current group, if the statement groups. */
     public Value[] groupKeys = NONE;
@@ -218,6 +223,13 @@ public final class Scope implements Invocation, MisfitListener {
         matcher = new SearchMatcher(search, limits::check);
         searches.put(query, matcher);
         return matcher;
+    }
+
+    @Override
+    public void noteMove(Value id) {
+        if (movedIds != null && id instanceof Value.Text(String text) && !StoreThreshold.LIST_ELEMENTS.isReachedBy(movedIds.size())) {
+            movedIds.add(text);
+        }
     }
 
     @Override

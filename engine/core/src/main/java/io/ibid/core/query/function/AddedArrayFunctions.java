@@ -71,7 +71,7 @@ final class AddedArrayFunctions {
     }
 
     /** The body of a function of an array. */
-    private interface OfArray {
+    interface OfArray {
         /**
          * @param list a copy of the array's elements, which the body may change
          * @return null if another argument has the wrong type
@@ -103,7 +103,7 @@ final class AddedArrayFunctions {
         });
     }
 
-    private static Function ofArray(String name, int min, int max, boolean strict, OfArray body) {
+    static Function ofArray(String name, int min, int max, boolean strict, OfArray body) {
         boolean arrayIsLast = name.equals("array_prepend");
         return new Function(name, min, max, strict, true, (arguments, in) -> {
             if (Arrays.asList(arguments).contains(Value.MISSING)) {

@@ -22,6 +22,9 @@ public interface Invocation {
     /** Returns the matcher for a search query. An execution parses each query once, and warns if it is too long. */
     SearchMatcher searchMatcher(String query);
 
+    /** Reports which element {@code array_move} moves. Its result alone does not show that for two neighbours. */
+    void noteMove(Value id);
+
     /** Counts an operand of the wrong type for a warning, and returns MISSING as the function's result. */
     Value wrongType(String function);
 

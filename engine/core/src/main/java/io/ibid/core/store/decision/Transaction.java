@@ -1,6 +1,7 @@
 package io.ibid.core.store.decision;
 
 import io.ibid.core.store.record.HiddenParts;
+import io.ibid.core.value.Path;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.crdt.Actor;
 import io.ibid.core.crdt.Arrivals;
@@ -40,6 +41,7 @@ import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.DocumentRow;
 import io.ibid.core.store.record.Encoded;
+import io.ibid.core.store.record.ListWarnings;
 import io.ibid.core.store.record.Overwrite;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.store.record.RecordWriter;
@@ -185,12 +187,16 @@ public final class Transaction implements Target {
         DocumentId id = given instanceof Value.Missing ? head.generateId() : DocumentId.of(given);
         DocumentKey key = new DocumentKey(collection, id);
         Pending pending = load(key);
-        TypedFields fields = new TypedFields(typing);
         if (initial) {
-            return insertInitial(pending, document, fields) ? id : null;
+            return insertInitial(pending, document, new TypedFields(typing)) ? id : null;
         }
-        Record record = pending.record(image);
-        if (record != null && record.isVisible(hideHusks())) {
+        Record known = pending.record(image);
+        Record record = known != null && known.isVisible(hideHusks()) ? known : null;
+        TypedFields fields = new TypedFields(typing, record);
+        if (record != null) {
+            if (policy == Conflict.UPDATE || policy == Conflict.UPDATE_LOCAL_DIFF) {
+                ListWarnings.check(record, Path.ROOT, document, typing, warnings);
+            }
             switch (policy) {
                 case FAIL ->
                     throw new IbidException(
@@ -258,6 +264,7 @@ public final class Transaction implements Target {
         for (int i = 0; i < given.size(); i++) {
             if (given.get(i) instanceof Modification.Set set) {
                 WideValue.check(set.value(), typing, settings);
+                ListWarnings.check(record, set.path(), set.value(), typing, warnings);
                 if (set.isArgument() && WholeFloats.mayHaveIntegers(set.value())) {
                     Value kept =
                             WholeFloats.keep(set.value(), record.row(typing).field(set.path()));
@@ -272,7 +279,7 @@ Overwrite overwrite = Overwrite.of(record, modifications, typing);
             written(pending, overwrite.vv().with(event), writer.overwritten(overwrite, event), "Update");
             return true;
         }
-        TypedFields fields = new TypedFields(typing);
+        TypedFields fields = new TypedFields(typing, record);
         Document target = pending.document(image);
         Edit edit = edit(pending, target);
         edit.update(hideHusks());

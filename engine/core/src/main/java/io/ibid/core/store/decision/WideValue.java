@@ -1,5 +1,6 @@
 package io.ibid.core.store.decision;
 
+import java.util.List;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.data.Typing;
@@ -23,18 +24,23 @@ final class WideValue {
     private long leastBytes;
     private long pathKeys;
 
-    private WideValue() {}
+    /** Whether an array may be a LIST, whose elements become fields. */
+    private final boolean entersArrays;
+
+    private WideValue(boolean entersArrays) {
+        this.entersArrays = entersArrays;
+    }
 
     /**
      * Throws {@code query/execution} if the field names alone exceed the hard limit, or the paths alone are too large
      * to sync.
      */
     static void check(Value value, Typing typing, WriteSettings settings) {
-        if (!(value instanceof Value.Struct object)) {
+        if (!(value instanceof Value.Struct || value instanceof Value.Array)) {
             return;
         }
-        WideValue measured = new WideValue();
-        measured.add(object, 1);
+        WideValue measured = new WideValue(typing.shape() != null);
+        measured.visit(value, 0);
         if (measured.fields < FIELDS_MIN) {
             return;
         }
@@ -54,9 +60,15 @@ final class WideValue {
         pathKeys += (long) depth * object.size();
         for (int i = 0; i < object.size(); i++) {
             leastBytes += FIELD_BYTES_MIN + object.name(i).length();
-            if (depth < Nesting.MAX && object.value(i) instanceof Value.Struct inner) {
-                add(inner, depth + 1);
-            }
+            visit(object.value(i), depth);
+        }
+    }
+
+    private void visit(Value value, int depth) {
+        if (depth < Nesting.MAX && value instanceof Value.Struct object) {
+            add(object, depth + 1);
+        } else if (depth < Nesting.MAX && entersArrays && value instanceof Value.Array(List<Value> elements)) {
+            elements.forEach(element -> visit(element, depth + 1));
         }
     }
 

@@ -24,8 +24,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides which CRDT type each value of a statement is written as. A declared field gets its declared type, and the
  * mode decides for the others. Rejects values that do not fit their type. Immutable.
+ *
+ * @param stored the visible document before the statement, against whose lists an array is compared; null for none
  */
-public record TypedFields(Typing typing) {
+public record TypedFields(Typing typing, @Nullable Record stored) {
+
+    public TypedFields(Typing typing) {
+        this(typing, null);
+    }
 
     /** Writes all fields of a document but its id. */
     public void insert(FieldWriter out, Value.Struct document) {
@@ -96,6 +102,9 @@ private boolean isPlainObject(Value.Struct object, int depth) {
             }
             return differs;
         }
+        if (typing.isList(path)) {
+            return new ListWriter(typing, List.of(), out).assign(path, value, stored);
+        }
         FieldType type = type(path, value);
         if (type == FieldType.MAP && value instanceof Value.Struct fields && !fields.isEmpty()) {
             boolean differs = false;
@@ -126,6 +135,14 @@ private boolean isPlainObject(Value.Struct object, int depth) {
             return;
         }
         FieldType type = type(path, value);
+        if (type == FieldType.MAP && typing.isList(path)) {
+            new ListWriter(typing, List.of(), out).assign(path, value, stored);
+        } else {
+            assign(out, path, type, value);
+        }
+    }
+
+    void assign(FieldWriter out, Path path, FieldType type, Value value) {
         switch (type) {
             case REGISTER -> out.set(path, storable(value));
             case ATTACHMENT -> {
@@ -166,9 +183,11 @@ private boolean isPlainObject(Value.Struct object, int depth) {
 
     private FieldType type(Path path, Value value) {
         FieldType declared = declared(path);
-        if (declared != null) {
-            return declared;
-        }
+        return declared != null ? declared : inferredType(value, typing);
+    }
+
+    /** Returns the type of an undeclared field. */
+    static FieldType inferredType(Value value, Typing typing) {
         if (!(value instanceof Value.Struct)) {
             return FieldType.REGISTER;
         }
@@ -179,7 +198,7 @@ private boolean isPlainObject(Value.Struct object, int depth) {
         return typing.typeAt(path);
     }
 
-    private static long integer(Value value) {
+    static long integer(Value value) {
         if (value instanceof Value.Int number) {
             return number.value();
         }
@@ -253,9 +272,13 @@ private boolean isPlainObject(Value.Struct object, int depth) {
             Path parent = new Path(path.keys().subList(0, depth));
             FieldType declared = declared(parent);
             require(FieldType.MAP, declared == null ? typing.objects() : declared, parent);
+            if (typing.isList(parent)) {
+                throw new IbidException(ErrorCode.QUERY_EVALUATION, "Unsupported DML operation on LIST field \"" + parent + "\": change an element with array_update or array_delete");
+            }
         }
         FieldType declared = declared(path);
         switch (modification) {
+            case Modification.Set set when !set.moved().isEmpty() -> new ListWriter(typing, set.moved(), out).assign(path, set.value(), seen);
             case Modification.Set set -> assign(out, path, set.value());
             case Modification.Unset unset -> {
                 out.unset(path, declared != null ? declared : typing.strict() ? FieldType.REGISTER : null);
@@ -337,7 +360,7 @@ private boolean isPlainObject(Value.Struct object, int depth) {
                 ErrorCode.QUERY_EVALUATION, "Unsupported DML operation on " + type + " field \"" + path + "\"");
     }
 
-    private static IbidException expected(Value value, String what) {
+    static IbidException expected(Value value, String what) {
         return new IbidException(ErrorCode.QUERY_EVALUATION, "Expected " + Json.write(value) + " to be " + what);
     }
 }

@@ -17,12 +17,13 @@ export const UNRESERVED = words(`
 `);
 
 export const FUNCTIONS = words(`
-  abs array_append array_avg array_concat array_contains array_contains_all array_contains_any array_contains_null array_count array_distinct
-  array_except array_flatten array_insert array_intersect array_length array_max array_min array_position array_prepend array_put array_range
-  array_remove array_replace array_reverse array_sort array_sum array_union base64_decode byte_length ceil char_length character_length clock coalesce
-  concat conflicts contains date_add date_cast date_diff date_format date_part date_range date_sub date_trunc decode deserialize_json duration_cast
-  duration_format ends_with field_types floor greatest ifmissing ifmissingornull ifnull is_boolean is_number is_string ismissing ismissingornull
-  isnull joinstr json_type least lower lpad ltrim match may_write missingif nullif nvl object_concat object_keys object_length object_put
-  object_remove object_rename object_set object_size object_unset object_values pi pos power rank regexp_like repeat replace request_info reverse
-  round round_even rpad rtrim serialize_json siblings sign split sqrt starts_with subscribed substr title trim trunc type tz_offset upper
+  abs array_append array_avg array_concat array_contains array_contains_all array_contains_any array_contains_null array_count array_delete
+  array_distinct array_except array_flatten array_insert array_intersect array_length array_max array_min array_move array_position array_prepend
+  array_put array_range array_remove array_replace array_reverse array_sort array_sum array_union array_update base64_decode byte_length ceil
+  char_length character_length clock coalesce concat conflicts contains date_add date_cast date_diff date_format date_part date_range date_sub
+  date_trunc decode deserialize_json duration_cast duration_format ends_with field_types floor greatest ifmissing ifmissingornull ifnull is_boolean
+  is_number is_string ismissing ismissingornull isnull joinstr json_type least lower lpad ltrim match may_write missingif nullif nvl object_concat
+  object_keys object_length object_put object_remove object_rename object_set object_size object_unset object_values pi pos power rank regexp_like
+  repeat replace request_info reverse round round_even rpad rtrim serialize_json siblings sign split sqrt starts_with subscribed substr title trim
+  trunc type tz_offset upper
 `);

@@ -1,0 +1,85 @@
+package io.ibid.core.query.execution;
+
+import java.util.Collections;
+import io.ibid.core.query.expression.Compiled;
+import io.ibid.core.value.DocumentId;
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.query.syntax.Expression;
+import io.ibid.core.error.IbidException;
+import io.ibid.core.value.Json;
+import io.ibid.core.query.data.Modification;
+import io.ibid.core.value.Path;
+import io.ibid.core.query.preparation.Program;
+import io.ibid.core.query.data.Row;
+import io.ibid.core.query.expression.Scope;
+import java.util.Set;
+import io.ibid.core.query.data.Source;
+import io.ibid.core.list.StoredList;
+import io.ibid.core.query.data.StructRow;
+import java.util.TreeSet;
+import io.ibid.core.query.data.Typing;
+import io.ibid.core.value.Value;
+import io.ibid.core.query.data.Warning;
+/**
+ * The rules of a SET that computes a list. A function returns MISSING or NULL for a wrong argument, and assigning that
+ * would remove the whole list on every peer. Confined to one UPDATE.
+ */
+record ListAssignments(Program.Update update, Source source, Scope scope) {
+
+    /** Returns whether an operand computes its value, and does not merely name one. */
+    static boolean isComputed(Expression operand) {
+        return switch (operand) {
+            case Expression.Member member -> isComputed(member.base());
+            case Expression.Keyed keyed -> isComputed(keyed.base());
+            default -> !(operand instanceof Expression.Literal || operand instanceof Expression.Parameter || operand instanceof Expression.Field);
+        };
+    }
+
+    /** Evaluates the operand for a declared list. If the list is absent, the functions see an empty one. */
+    Modification toList(Path path, Compiled operand, Row row) {
+        Set<String> moved = new TreeSet<>();
+        Value value = evaluate(operand, row, moved);
+        if (isAbsent(value)) {
+            Row whole = source.find(update.target().collection(), row.documentId(), update.target().typing());
+            if (whole != null && isAbsent(whole.field(path))) {
+                Value.Struct started = Path.setAll(whole.document(), Collections.singletonMap(path, Value.Array.EMPTY));
+                value = evaluate(operand, StructRow.of(started, Typing.FLEXIBLE), moved);
+                if (value.equals(Value.Array.EMPTY)) {
+                    return new Modification.Unset(path);
+                }
+            }
+        }
+        if (isAbsent(value)) {
+            throw new IbidException(ErrorCode.QUERY_EVALUATION, "Expected an array for the LIST " + path + ", but the expression returned "
+                    + (value instanceof Value.Null ? "NULL" : "MISSING") + "; check its arguments, or remove the list with UNSET");
+        }
+        return new Modification.Set(path, Storable.of(value, path, scope.warnings()), false, moved);
+    }
+
+    private Value evaluate(Compiled operand, Row row, Set<String> moved) {
+        Row current = scope.rows[0];
+        scope.rows[0] = row;
+        scope.movedIds = moved;
+        try {
+            return operand.evaluate(scope);
+        } finally {
+            scope.rows[0] = current;
+            scope.movedIds = null;
+        }
+    }
+
+    /** Returns whether a field holds a list although the statement declares none, and then warns. */
+    boolean warnOfUndeclared(Path path, DocumentId id) {
+        Row stored = source.find(update.target().collection(), id, Typing.ofMapAt(path));
+        if (stored == null || !StoredList.resembles(stored.field(path))) {
+            return false;
+        }
+        scope.warnings().add(new Warning(id.value(), "Document `_id = " + Json.write(id.value()) + "` was not updated: " + path
+                + " holds a list, which this statement would remove. Declare the field as LIST"));
+        return true;
+    }
+
+    static boolean isAbsent(Value value) {
+        return value instanceof Value.Missing || value instanceof Value.Null;
+    }
+}

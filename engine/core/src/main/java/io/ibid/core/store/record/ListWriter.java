@@ -1,0 +1,191 @@
+package io.ibid.core.store.record;
+
+import io.ibid.core.query.function.Arithmetic;
+import java.util.ArrayList;
+import io.ibid.core.value.ByteWriter;
+import java.util.Collection;
+import io.ibid.core.crdt.Edit;
+import io.ibid.core.query.schema.FieldShape;
+import io.ibid.core.value.FieldType;
+import io.ibid.core.crdt.FieldWriter;
+import java.util.List;
+import io.ibid.core.list.ListDifference;
+import io.ibid.core.list.ListOrigin;
+import io.ibid.core.list.ListPosition;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import java.util.Objects;
+import io.ibid.core.value.Path;
+import io.ibid.core.query.schema.ShapeFilter;
+import io.ibid.core.query.schema.ShapeKind;
+import io.ibid.core.list.StoredList;
+import java.util.TreeMap;
+import io.ibid.core.query.data.Typing;
+import io.ibid.core.value.Value;
+import io.ibid.core.value.ValueOrder;
+import io.ibid.core.value.View;
+/**
+ * Writes the difference between a stored list and an assigned array. It leaves alone what the statement does not see:
+ * malformed entries, and elements and fields that are undeclared or have another type. Used once.
+ */
+final class ListWriter {
+
+    private final Typing typing;
+    private final ShapeReader reader;
+    private final Collection<String> moved;
+
+    /** Null only compares. */
+    private final @Nullable FieldWriter out;
+
+    private boolean differs;
+
+    /** @param moved the ids that the statement has passed to {@code array_move} */
+    ListWriter(Typing typing, Collection<String> moved, @Nullable FieldWriter out) {
+        this.typing = typing;
+        this.reader = new ShapeReader(ShapeFilter.silent(), typing.strict());
+        this.moved = moved;
+        this.out = out;
+    }
+
+    /**
+     * Assigns a value to a declared list, and returns whether the list differs from it.
+     *
+     * @param document null if there is no visible document yet
+     */
+    boolean assign(Path path, Value value, @Nullable Record document) {
+        View stored = document == null ? null : ((DocumentRow) document.row(typing)).view.at(path);
+        list(path, Objects.requireNonNull(typing.shapeAt(path)), value, asMap(stored));
+        return differs;
+    }
+
+    private void list(Path path, FieldShape shape, Value value, @Nullable View map) {
+        if (!(value instanceof Value.Array(List<Value> elements))) {
+            throw TypedFields.expected(value, "an array, because " + path + " is a LIST");
+        }
+        StoredList stored = map == null ? StoredList.EMPTY : StoredList.of(map);
+        List<ListDifference.Shown> shown = new ArrayList<>(stored.elements().size());
+        Map<String, View> hidden = new TreeMap<>();
+        for (StoredList.Element element : stored.elements()) {
+            Value seen = reader.element(element.value(), shape.element());
+            if (seen instanceof Value.Missing) {
+                hidden.put(element.key(), element.value());
+            } else {
+                shown.add(new ListDifference.Shown(element, seen));
+            }
+        }
+        ListDifference difference = ListDifference.of(path, shown, key -> map != null && map.field(key) != null, elements, moved, origin(map));
+        List<String> removals = difference.removals();
+        // Without a marker, the list would vanish with its last element. A map that was copied or imported has none.
+        if (map == null || (!removals.isEmpty() && out instanceof Edit edit && !edit.hasMapMarker(path))) {
+            write(path, FieldType.MAP, Value.Struct.EMPTY);
+        }
+        if (out instanceof Edit edit) {
+            stored.remains().forEach(key -> edit.unset(path.child(key), null));
+        }
+        removals.forEach(key -> unset(path.child(key), null));
+        for (ListDifference.ElementWrite write : difference.writes()) {
+            element(path.child(write.key()), shape.element(), write, hidden.get(write.key()));
+        }
+    }
+
+    private ListOrigin origin(@Nullable View map) {
+        if (!(out instanceof Edit edit)) {
+            return new ListOrigin.Initial();
+        }
+        byte[] dot = new ByteWriter().fixed64(edit.dot().hlc()).bytes(edit.dot().actor().bytes()).toByteArray();
+        return new ListOrigin.Event(dot, map == null ? 0 : map.size());
+    }
+
+    /** @param hidden the value of an element with this key that does not fit the declaration */
+    private void element(Path entry, @Nullable FieldShape declared, ListDifference.ElementWrite write, @Nullable View hidden) {
+        ListDifference.Shown before = write.before();
+        if (before == null) {
+            unset(hidden == null ? entry : entry.child(StoredList.MOVED), null);
+        }
+        ListPosition position = write.position();
+        if (position != null) {
+            write(entry.child(before == null ? StoredList.AT : StoredList.MOVED), FieldType.REGISTER, position.toValue());
+        }
+        // The fields of an element merge in every mode.
+        FieldShape shape = declared == null && write.value() instanceof Value.Struct
+                ? FieldShape.of(AttachmentToken.is(write.value()) ? ShapeKind.ATTACHMENT : ShapeKind.MAP)
+                : declared;
+        value(entry.child(StoredList.VALUE), shape, write.value(), before == null ? Value.MISSING : before.value(), before == null ? hidden : before.stored().value());
+    }
+
+    /**
+     * Makes a field show the given value. Numbers that are equal count as unchanged, since JavaScript cannot tell 10.0
+     * from 10.
+     *
+     * @param seen what the statement sees of {@code stored}
+     */
+    private void value(Path path, @Nullable FieldShape shape, Value given, Value seen, @Nullable View stored) {
+        if (ValueOrder.compare(given, seen) == 0) {
+            return;
+        }
+        FieldType type = shape == null || given instanceof Value.Null ? TypedFields.inferredType(given, typing) : shape.kind().storedAs();
+        boolean isRemoved = given instanceof Value.Missing;
+        // A value of another type must go too, or it would return when the new one is removed.
+        if (stored != null && !(seen instanceof Value.Missing) && (isRemoved || stored.fieldType() != type)) {
+            unset(path, shape == null && !typing.strict() ? null : stored.fieldType());
+        }
+        if (isRemoved) {
+            return;
+        }
+        if (type == FieldType.MAP && shape != null && shape.kind() == ShapeKind.LIST) {
+            list(path, shape, given, asMap(stored));
+        } else if (type == FieldType.MAP && given instanceof Value.Struct fields) {
+            View map = asMap(stored);
+            fields(path, shape, fields, map != null && seen instanceof Value.Struct old ? old : Value.Struct.EMPTY, map);
+        } else {
+            write(path, type, given);
+        }
+    }
+
+    private void fields(Path path, @Nullable FieldShape shape, Value.Struct given, Value.Struct seen, @Nullable View map) {
+        for (int i = 0; i < seen.size(); i++) {
+            if (given.indexOf(seen.name(i)) < 0) {
+                field(path, shape, seen.name(i), Value.MISSING, seen.value(i), map);
+            }
+        }
+        for (int i = 0; i < given.size(); i++) {
+            String name = given.name(i);
+            field(path, shape, name, given.value(i), seen.get(name), map);
+        }
+        if (given.isEmpty()) {
+            write(path, FieldType.MAP, Value.Struct.EMPTY);
+        }
+    }
+
+    private void field(Path parent, @Nullable FieldShape shape, String name, Value given, Value seen, @Nullable View map) {
+        FieldShape declared = shape == null ? null : shape.child(name);
+        boolean isCounter = declared != null && declared.kind() == ShapeKind.COUNTER;
+        View stored = map == null ? null : map.field(name);
+        if (isCounter && map != null && Arithmetic.isNumber(given) && ValueOrder.compare(given, seen) != 0 && out instanceof Edit edit) {
+            // No path leads into a list, so this is how concurrent additions to an element's counter all count.
+            long count = stored != null && stored.fieldType() == FieldType.COUNTER ? TypedFields.integer(stored.toValue()) : 0;
+            edit.increment(parent.child(name), TypedFields.integer(given) - count);
+            differs = true;
+        } else {
+            value(parent.child(name), declared, given, seen, stored);
+        }
+    }
+
+    private void write(Path path, FieldType type, Value value) {
+        differs = true;
+        if (out != null) {
+            new TypedFields(Typing.FLEXIBLE).assign(out, path, type, value);
+        }
+    }
+
+    private void unset(Path path, @Nullable FieldType type) {
+        differs = true;
+        if (out instanceof Edit edit) {
+            edit.unset(path, type);
+        }
+    }
+
+    private static @Nullable View asMap(@Nullable View stored) {
+        return stored != null && stored.fieldType() == FieldType.MAP ? stored : null;
+    }
+}
