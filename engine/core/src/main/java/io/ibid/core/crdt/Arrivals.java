@@ -90,6 +90,38 @@ public final class Arrivals {
         return restrictedTo(cells.length == 1 ? cells : distinctDots(cells, NO_SLOTS), PENDING);
     }
 
+    /**
+     * Returns the table after a local event, of these slots and of further cells with these dots unless null. The event
+     * is later than all that this table has, so nothing needs sorting.
+     */
+    public Arrivals retaining(@Nullable Dot[] cells, Slots slots) {
+        @Nullable Dot[] kept = new Dot[dots.length + 1];
+        place(cells, kept);
+        place(distinctDots(slots), kept);
+        Dot[] live = new Dot[kept.length];
+        long[] arrived = new long[kept.length];
+        int n = 0;
+        for (int i = 0; i < kept.length; i++) {
+            Dot dot = kept[i];
+            if (dot != null) {
+                live[n] = dot;
+                arrived[n++] = i < dots.length ? commits[i] : PENDING;
+            }
+        }
+        return ofSorted(Arrays.copyOf(live, n), Arrays.copyOf(arrived, n));
+    }
+
+    /** Puts each dot at its position in this table, and a new one last. */
+    private void place(@Nullable Dot[] cells, @Nullable Dot[] kept) {
+        for (int i = 0; i < cells.length; i++) {
+            Dot dot = cells[i];
+            if (dot != null && (i == 0 || !dot.equals(cells[i - 1]))) {
+                int index = indexOf(dot);
+                kept[index < 0 ? dots.length : index] = dot;
+            }
+        }
+    }
+
     /** Returns the table of a new document that has these slots, and further cells with these dots unless null. */
     public static Arrivals pending(@Nullable Dot[] cells, Slots slots) {
         Dot[] dots = distinctDots(cells, slots);

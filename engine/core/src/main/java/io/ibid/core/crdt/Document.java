@@ -1,5 +1,6 @@
 package io.ibid.core.crdt;
 
+import io.ibid.core.value.FieldType;
 import io.ibid.core.threshold.Ablation;
 import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.value.Path;
@@ -113,7 +114,7 @@ public final class Document {
         return Collections.unmodifiableSortedMap(epochs);
     }
 
-    /** Returns the cells, which the caller must not change. */
+    /** Returns the cells. Only a decoder may change them, by adding those that it has left out. */
     public Slots slots() {
         return slots;
     }
@@ -185,6 +186,12 @@ public final class Document {
      */
     public boolean isTombstone() {
         return !isBlank() && !visible(false);
+    }
+
+    /** Whether the map at a path was written explicitly, so that it stays when its last field is removed. */
+    public boolean hasMapMarker(Path path) {
+        Slot slot = slots.get(new SlotKey(path, FieldType.MAP));
+        return slot != null && slot.isLive();
     }
 
     /** Returns the values that readers see, together with the hidden variants. */

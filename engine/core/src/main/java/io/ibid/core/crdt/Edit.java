@@ -155,10 +155,11 @@ public final class Edit implements FieldWriter {
         write(slotKey(path, FieldType.MAP), Cell.MAP_MARKER);
     }
 
-    /** Whether the map at a path was written explicitly, so that it stays when its last field is removed. */
-    public boolean hasMapMarker(Path path) {
-        Slot slot = document.slots.get(slotKey(path, FieldType.MAP));
-        return slot != null && slot.isLive();
+    /** As {@link #map}, but writes nothing if the map has its marker already. */
+    public void keepMap(Path path) {
+        if (!document.hasMapMarker(path)) {
+            map(path);
+        }
     }
 
     @Override

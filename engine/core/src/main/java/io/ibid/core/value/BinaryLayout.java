@@ -146,6 +146,32 @@ final class BinaryLayout {
         return ABSENT;
     }
 
+    /**
+     * Counts the fields in a tree of maps, other than the maps.
+     *
+     * @param tags has a bit for each tag that counts
+     */
+    static int count(byte[] bytes, int at, int limit, int tags, int depth) {
+        int tag = tagByte(bytes, at, limit);
+        if ((tag & TAG_MASK) != Tag.MAP.ordinal()) {
+            return (tags >> (tag & TAG_MASK)) & 1;
+        }
+        long head = table(bytes, at, limit);
+        int inner = Nesting.enter(depth);
+        int found = 0;
+        for (int i = 0; i < (int) head; i++) {
+            long entry = entry(bytes, start(head), (int) head, (tag >> WIDTH_SHIFT) & 3, i, limit);
+            long name = number(bytes, start(entry), end(entry));
+            if ((int) name >= end(entry) - start(name)) {
+                throw damaged("invalid entry name", start(entry));
+            }
+            int value = start(name) + (int) name;
+            int kind = tagByte(bytes, value, limit) & TAG_MASK;
+            found += kind == Tag.MAP.ordinal() ? count(bytes, value, end(entry), tags, inner) : (tags >> kind) & 1;
+        }
+        return found;
+    }
+
     /** Returns the end of the value that starts at this position. */
     static int valueEnd(byte[] bytes, int at, int limit) {
         int tag = tagByte(bytes, at, limit);

@@ -132,7 +132,7 @@ public final class View {
         return new View(bytes, BinaryLayout.end(nameRange(entry)), BinaryLayout.end(entry));
     }
 
-    /** Returns the index of a field in the order of names, or a negative number if there is none. */
+    /** Returns the index of a field in the order of names, or {@code -(insertion point) - 1}. */
     public int indexOf(String name) {
         int low = 0;
         int high = size() - 1;
@@ -149,7 +149,17 @@ public final class View {
                 high = middle - 1;
             }
         }
-        return -1;
+        return -low - 1;
+    }
+
+    /** Returns the number of registers and attachments in a map and all maps below it. Either by itself counts as one. */
+    public int leafCount() {
+        return BinaryLayout.count(bytes, start, limit, ~(1 << Tag.COUNTER.ordinal() | 1 << Tag.PN_COUNTER.ordinal()), 0);
+    }
+
+    /** Returns whether this is an attachment, or a map with one at any depth. */
+    public boolean hasAttachment() {
+        return BinaryLayout.count(bytes, start, limit, 1 << Tag.ATTACHMENT.ordinal(), 0) > 0;
     }
 
     /** Appends the stored bytes of a field's name and value. */

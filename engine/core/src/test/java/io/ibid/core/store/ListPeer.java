@@ -67,7 +67,7 @@ final class ListPeer {
     }
 
     ListPeer insert(String items) {
-        run("INSERT INTO c DOCUMENTS ({_id: 1, items: " + items + "})");
+        run("INSERT INTO c DOCUMENTS ({'_id': 1, 'items': " + items + "})");
         return this;
     }
 

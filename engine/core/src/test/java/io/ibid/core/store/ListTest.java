@@ -25,7 +25,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 /** What statements write into a list, and how two peers' writes merge. */
 class ListTest {
     private static final String CHECKLIST = "LIST (text STRING CHECK (text != 'new'), ok BOOLEAN, n COUNTER, size INTEGER, photo ATTACHMENT, steps LIST)";
-    private static final String ABC = "[{_id: 'a'}, {_id: 'b'}, {_id: 'c'}]";
+    private static final String ABC = "[{'_id': 'a'}, {'_id': 'b'}, {'_id': 'c'}]";
 
     private ListPeer one = new ListPeer(1, CHECKLIST);
     private ListPeer two = new ListPeer(2, CHECKLIST);
@@ -57,12 +57,12 @@ class ListTest {
     void an_assignment_writes_only_its_difference() {
         one.insert(ABC);
         assertThat(one.set(ABC)).isEmpty();
-        assertThat(one.set("array_append(items, {_id: 'd'})")).containsExactly("items.d.at", "items.d.value._id");
-        assertThat(one.set("array_update(items, 'b', {ok: true})")).containsExactly("items.b.value.ok");
-        assertThat(one.set("[{_id: 'd'}, {_id: 'a'}, {_id: 'b'}, {_id: 'c'}]")).containsExactly("items.b.value.ok", "items.d.moved");
+        assertThat(one.set("array_append(items, {'_id': 'd'})")).containsExactly("items.d.at", "items.d.value._id");
+        assertThat(one.set("array_update(items, 'b', {'ok': true})")).containsExactly("items.b.value.ok");
+        assertThat(one.set("[{'_id': 'd'}, {'_id': 'a'}, {'_id': 'b'}, {'_id': 'c'}]")).containsExactly("items.b.value.ok", "items.d.moved");
         assertThat(one.set("array_delete(items, 'a')")).containsExactly("items.a.at", "items.a.value._id");
         assertThat(one.items()).isEqualTo("[{'_id':'d'},{'_id':'b'},{'_id':'c'}]");
-        for (String idle : List.of("array_move(items, 'x', NULL)", "array_move(items, 'd', 'x')", "array_move(items, 'd', 'b')", "array_move(items, 'd', 'd')", "array_update(items, 'x', {ok: true})", "array_delete(items, NULL)")) {
+        for (String idle : List.of("array_move(items, 'x', NULL)", "array_move(items, 'd', 'x')", "array_move(items, 'd', 'b')", "array_move(items, 'd', 'd')", "array_update(items, 'x', {'ok': true})", "array_delete(items, NULL)")) {
             assertThat(one.set(idle)).as(idle).isEmpty();
         }
     }
@@ -72,7 +72,7 @@ class ListTest {
         one.insert(ABC);
         assertThat(one.set("array_move(items, 'a', 'c')")).containsExactly("items.a.moved");
         assertThat(one.set("array_move(items, 'a', 'b')")).containsExactly("items.a.moved");
-        assertThat(one.set("array_update(array_move(items, 'b', NULL), 'b', {size: 1.0})")).containsExactly("items.b.moved", "items.b.value.size");
+        assertThat(one.set("array_update(array_move(items, 'b', NULL), 'b', {'size': 1.0})")).containsExactly("items.b.moved", "items.b.value.size");
     }
 
     @Test
@@ -85,32 +85,32 @@ class ListTest {
     @Test
     void the_next_write_removes_what_an_edit_has_left_of_a_removed_element() {
         one.insert(ABC);
-        concurrently("[{_id: 'c'}]", "array_move(array_update(items, 'b', {ok: true}), 'a', NULL)");
+        concurrently("[{'_id': 'c'}]", "array_move(array_update(items, 'b', {'ok': true}), 'a', NULL)");
         assertThat(one.ids()).isEqualTo("c");
         assertThat(one.raw("SELECT items.b FROM c")).isEqualTo("{'value':{'ok':true}}");
-        one.set("array_append(items, {_id: 'b'})");
+        one.set("array_append(items, {'_id': 'b'})");
         assertThat(one.items()).isEqualTo("[{'_id':'c'},{'_id':'b'}]");
         assertThat(one.raw("SELECT items.a FROM c")).isEqualTo("MISSING");
     }
 
     @Test
     void a_list_stays_empty_when_two_peers_remove_its_last_elements() {
-        one.raw("INSERT INTO c DOCUMENTS ({_id: 1, items: {a: {`at`: [0], `value`: {_id: 'a'}}, b: {`at`: [1], `value`: {_id: 'b'}}}})");
+        one.raw("INSERT INTO c DOCUMENTS ({'_id': 1, 'items': {'a': {'at': [0], 'value': {'_id': 'a'}}, 'b': {'at': [1], 'value': {'_id': 'b'}}}})");
         assertThat(concurrently("array_delete(items, 'a')", "array_delete(items, 'b')")).isEqualTo("[]");
     }
 
     @Test
     void an_append_starts_an_absent_list_and_survives_a_concurrent_unset() {
-        one.run("INSERT INTO c DOCUMENTS ({_id: 1})");
+        one.run("INSERT INTO c DOCUMENTS ({'_id': 1})");
         assertThat(one.set("array_delete(items, 'a')")).isEmpty();
-        concurrently("array_append(items, {_id: 'a'})", "array_prepend({_id: 'b'}, items)");
+        concurrently("array_append(items, {'_id': 'a'})", "array_prepend({'_id': 'b'}, items)");
         assertThat(one.ids()).isIn("ab", "ba");
         assertThat(one.run("UPDATE c UNSET items RETURNING items")).isEqualTo("MISSING");
-        two.set("array_append(items, {_id: 'c'})");
+        two.set("array_append(items, {'_id': 'c'})");
         one.syncWith(two);
         assertThat(one.ids()).isEqualTo("c");
         assertThat(one.run("UPDATE c SET items = NULL RETURNING items")).isEqualTo("null");
-        one.set("array_append(items, {_id: 'd'})");
+        one.set("array_append(items, {'_id': 'd'})");
         assertThat(one.warnings).isEmpty();
         assertThat(one.ids()).isEqualTo("d");
     }
@@ -118,10 +118,10 @@ class ListTest {
     @Test
     void an_upsert_writes_the_difference_too() {
         one.insert(ABC);
-        String upsert = "INSERT INTO c DOCUMENTS ({_id: 1, items: %s}) ON ID CONFLICT DO %s";
+        String upsert = "INSERT INTO c DOCUMENTS ({'_id': 1, 'items': %s}) ON ID CONFLICT DO %s";
         assertThat(one.written(upsert.formatted(ABC, "UPDATE_LOCAL_DIFF"))).isEmpty();
         assertThat(one.written(upsert.formatted(ABC, "UPDATE"))).containsExactly("");
-        assertThat(one.written(upsert.formatted("[{_id: 'c', n: 2}, {_id: 'a'}, {_id: 'b'}]", "UPDATE_LOCAL_DIFF"))).containsExactly("", "items.c.moved", "items.c.value.n");
+        assertThat(one.written(upsert.formatted("[{'_id': 'c', 'n': 2}, {'_id': 'a'}, {'_id': 'b'}]", "UPDATE_LOCAL_DIFF"))).containsExactly("", "items.c.moved", "items.c.value.n");
         one.run(upsert.formatted("[]", "UPDATE"));
         assertThat(one.items()).isEqualTo("[]");
         one.run("DELETE FROM c WHERE _id = 1");
@@ -132,7 +132,7 @@ class ListTest {
     void equal_defaults_are_one_event_and_two_versions_share_their_elements() {
         declare("LIST");
         ListPeer newer = new ListPeer(3, "LIST");
-        String initial = "INSERT INTO c INITIAL DOCUMENTS ({_id: 1, items: [1, 1, {_id: 'a'}, %s]})";
+        String initial = "INSERT INTO c INITIAL DOCUMENTS ({'_id': 1, 'items': [1, 1, {'_id': 'a'}, %s]})";
         one.run(initial.formatted(2));
         two.run(initial.formatted(2));
         newer.run(initial.formatted(3));
@@ -145,19 +145,19 @@ class ListTest {
     @Test
     void an_insert_between_equal_positions_moves_the_later_neighbours() {
         declare("LIST");
-        one.raw("INSERT INTO c DOCUMENTS ({_id: 1, items: OBJECT k: {`at`: [5], `value`: {_id: k}} FOR k IN ['c', 'a', 'b'] END})");
-        assertThat(one.set("array_insert(items, 1, {_id: 'x'})")).containsExactly("items.b.moved", "items.c.moved", "items.x.at", "items.x.value._id");
+        one.raw("INSERT INTO c DOCUMENTS ({'_id': 1, 'items': OBJECT k: {'at': [5], 'value': {'_id': k}} FOR k IN ['c', 'a', 'b'] END})");
+        assertThat(one.set("array_insert(items, 1, {'_id': 'x'})")).containsExactly("items", "items.b.moved", "items.c.moved", "items.x.at", "items.x.value._id");
         assertThat(one.ids()).isEqualTo("axbc");
     }
 
     @Test
     void counters_lists_and_attachments_inside_an_element_keep_their_types() {
-        String token = Json.write(AttachmentToken.of(AttachmentId.of(new byte[32]), 3, Value.Struct.EMPTY)).replace('"', '\'');
-        one.insert("[{_id: 'a', n: 10, steps: [1], photo: " + token + "}, {_id: 'b'}]");
-        String edit = "array_update(array_update(items, 'a', {n: items[0].n + %d, steps: %s}), 'b', {n: 1})";
+        String token = Json.write(AttachmentToken.of(AttachmentId.ofContent(new byte[32], 3), 3, Value.Struct.EMPTY)).replace('"', '\'');
+        one.insert("[{'_id': 'a', 'n': 10, 'steps': [1], 'photo': " + token + "}, {'_id': 'b'}]");
+        String edit = "array_update(array_update(items, 'a', {'n': items[0].n + %d, 'steps': %s}), 'b', {'n': 1})";
         assertThat(concurrently(edit.formatted(1, "[0, 1]"), edit.formatted(2, "[1, 2]"))).isEqualTo("[{'_id':'a','n':13,'photo':" + token + ",'steps':[0,1,2]},{'_id':'b','n':2}]");
         assertThat(one.raw("SELECT ARRAY t.type FOR t IN field_types(c) END FROM c")).isEqualTo("['COUNTER','ATTACHMENT','COUNTER']");
-        one.set("[{_id: 'a', n: NULL, steps: NULL, photo: NULL}]");
+        one.set("[{'_id': 'a', 'n': NULL, 'steps': NULL, 'photo': NULL}]");
         assertThat(one.items()).isEqualTo("[{'_id':'a','n':null,'photo':null,'steps':null}]");
         assertThat(one.raw("SELECT field_types(c) FROM c")).isEqualTo("MISSING");
     }
@@ -166,14 +166,14 @@ class ListTest {
     void what_a_statement_does_not_see_stays_as_it_is() {
         one.insert(ABC);
         one.raw("""
-                UPDATE c SET items.a.`value` = {ok: 'yes', extra: 1, text: 'new'}, items.m1 = 7, items.m2 = {`at`: 'x', `value`: {}},
-                  items.m3 = {`at`: [], `value`: {}}, items.m4 = {`at`: [1]}, items.m5 = {`at`: [1], `value`: {_id: 'a'}},
-                  items.m6 = {`at`: [1], moved: [0.5], `value`: {}}, items.m7 = {`at`: [9007199254740992], `value`: {}},
-                  items.m8 = {other: 1}, items.m9 = {`at`: [1], `value`: 'no object'}""");
+                UPDATE c SET items.a.`value` = {'ok': 'yes', 'extra': 1, 'text': 'new'}, items.m1 = 7, items.m2 = {'at': 'x', 'value': {}},
+                  items.m3 = {'at': [], 'value': {}}, items.m4 = {'at': [1]}, items.m5 = {'at': [1], 'value': {'_id': 'a'}},
+                  items.m6 = {'at': [1], 'moved': [0.5], 'value': {}}, items.m7 = {'at': [9007199254740992], 'value': {}},
+                  items.m8 = {'other': 1}, items.m9 = {'at': [1], 'value': 'no object'}""");
         assertThat(one.items()).isEqualTo("[{'_id':'a','text':'new'},{'_id':'b'},{'_id':'c'}]");
-        assertThat(one.set("array_move(array_update(items, 'a', {size: 1}), 'a', NULL)")).containsExactly("items.a.moved", "items.a.value.size");
+        assertThat(one.set("array_move(array_update(items, 'a', {'size': 1}), 'a', NULL)")).containsExactly("items.a.moved", "items.a.value.size");
         assertThat(one.set("[]")).isNotEmpty().noneMatch(path -> path.startsWith("items.m"));
-        one.set("[{_id: 'm6'}, {_id: 'm9'}, {_id: 'm1'}]");
+        one.set("[{'_id': 'm6'}, {'_id': 'm9'}, {'_id': 'm1'}]");
         assertThat(one.ids()).isEqualTo("m6m9m1");
     }
 
@@ -181,7 +181,7 @@ class ListTest {
     void a_wrong_value_fails_and_never_removes_the_list() {
         one.insert(ABC);
         assertFails("UPDATE c SET items = 7", "array");
-        assertFails("UPDATE c SET items = array_append(items, {_id: 'b'})", "two elements with the _id \"b\"");
+        assertFails("UPDATE c SET items = array_append(items, {'_id': 'b'})", "two elements with the _id \"b\"");
         assertFails("UPDATE c SET items = array_insert(items, 9, {})", "returned NULL");
         assertFails("UPDATE c SET items = array_update(items, 'a', 7)", "returned MISSING");
         assertFails("UPDATE c SET items = array_append(items, note)", "returned MISSING");
@@ -196,7 +196,7 @@ class ListTest {
         one.insert(ABC);
         for (StatementOptions mode : List.of(StatementOptions.FLEXIBLE, StatementOptions.STRICT)) {
             for (String statement : List.of("UPDATE c SET items = array_append(items, 1)", "UPDATE c SET items = [1]", "UPDATE c SET items = array_append(items, 2)", "UPDATE c SET items = array_append(items, note)",
-                    "INSERT INTO c DOCUMENTS ({_id: 1, items: []}) ON ID CONFLICT DO UPDATE")) {
+                    "INSERT INTO c DOCUMENTS ({'_id': 1, 'items': []}) ON ID CONFLICT DO UPDATE")) {
                 one.run(mode, statement);
                 assertThat(one.warnings).as(statement).anyMatch(text -> text.contains("items holds a list"));
                 assertThat(one.ids()).isEqualTo("abc");
@@ -206,8 +206,8 @@ class ListTest {
 
     @Test
     void a_list_that_hides_an_existing_array_warns() {
-        one.raw("INSERT INTO c DOCUMENTS ({_id: 1, items: [{_id: 'a'}]})");
-        one.set("array_append(items, {_id: 'b'})");
+        one.raw("INSERT INTO c DOCUMENTS ({'_id': 1, 'items': [{'_id': 'a'}]})");
+        one.set("array_append(items, {'_id': 'b'})");
         assertThat(one.warnings).anyMatch(text -> text.contains("items held an array"));
         assertThat(one.raw("SELECT items FROM COLLECTION c (items REGISTER)")).isEqualTo("[{'_id':'a'}]");
     }
@@ -225,13 +225,13 @@ class ListTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"61, 2", "62, 4"})
+    @CsvSource({"61, 3", "62, 5"})
     void a_position_beyond_64_numbers_renumbers_the_list_and_loses_no_concurrent_insert(int common, int writes) {
         String at = "0, ".repeat(common);
-        one.raw("INSERT INTO c DOCUMENTS ({_id: 1, items: {a: {`at`: [" + at + "0], `value`: {_id: 'a'}}, b: {`at`: [" + at + "1], `value`: {_id: 'b'}}}})");
+        one.raw("INSERT INTO c DOCUMENTS ({'_id': 1, 'items': {'a': {'at': [" + at + "0], 'value': {'_id': 'a'}}, 'b': {'at': [" + at + "1], 'value': {'_id': 'b'}}}})");
         one.syncWith(two);
-        assertThat(one.set("array_insert(items, 1, {_id: 'x'})")).hasSize(writes);
-        two.set("array_append(items, {_id: 'y'})");
+        assertThat(one.set("array_insert(items, 1, {'_id': 'x'})")).hasSize(writes);
+        two.set("array_append(items, {'_id': 'y'})");
         one.syncWith(two);
         assertThat(one.ids()).isEqualTo("axby");
     }
@@ -239,10 +239,10 @@ class ListTest {
     @Test
     void no_index_changes_a_result() {
         declare("LIST");
-        one.insert("['valve', 'pump', {_id: 'a', text: 'hose'}]");
-        one.run("INSERT INTO c DOCUMENTS ({_id: 2, items: []}), ({_id: 3})");
-        one.raw("INSERT INTO c DOCUMENTS ({_id: 4, items: ['valve']}), ({_id: 5, items: {x: {`value`: 'pump'}}})");
-        one.run("INSERT INTO c DOCUMENTS ({_id: 6, items: ['pump']})");
+        one.insert("['valve', 'pump', {'_id': 'a', 'text': 'hose'}]");
+        one.run("INSERT INTO c DOCUMENTS ({'_id': 2, 'items': []}), ({'_id': 3})");
+        one.raw("INSERT INTO c DOCUMENTS ({'_id': 4, 'items': ['valve']}), ({'_id': 5, 'items': {'x': {'value': 'pump'}}})");
+        one.run("INSERT INTO c DOCUMENTS ({'_id': 6, 'items': ['pump']})");
         one.raw("UPDATE c SET items = [] WHERE _id = 6");
         List<String> queries = Stream.of("items = []", "items > ['a']", "items IS MISSING", "array_contains(items, 'valve')", "'pump' IN items", "ANY e IN items SATISFIES e = 'pump' END", "MATCH(items, 'pump')", "MATCH(items, 'hose')")
                 .map(condition -> "SELECT [_id, coalesce(items, 0)] FROM c USE INDEX '%s' WHERE " + condition + " ORDER BY items, _id").toList();
@@ -259,10 +259,10 @@ class ListTest {
     @Test
     void an_undo_restores_elements_and_their_places_and_keeps_later_work() {
         UndoneStore archive = new UndoneStore();
-        ListPeer server = new ListPeer(archive.server, CHECKLIST).insert("[{_id: 'a'}, {_id: 'b', ok: true}, {_id: 'c'}, {_id: 'd'}]");
-        server.set("[{_id: 'd'}, {_id: 'a'}, {_id: 'x'}, {_id: 'c', ok: false}]");
+        ListPeer server = new ListPeer(archive.server, CHECKLIST).insert("[{'_id': 'a'}, {'_id': 'b', 'ok': true}, {'_id': 'c'}, {'_id': 'd'}]");
+        server.set("[{'_id': 'd'}, {'_id': 'a'}, {'_id': 'x'}, {'_id': 'c', 'ok': false}]");
         long mistake = archive.server.store.head().commitId();
-        server.set("array_append(array_update(items, 'x', {ok: true}), {_id: 'e'})");
+        server.set("array_append(array_update(items, 'x', {'ok': true}), {'_id': 'e'})");
         archive.undo(mistake, mistake);
         assertThat(server.items()).isEqualTo("[{'_id':'a'},{'_id':'b','ok':true},{'_id':'c'},{'_id':'d'},{'_id':'e'}]");
     }
@@ -270,9 +270,9 @@ class ListTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void any_array_reads_back_as_it_was_assigned(boolean isStrict) {
-        one.run("INSERT INTO c DOCUMENTS ({_id: 1})");
+        one.run("INSERT INTO c DOCUMENTS ({'_id': 1})");
         one.options = new StatementOptions(isStrict);
-        List<String> values = List.of("1", "1", "2.5", "'a'", "NULL", "[]", "[[1]]", "{}", "{x: 1}", "{y: {}}", "{y: {z: 1}}", "{_id: 7}");
+        List<String> values = List.of("1", "1", "2.5", "'a'", "NULL", "[]", "[[1]]", "{}", "{'x': 1}", "{'y': {}}", "{'y': {'z': 1}}", "{'_id': 7}");
         Random random = new Random(1);
         for (int round = 0; round < 150; round++) {
             List<String> statements = new ArrayList<>();
@@ -280,7 +280,7 @@ class ListTest {
                 List<String> elements = new ArrayList<>();
                 for (int i = random.nextInt(9); i > 0; i--) {
                     String value = values.get(random.nextInt(values.size()));
-                    elements.add(random.nextBoolean() ? value : "{_id: '%s', f%d: %s}".formatted("k".repeat(i - 1), random.nextInt(2), value));
+                    elements.add(random.nextBoolean() ? value : "{'_id': '%s', 'f%d': %s}".formatted("k".repeat(i - 1), random.nextInt(2), value));
                 }
                 Collections.shuffle(elements, random);
                 statements.add("UPDATE COLLECTION c (m MAP (l LIST)) SET m.l = %1$s RETURNING m.l = %1$s".formatted(elements));

@@ -42,6 +42,7 @@ import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.DocumentRow;
 import io.ibid.core.store.record.Encoded;
 import io.ibid.core.store.record.ListWarnings;
+import io.ibid.core.store.record.ClosedEntries;
 import io.ibid.core.store.record.Overwrite;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.store.record.RecordWriter;
@@ -192,7 +193,7 @@ public final class Transaction implements Target {
         }
         Record known = pending.record(image);
         Record record = known != null && known.isVisible(hideHusks()) ? known : null;
-        TypedFields fields = new TypedFields(typing, record);
+        TypedFields fields = new TypedFields(typing, record, null);
         if (record != null) {
             if (policy == Conflict.UPDATE || policy == Conflict.UPDATE_LOCAL_DIFF) {
                 ListWarnings.check(record, Path.ROOT, document, typing, warnings);
@@ -279,8 +280,9 @@ Overwrite overwrite = Overwrite.of(record, modifications, typing);
             written(pending, overwrite.vv().with(event), writer.overwritten(overwrite, event), "Update");
             return true;
         }
-        TypedFields fields = new TypedFields(typing, record);
-        Document target = pending.document(image);
+        ClosedEntries closed = pending.stub().copy() == null ? ClosedEntries.of(record, modifications, typing) : null;
+        TypedFields fields = new TypedFields(typing, record, closed);
+        Document target = closed == null ? pending.document(image) : closed.document();
         Edit edit = edit(pending, target);
         edit.update(hideHusks());
         for (int i = 0; i < modifications.size(); i++) {
@@ -294,7 +296,7 @@ Overwrite overwrite = Overwrite.of(record, modifications, typing);
                 warnings.add(new Warning(id.value(), "Document `_id = " + Json.write(id.value()) + "`: " + hidden));
             }
         }
-        written(pending, target, "Update");
+        written(pending, target.vv(), closed == null ? writer.encode(target, Arrivals.PENDING, hlc) : writer.spliced(closed), "Update");
         return true;
     }
 

@@ -89,18 +89,7 @@ public final class References {
     private static boolean mayHaveTokens(Record record) {
         return RecordFlags.has(record.flags(), RecordFlags.HIDDEN)
                 || (RecordFlags.has(record.flags(), RecordFlags.TYPED)
-                        && record.guarded(() -> hasAttachment(record.view())));
-    }
-
-    private static boolean hasAttachment(View map) {
-        for (int i = 0; i < map.size(); i++) {
-            View child = map.child(i);
-            Tag tag = child.tag();
-            if (tag == Tag.ATTACHMENT || (tag == Tag.MAP && hasAttachment(child))) {
-                return true;
-            }
-        }
-        return false;
+                        && record.guarded(() -> record.view().hasAttachment()));
     }
 
     /**

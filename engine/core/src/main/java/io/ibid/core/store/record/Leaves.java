@@ -24,6 +24,7 @@ final class Leaves {
 
     private final Slots slots;
     private final Reading reading;
+    private final @Nullable ClosedEntries closed;
     private final List<String> keys = new ArrayList<>();
     private final BitSet expressed = new BitSet();
     private @Nullable Dot[] dots = new Dot[32];
@@ -31,7 +32,9 @@ final class Leaves {
     private boolean isTyped;
     private boolean isHidden;
 
-    public Leaves(Document document) {
+    /** @param closed the entries of a list that the document lacks, if any */
+    Leaves(Document document, @Nullable ClosedEntries closed) {
+        this.closed = closed;
         this.slots = document.slots();
         this.reading = document.reading();
     }
@@ -52,14 +55,23 @@ final class Leaves {
     }
 
     private void branch(BinaryWriter out, Node.Branch branch) {
+        if (closed != null && closed.isAt(keys)) {
+            closed.write(out, branch, this);
+            return;
+        }
         out.beginMap(branch.size());
         for (int i = 0; i < branch.size(); i++) {
-            out.key(branch.name(i));
-            keys.add(branch.name(i));
-            field(out, branch.field(i));
-            keys.removeLast();
+            entry(out, branch, i);
         }
         out.endMap();
+    }
+
+    /** Writes the name and the value of one field of the current map. */
+    void entry(BinaryWriter out, Node.Branch branch, int index) {
+        out.key(branch.name(index));
+        keys.add(branch.name(index));
+        field(out, branch.field(index));
+        keys.removeLast();
     }
 
     private void field(BinaryWriter out, Field field) {
@@ -78,13 +90,18 @@ final class Leaves {
         }
     }
 
-    private void add(int slot) {
+    /** Records the event of the next leaf. */
+    void addDot(@Nullable Dot dot) {
         if (size == dots.length) {
             dots = Arrays.copyOf(dots, size * 2);
         }
+        dots[size++] = dot;
+    }
+
+    private void add(int slot) {
         // A slot is missing only under an ablation that keeps several types in one slot.
         boolean whole = slot >= 0 && slots.slot(slot).size() == 1;
-        dots[size++] = whole ? slots.slot(slot).dot(0) : null;
+        addDot(whole ? slots.slot(slot).dot(0) : null);
         if (whole) {
             expressed.set(slot);
         }

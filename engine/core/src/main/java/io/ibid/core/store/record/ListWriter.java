@@ -1,5 +1,9 @@
 package io.ibid.core.store.record;
 
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+import io.ibid.core.value.Nesting;
+import io.ibid.core.threshold.QueryThreshold;
 import io.ibid.core.query.function.Arithmetic;
 import java.util.ArrayList;
 import io.ibid.core.value.ByteWriter;
@@ -31,6 +35,7 @@ import io.ibid.core.value.View;
 final class ListWriter {
 
     private final Typing typing;
+    private final @Nullable ClosedEntries closed;
     private final ShapeReader reader;
     private final Collection<String> moved;
 
@@ -40,9 +45,10 @@ final class ListWriter {
     private boolean differs;
 
     /** @param moved the ids that the statement has passed to {@code array_move} */
-    ListWriter(Typing typing, Collection<String> moved, @Nullable FieldWriter out) {
+    ListWriter(Typing typing, @Nullable ClosedEntries closed, Collection<String> moved, @Nullable FieldWriter out) {
         this.typing = typing;
         this.reader = new ShapeReader(ShapeFilter.silent(), typing.strict());
+        this.closed = closed;
         this.moved = moved;
         this.out = out;
     }
@@ -74,18 +80,27 @@ final class ListWriter {
             }
         }
         ListDifference difference = ListDifference.of(path, shown, key -> map != null && map.field(key) != null, elements, moved, origin(map));
-        List<String> removals = difference.removals();
-        // Without a marker, the list would vanish with its last element. A map that was copied or imported has none.
-        if (map == null || (!removals.isEmpty() && out instanceof Edit edit && !edit.hasMapMarker(path))) {
-            write(path, FieldType.MAP, Value.Struct.EMPTY);
-        }
         if (out instanceof Edit edit) {
-            stored.remains().forEach(key -> edit.unset(path.child(key), null));
+            stored.remains().forEach(key -> edit.unset(openEntry(path, key), null));
         }
-        removals.forEach(key -> unset(path.child(key), null));
+        difference.removals().forEach(key -> unset(openEntry(path, key), null));
         for (ListDifference.ElementWrite write : difference.writes()) {
-            element(path.child(write.key()), shape.element(), write, hidden.get(write.key()));
+            element(openEntry(path, write.key()), shape.element(), write, hidden.get(write.key()));
         }
+        // Without a marker, the list would vanish with its last entry. A map that was copied or imported has none.
+        if (map == null) {
+            write(path, FieldType.MAP, Value.Struct.EMPTY);
+        } else if (out instanceof Edit edit && (differs || !stored.remains().isEmpty())) {
+            edit.keepMap(path);
+        }
+    }
+
+    /** Prepares an entry for writing, and returns its path. */
+    private Path openEntry(Path list, String key) {
+        if (closed != null) {
+            closed.open(list, key);
+        }
+        return list.child(key);
     }
 
     private ListOrigin origin(@Nullable View map) {
@@ -172,6 +187,9 @@ final class ListWriter {
     }
 
     private void write(Path path, FieldType type, Value value) {
+        if (QueryThreshold.VALUE_NESTING_LEVELS.isExceededBy(path.depth() + Nesting.depth(value))) {
+            throw new IbidException(ErrorCode.QUERY_INVALID, "a document cannot be nested deeper than " + QueryThreshold.VALUE_NESTING_LEVELS.value() + " levels, of which a LIST takes two");
+        }
         differs = true;
         if (out != null) {
             new TypedFields(Typing.FLEXIBLE).assign(out, path, type, value);

@@ -1,5 +1,7 @@
 package io.ibid.core.store.record;
 
+import io.ibid.core.crdt.Dot;
+import io.ibid.core.value.Path;
 import io.ibid.core.crdt.Arrivals;
 import io.ibid.core.crdt.Document;
 import io.ibid.core.crdt.Hint;
@@ -230,6 +232,11 @@ public final class Record {
     /** Decodes the slots, except for the registers that the value expresses, which are most of a document. */
     public Slots typedSlots() {
         return Corruption.read(storedKey, () -> tail().typedSlots(view()));
+    }
+
+    /** Decodes a live document without the slots that its value expresses. It has all removals, and is never stored. */
+    public Document withoutValue() {
+        return guarded(() -> tail().documentWithout(view(), Path.ROOT, new Dot[view().leafCount()]));
     }
 
     TailReader tail() {

@@ -155,6 +155,18 @@ public final class RecordWriter {
                 overwrite.flags(), takeBody(), valueBytes, 0, tail.greatestActor(), 0, overwrite.hasTokens());
     }
 
+    /** Encodes the edited document of a list, together with the entries that have stayed closed. */
+    public Encoded spliced(ClosedEntries closed) {
+        Document document = closed.document();
+        body.clear();
+        Leaves leaves = new Leaves(document, closed);
+        leaves.write(value);
+        int valueBytes = body.size();
+        @Nullable Dot[] dots = leaves.dots();
+        tail.any(document, document.arrivals().retaining(dots, document.slots()), leaves.rest(), dots, Arrivals.PENDING);
+        return new Encoded(leaves.flags(), takeBody(), valueBytes, removals(document), tail.greatestActor(), 0, true);
+    }
+
     /** Writes a field as it is given, and returns whether it is a map. */
     private boolean field(String name, Value field, @Nullable FieldShape parent, FieldType objects) {
 FieldShape shape = parent != null && field instanceof Value.Struct ? parent.child(name) : null;
@@ -280,7 +292,7 @@ if ((shape == null ? objects : shape.kind().storedAs()) != FieldType.MAP || !(fi
     }
 
     private Encoded other(Document document, long commit, long nowHlc) {
-        Leaves leaves = new Leaves(document);
+        Leaves leaves = new Leaves(document, null);
         int flags = leaves.flags();
         int valueBytes = 0;
         int hour = 0;

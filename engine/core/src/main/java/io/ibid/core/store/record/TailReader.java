@@ -27,6 +27,8 @@ import org.jspecify.annotations.Nullable;
 /** Decodes the output of {@link TailWriter} back into a document. Used once. */
 final class TailReader {
 
+    private static final Dot[] NO_DOTS = new Dot[0];
+
     private final ByteReader in;
     private final Names names;
     private final long commit;
@@ -37,6 +39,11 @@ final class TailReader {
     private SortedMap<Path, Dot> epochs = Delta.NO_EPOCHS;
     private Dot[] eventDots = new Dot[0];
     private long[] eventCommits = new long[0];
+
+    /** The map whose leaves become no cells, and the array that receives their events; see {@link #documentWithout}. */
+    private @Nullable Path skippedMap;
+
+    private @Nullable Dot[] skippedDots = NO_DOTS;
 
     /**
      * Reads up to the version vector.
@@ -91,6 +98,17 @@ final class TailReader {
         }
         exceptions(slots, dots);
         return Document.restore(vv, reap, reapCommit, epochs, slots, arrivals, hint);
+    }
+
+    /**
+     * As {@link #document}, without the slots that one map of the value expresses.
+     *
+     * @param leafDots receives the event of each register and attachment in that map; null for an exception
+     */
+    Document documentWithout(View value, Path map, @Nullable Dot[] leafDots) {
+        skippedMap = map;
+        skippedDots = leafDots;
+        return document(value, null);
     }
 
     /**
@@ -211,6 +229,12 @@ final class TailReader {
     }
 
     private void leaves(Slots slots, View map, Path path, boolean withRegisters) {
+        if (path.equals(skippedMap)) {
+            for (int i = 0; i < skippedDots.length; i++) {
+                skippedDots[i] = nextEventOrException();
+            }
+            return;
+        }
         int size = map.size();
         for (int i = 0; i < size; i++) {
             View child = map.child(i);
@@ -231,11 +255,13 @@ final class TailReader {
             return;
         }
         SlotKey key = new SlotKey(path.child(map.name(index)), leaf.fieldType());
+        slots.append(key, Slot.of(dot, cell(leaf)));
+    }
+
+    /** Returns the cell of a register or an attachment. */
+    static Cell cell(View leaf) {
         Value value = leaf.toValue();
-        Cell cell = value instanceof Value.Struct token && key.type() == FieldType.ATTACHMENT
-                ? new Cell.Attachment(token)
-                : new Cell.Register(value);
-        slots.append(key, Slot.of(dot, cell));
+        return value instanceof Value.Struct token && leaf.fieldType() == FieldType.ATTACHMENT ? new Cell.Attachment(token) : new Cell.Register(value);
     }
 
     Dot nextEvent() {

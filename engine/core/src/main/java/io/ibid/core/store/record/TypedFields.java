@@ -26,11 +26,12 @@ import org.jspecify.annotations.Nullable;
  * mode decides for the others. Rejects values that do not fit their type. Immutable.
  *
  * @param stored the visible document before the statement, against whose lists an array is compared; null for none
+ * @param closed the entries of a list that the edited document lacks, if any
  */
-public record TypedFields(Typing typing, @Nullable Record stored) {
+public record TypedFields(Typing typing, @Nullable Record stored, @Nullable ClosedEntries closed) {
 
     public TypedFields(Typing typing) {
-        this(typing, null);
+        this(typing, null, null);
     }
 
     /** Writes all fields of a document but its id. */
@@ -103,7 +104,7 @@ private boolean isPlainObject(Value.Struct object, int depth) {
             return differs;
         }
         if (typing.isList(path)) {
-            return new ListWriter(typing, List.of(), out).assign(path, value, stored);
+            return new ListWriter(typing, closed, List.of(), out).assign(path, value, stored);
         }
         FieldType type = type(path, value);
         if (type == FieldType.MAP && value instanceof Value.Struct fields && !fields.isEmpty()) {
@@ -136,7 +137,7 @@ private boolean isPlainObject(Value.Struct object, int depth) {
         }
         FieldType type = type(path, value);
         if (type == FieldType.MAP && typing.isList(path)) {
-            new ListWriter(typing, List.of(), out).assign(path, value, stored);
+            new ListWriter(typing, closed, List.of(), out).assign(path, value, stored);
         } else {
             assign(out, path, type, value);
         }
@@ -278,7 +279,7 @@ private boolean isPlainObject(Value.Struct object, int depth) {
         }
         FieldType declared = declared(path);
         switch (modification) {
-            case Modification.Set set when !set.moved().isEmpty() -> new ListWriter(typing, set.moved(), out).assign(path, set.value(), seen);
+            case Modification.Set set when !set.moved().isEmpty() -> new ListWriter(typing, closed, set.moved(), out).assign(path, set.value(), seen);
             case Modification.Set set -> assign(out, path, set.value());
             case Modification.Unset unset -> {
                 out.unset(path, declared != null ? declared : typing.strict() ? FieldType.REGISTER : null);
