@@ -168,6 +168,7 @@ public final class Bench {
                 Step.warmed(find("sync/first-10k"), Settings.WARM_UP),
                 Step.warmed(find("sync/update-latency"), SHORT_WARM_UP),
                 Step.unwarmed(find("sync/update-bytes"), 1),
+                Step.warmed(find("sync/list-append"), SHORT_WARM_UP),
                 Step.unwarmed(find("sync/hundred-changes"), 1),
                 Step.unwarmed(find("links/transfers"), 1),
                 Step.warmed(find("server/reads"), Settings.WARM_UP),

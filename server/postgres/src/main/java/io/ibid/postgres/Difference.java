@@ -1,5 +1,6 @@
 package io.ibid.postgres;
 
+import io.ibid.core.list.StoredList;
 import io.ibid.core.query.data.Modification;
 import io.ibid.core.query.data.Row;
 import io.ibid.core.store.record.AttachmentToken;
@@ -47,7 +48,7 @@ final class Difference {
         if (column.isCounter() && want instanceof Value.Int(long total)) {
             count(Path.of(field), have, total);
         } else {
-            assign(Path.of(field), have, want);
+            assign(Path.of(field), have, want, false);
         }
     }
 
@@ -74,14 +75,19 @@ final class Difference {
         }
     }
 
-    private void assign(Path path, Value have, Value want) {
+    /** @param isInList whether the field is inside a list's element, whose declaration would hide another type */
+    private void assign(Path path, Value have, Value want, boolean isInList) {
+        if (isInList && want instanceof Value.Int(long total) && specialType(path).endsWith(FieldType.COUNTER.name())) {
+            count(path, have, total);
+            return;
+        }
         if (have instanceof Value.Struct old && want instanceof Value.Struct fields && isMap(path, old, fields)) {
             Values.names(old).stream()
                     .filter(name -> fields.indexOf(name) < 0)
                     .forEach(name -> remove(path.child(name), old.get(name)));
             for (String name : Values.names(fields)) {
                 if (ValueOrder.compare(old.get(name), fields.get(name)) != 0) {
-                    assign(path.child(name), old.get(name), fields.get(name));
+                    assign(path.child(name), old.get(name), fields.get(name), isInList || StoredList.isEntry(name, old.get(name)));
                 }
             }
             if (fields.isEmpty()) {

@@ -1,5 +1,6 @@
 package io.ibid.postgres;
 
+import io.ibid.core.list.StoredList;
 import io.ibid.core.value.Value;
 import io.ibid.core.value.ValueOrder;
 import java.util.HashMap;
@@ -41,10 +42,18 @@ sealed interface Patch {
         }
         for (String name : Values.names(wanted)) {
             if (ValueOrder.compare(old.get(name), wanted.get(name)) != 0) {
-                patches.put(name, between(old.get(name), wanted.get(name)));
+                patches.put(name, betweenMembers(name, old.get(name), wanted.get(name)));
             }
         }
         return new Members(false, patches, after);
+    }
+
+    /** An edit or a move of a list's element must not bring it back if PostgreSQL has removed it. */
+    private static Patch betweenMembers(String name, Value before, Value after) {
+        Patch patch = between(before, after);
+        return patch instanceof Members members && !members.patches().containsKey(StoredList.AT) && StoredList.isEntry(name, before)
+                ? new Members(false, members.patches(), Value.MISSING)
+                : patch;
     }
 
     record Assign(Value value) implements Patch {

@@ -338,6 +338,33 @@ class ConnectorTest extends ConnectorFixture {
     }
 
     @Test
+    void a_list_is_its_stored_map_in_postgres_and_merges_with_the_edits_made_there() throws Exception {
+        sql("CREATE TABLE things (id int PRIMARY KEY, items jsonb); INSERT INTO things VALUES (1, NULL)");
+        connect("things");
+        dql("ALTER SYSTEM SET schema = 'COLLECTION things (items LIST (ok BOOLEAN, n COUNTER))'");
+        dql("UPDATE things SET items = array_append(items, {'_id': 'a'}, {'_id': 'b'}, {'_id': 'c', 'n': 1})");
+        awaitConfirmation();
+        connectors.close();
+        dql("UPDATE things SET items = array_update(array_move(items, 'c', 'a'), 'b', {'ok': true})");
+        dql("UPDATE things SET items = array_append(items, {'_id': 'd'})");
+        sql("""
+                UPDATE things SET items = jsonb_set(items - 'b', '{c,value,n}', '5')
+                  || '{"z": {"at": [9000], "value": {"_id": "z"}}}'""");
+        connectors = new Connectors(database, () -> allowed);
+        awaitConfirmation();
+
+        awaitDocuments("SELECT items FROM things", "{'items':[{'_id':'c','n':5},{'_id':'a'},{'_id':'d'},{'_id':'z'}]}");
+        assertThat(sql("""
+                SELECT key FROM things, jsonb_each(items) AS e (key, entry) WHERE entry -> 'at' IS NOT NULL
+                ORDER BY translate(coalesce(entry ->> 'moved', entry ->> 'at'), '[]', '{}')::bigint[], key COLLATE "C"
+                """)).containsExactly("c", "a", "d", "z");
+        dql("UPDATE things SET items = []");
+        awaitConfirmation();
+        assertThat(sql("SELECT items FROM things")).containsExactly("{}");
+        awaitDocuments("SELECT items FROM things", "{'items':[]}");
+    }
+
+    @Test
     void a_push_keeps_the_members_of_json_that_postgres_has_changed_meanwhile() throws Exception {
         sql("""
                 CREATE TABLE things (id int PRIMARY KEY, doc jsonb, raw json);

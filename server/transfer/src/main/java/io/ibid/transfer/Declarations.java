@@ -1,5 +1,6 @@
 package io.ibid.transfer;
 
+import io.ibid.core.list.StoredList;
 import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.value.FieldType;
 import io.ibid.transfer.file.Warnings;
@@ -19,15 +20,17 @@ import org.jspecify.annotations.Nullable;
 public final class Declarations {
     private static final Pattern NAME = Pattern.compile("\\s*(?:`((?:[^`]++|``)*+)`|([^\\s.,()`]+))");
 
+    private static final String LIST = "LIST";
+
     private final String text;
     private final List<Declaration> parsed = new ArrayList<>();
     private int at;
 
-    /** The type of the fields at a path. */
-    public record Declaration(List<Step> path, FieldType type) {
+    /** The type of the fields at a path. A LIST is a MAP that may also be given as an array. */
+    public record Declaration(List<Step> path, FieldType type, boolean isList) {
         @Override
         public String toString() {
-            return path.stream().map(Step::name).collect(Collectors.joining(".")) + " " + type;
+            return path.stream().map(Step::name).collect(Collectors.joining(".")) + " " + (isList ? LIST : type);
         }
     }
 
@@ -56,10 +59,11 @@ public final class Declarations {
     private void readList(List<Step> parent, boolean isEnclosed) {
         do {
             List<Step> path = readPath(parent);
-            FieldType type = readType();
-            parsed.add(new Declaration(path, type));
+            boolean isList = acceptWord(LIST);
+            FieldType type = isList ? FieldType.MAP : readType();
+            parsed.add(new Declaration(path, type, isList));
             if (type == FieldType.MAP && accept('(')) {
-                readList(path, true);
+                readList(isList ? elementsOf(path) : path, true);
             }
         } while (accept(','));
         if (isEnclosed && !accept(')')) {
@@ -91,15 +95,28 @@ public final class Declarations {
         return List.copyOf(path);
     }
 
+    private static List<Step> elementsOf(List<Step> list) {
+        List<Step> path = new ArrayList<>(list);
+        path.addAll(List.of(new Step("*", true), new Step(StoredList.VALUE, false)));
+        return path;
+    }
+
     private FieldType readType() {
-        Matcher word = nextName();
         for (FieldType type : FieldType.values()) {
-            if (word != null && type.name().equalsIgnoreCase(word.group(2))) {
-                at = word.end();
+            if (acceptWord(type.name())) {
                 return type;
             }
         }
-        throw expected("one of " + Arrays.toString(FieldType.values()));
+        throw expected("one of " + Arrays.toString(FieldType.values()) + " or " + LIST);
+    }
+
+    private boolean acceptWord(String word) {
+        Matcher name = nextName();
+        if (name == null || !word.equalsIgnoreCase(name.group(2))) {
+            return false;
+        }
+        at = name.end();
+        return true;
     }
 
     private @Nullable Matcher nextName() {

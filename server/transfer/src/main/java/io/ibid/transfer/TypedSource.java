@@ -1,5 +1,8 @@
 package io.ibid.transfer;
 
+import io.ibid.core.error.IbidException;
+import io.ibid.core.value.Path;
+import io.ibid.core.list.StoredList;
 import io.ibid.core.value.FieldType;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
@@ -122,7 +125,23 @@ final class TypedSource implements EntrySource {
             return declaration.path().size() == path.size();
         }
 
-        private Value convertField(Value value, List<Declaration> matching) {
+        /** Returns the stored map of a list, which an export has already. */
+        private Value storedList(Value value) {
+            if (value instanceof Value.Array array) {
+                try {
+                    return StoredList.mapOf(new Path(path), array);
+                } catch (IbidException invalid) {
+                    throw failure("is invalid. " + invalid.getMessage());
+                }
+            }
+            if (value instanceof Value.Struct || value.equals(Value.NULL)) {
+                return value;
+            }
+            throw failure("is " + Warnings.shorten(Json.write(value), 60) + ", but the declared LIST needs an array");
+        }
+
+        private Value convertField(Value given, List<Declaration> matching) {
+            Value value = matching.stream().anyMatch(each -> endsHere(each) && each.isList()) ? storedList(given) : given;
             FieldType declared = declaredType(matching);
             if (value.equals(Value.NULL)) {
                 return value;

@@ -98,6 +98,17 @@ class TypedImportTest {
     }
 
     @Test
+    void an_array_becomes_a_declared_list_and_a_repeated_import_does_not_double_it() throws IOException {
+        for (int i = 0; i < 2; i++) {
+            importText("{'_id':1,'l':[{'_id':'z','n':2},{},{}]}", null, "--declare=l LIST (n COUNTER)", "--on-conflict=update");
+        }
+        assertThat(db.run("SELECT l FROM COLLECTION " + collection + " (l LIST (n COUNTER))")).map(Json::write)
+                .containsExactly("{'l':[{'_id':'z','n':2},{},{}]}".replace('\'', '"'));
+        assertThatThrownBy(() -> importText("{'l':[{'_id':'a'},{'_id':'a'}]}", null, "--declare=l LIST")).hasMessageContaining("two elements with the _id");
+        assertThatThrownBy(() -> importText("{'l':1}", null, "--declare=l LIST")).hasMessageContaining("LIST needs an array");
+    }
+
+    @Test
     void a_table_has_counters_too_and_a_declaration_without_a_field_warns() throws IOException {
         importText("_id,stock\na,4\nb,\n", null, "--types", "--declare=stock COUNTER", "--declare=stok COUNTER");
         assertThat(types()).isEqualTo("stock:COUNTER}");

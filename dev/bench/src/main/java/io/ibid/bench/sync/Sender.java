@@ -60,7 +60,7 @@ final class Sender implements AutoCloseable {
                 1);
     }
 
-    private void write(String statement, Value.Struct arguments, int documents) {
+    void write(String statement, Value.Struct arguments, int documents) {
         try (Execution execution = database.execute(statement, arguments, ExecuteOptions.FLEXIBLE)) {
             if (execution.mutatedIds().size() != documents) {
                 throw new BenchmarkFailure(

@@ -20,6 +20,7 @@ public final class SyncBenchmarks {
                 new UpdateLatencyBenchmark("sync/update-after-silence", DOCUMENTS, 100, false),
                 new CatalogueBenchmark("sync/catalogue", DOCUMENTS),
                 new UpdateBytesBenchmark("sync/update-bytes", DOCUMENTS),
+                new ListAppendBenchmark("sync/list-append", 1_000),
                 new ReconnectBenchmark("sync/reconnect", DOCUMENTS),
                 new HundredChangesBenchmark("sync/hundred-changes", DOCUMENTS));
     }

@@ -31,7 +31,8 @@ final class SyncBenchmarksTest {
                         "sync/update-after-silence",
                         "sync/catalogue",
                         "sync/update-bytes",
-                        "sync/reconnect",
+                        "sync/list-append",
+"sync/reconnect",
                         "sync/hundred-changes");
     }
 
@@ -81,6 +82,15 @@ final class SyncBenchmarksTest {
             assertThat(frames.get(1).turn()).isEqualTo(frames.get(0).turn() + 1);
             sender.checkDurability();
         }
+    }
+
+    @Test
+    @Tag("long")
+    void an_append_to_a_list_sends_less_than_one_to_an_array() throws IOException, InterruptedException {
+        List<Measurement> lines = new ListAppendBenchmark("sync/test", 100).run(Settings.trial(folder));
+
+        assertThat(lines).extracting(Measurement::unit).containsExactly("ms", "B", "B");
+        assertThat(lines.subList(1, 3)).allSatisfy(line -> assertThat(line.ratio()).isBetween(0.01, 0.5));
     }
 
     @Test

@@ -1,5 +1,7 @@
 package io.ibid.core.list;
 
+import java.util.Objects;
+import io.ibid.core.value.Path;
 import io.ibid.core.value.BinaryWriter;
 import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.FieldType;
@@ -63,6 +65,24 @@ public record StoredList(List<Element> elements, List<String> remains) {
         ByteWriter bytes = new ByteWriter();
         new BinaryWriter(bytes).opaque(map);
         return of(new View(bytes.toByteArray()));
+    }
+
+    /**
+     * Returns the map that stores an array, with the keys and positions of an INITIAL insert. Throws as
+     * {@link ListDifference#of} does.
+     */
+    public static Value.Struct mapOf(Path list, Value.Array array) {
+        Value.Struct.Builder map = Value.Struct.builder(array.elements().size());
+        for (ListDifference.ElementWrite write : ListDifference.of(list, List.of(), key -> false, array.elements(), List.of(), new ListOrigin.Initial()).writes()) {
+            Value at = Objects.requireNonNull(write.position()).toValue();
+            map.put(write.key(), Value.Struct.builder(2).put(AT, at).put(VALUE, write.value()).build());
+        }
+        return map.build();
+    }
+
+    /** Returns whether a decoded field of a map is a well-formed entry. */
+    public static boolean isEntry(String key, Value field) {
+        return field instanceof Value.Struct entry && entry.get(AT) instanceof Value.Array && resembles(Value.Struct.EMPTY.with(key, entry));
     }
 
     /** Returns whether a field is a map that has an element, and so was most likely written as a list. */

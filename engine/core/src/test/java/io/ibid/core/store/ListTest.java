@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 /** What statements write into a list, and how two peers' writes merge. */
+@Tag("slow")
 class ListTest {
     private static final String CHECKLIST = "LIST (text STRING CHECK (text != 'new'), ok BOOLEAN, n COUNTER, size INTEGER, photo ATTACHMENT, steps LIST)";
     private static final String ABC = "[{'_id': 'a'}, {'_id': 'b'}, {'_id': 'c'}]";
@@ -178,6 +179,14 @@ class ListTest {
     }
 
     @Test
+    void a_register_inside_an_element_keeps_its_undeclared_fields() {
+        declare("LIST (spot REGISTER (x NUMBER))");
+        one.raw("INSERT INTO COLLECTION c (items LIST (spot REGISTER)) DOCUMENTS ({'_id': 1, 'items': [{'_id': 'a', 'spot': {'x': 1, 'y': 1}}]})");
+        one.set("array_update(items, 'a', {'spot': {'x': 2}})");
+        assertThat(one.raw("SELECT items.a.`value`.spot FROM c")).isEqualTo("{'x':2,'y':1}");
+    }
+
+    @Test
     void a_wrong_value_fails_and_never_removes_the_list() {
         one.insert(ABC);
         assertFails("UPDATE c SET items = 7", "array");
@@ -213,7 +222,7 @@ class ListTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("long")
     void only_a_merge_takes_a_list_beyond_ten_thousand_elements() {
         declare("LIST");
         one.insert("array_range(0, 9999)").syncWith(two);

@@ -51,6 +51,7 @@ class CorpusTest {
                 "reference/subqueries.md",
                 "reference/traps.md",
                 "reference/values.md",
+                "reference/lists.md",
                 "guide/reading-and-writing.md",
                 "guide/modelling.md",
                 "guide/schema-changes.md",

@@ -24,6 +24,10 @@ public sealed interface Modification {
         public Set(Path path, Value value) {
             this(path, value, false);
         }
+
+        public Set withValue(Value other) {
+            return new Set(path, other, isArgument, moved);
+        }
     }
 
     /** Removes the field, and a map with all its children. */

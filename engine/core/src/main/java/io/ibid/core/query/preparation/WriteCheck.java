@@ -114,7 +114,7 @@ public final class WriteCheck {
             }
             if (written instanceof Modification.Set set) {
                 Value stored = value(rule, set.value(), place);
-                return stored == set.value() ? set : new Modification.Set(path, stored, set.isArgument(), set.moved());
+                return stored == set.value() ? set : set.withValue(stored);
             }
             if (written instanceof Modification.Unset && rule.shape.required()) {
                 report(place, "is REQUIRED, and cannot be removed");

@@ -32,7 +32,7 @@ public final class HiddenParts {
     public static void keep(List<Modification> modifications, Record stored, Typing typing) {
         for (int i = 0; typing.shape() != null && i < modifications.size(); i++) {
             if (modifications.get(i) instanceof Modification.Set set && (set.value() instanceof Value.Struct || set.value() instanceof Value.Array)) {
-                modifications.set(i, new Modification.Set(set.path(), stored.guarded(() -> inSet(set, stored, typing)), set.isArgument()));
+                modifications.set(i, set.withValue(stored.guarded(() -> inSet(set, stored, typing))));
             }
         }
     }
@@ -66,7 +66,7 @@ public final class HiddenParts {
         return isSaved && given.equals(ShapeFilter.silent().value(shape, old)) ? old : withUndeclared(given, old, shape);
     }
 
-    private static Value withUndeclared(Value given, Value stored, @Nullable FieldShape shape) {
+    static Value withUndeclared(Value given, Value stored, @Nullable FieldShape shape) {
         if (shape == null) {
             return given;
         }

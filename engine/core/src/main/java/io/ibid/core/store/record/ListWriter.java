@@ -153,7 +153,7 @@ final class ListWriter {
             View map = asMap(stored);
             fields(path, shape, fields, map != null && seen instanceof Value.Struct old ? old : Value.Struct.EMPTY, map);
         } else {
-            write(path, type, given);
+            write(path, type, stored != null && stored.fieldType() == type ? HiddenParts.withUndeclared(given, stored.toValue(), shape) : given);
         }
     }
 

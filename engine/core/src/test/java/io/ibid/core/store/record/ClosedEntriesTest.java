@@ -1,5 +1,6 @@
 package io.ibid.core.store.record;
 
+import org.junit.jupiter.api.Tag;
 import io.ibid.core.crdt.Actor;
 import java.util.ArrayList;
 import io.ibid.core.crdt.Arrivals;
@@ -21,6 +22,7 @@ import java.util.TreeMap;
 import io.ibid.core.query.data.Typing;
 import io.ibid.core.value.Value;
 import static org.assertj.core.api.Assertions.assertThat;
+@Tag("slow")
 class ClosedEntriesTest {
     private static final DocumentKey KEY = new DocumentKey("c", DocumentId.of(Value.of(1)));
     private static final Path LIST = Path.of("m", "l");
