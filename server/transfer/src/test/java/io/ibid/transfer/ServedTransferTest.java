@@ -276,4 +276,37 @@ class ServedTransferTest {
         assertThat(database.directory().resolve("ditto_attachments/" + idOfZeros(300_000)))
                 .doesNotExist();
     }
+
+    @Test
+    void a_schema_applies_to_statements_and_legacy_writes_but_not_to_transfers() throws Exception {
+        String schema = "COLLECTION jobs (state STRING REQUIRED, n COUNTER, site (city STRING, zip STRING) REQUIRED)";
+        assertThat(execute("ALTER SYSTEM SET schema = '" + schema + "'")).startsWith("200");
+        try {
+            String misfit = "{\"_id\":1,\"other\":true,\"state\":7}";
+            assertThat(send("import?collection=jobs", misfit)).startsWith("200");
+            assertThat(send("export?collection=jobs", "")).isEqualTo("200 " + misfit + "\n");
+            assertThat(execute("SELECT other FROM jobs")).startsWith("400").contains("other is not declared");
+
+            assertThat(execute("INSERT INTO jobs DOCUMENTS ({'_id': 2, 'state': 'a', 'site': {'zip': '1'}})"))
+                    .startsWith("200");
+            assertThat(legacyUpdate("set", "state", "7")).contains("state must be a STRING");
+            assertThat(legacyUpdate("set", "stat", "7")).contains("did you mean state?");
+            assertThat(legacyUpdate("increment", "n", "2")).startsWith("200");
+            assertThat(legacyUpdate("set", "site", "{\"city\":\"Oslo\"}")).startsWith("200");
+            assertThat(execute("SELECT * FROM jobs"))
+                    .contains("[{\"_id\":2,\"n\":2,\"site\":{\"city\":\"Oslo\"},\"state\":\"a\"}]");
+        } finally {
+            execute("ALTER SYSTEM RESET schema");
+        }
+    }
+
+    private static String execute(String statement) throws Exception {
+        return send("store/execute", "{\"statement\":\"" + statement + "\"}");
+    }
+
+    private static String legacyUpdate(String method, String path, String value) throws Exception {
+        return send("../v4/store/write", """
+                {"commands": [{"method": "update", "collection": "jobs", "query": "_id == 2",
+                  "commands": [{"method": "%s", "path": "%s", "value": %s}]}]}""".formatted(method, path, value));
+    }
 }

@@ -2,6 +2,7 @@ package io.ibid.core.query;
 
 import static io.ibid.core.error.ErrorCode.QUERY_UNSUPPORTED;
 
+import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.access.FieldUse;
 import io.ibid.core.query.data.IndexCatalogue;
@@ -20,6 +21,7 @@ import io.ibid.core.query.plan.Term;
 import io.ibid.core.query.preparation.Binder;
 import io.ibid.core.query.preparation.Preparation;
 import io.ibid.core.query.schema.DeclaredSchema;
+import io.ibid.core.query.schema.FieldShape;
 import io.ibid.core.query.syntax.Command;
 import io.ibid.core.query.syntax.Expression;
 import io.ibid.core.query.syntax.Notation;
@@ -132,6 +134,7 @@ public final class SubscriptionQuery implements RowFilter {
             Expression where = select.where() == null
                     ? null
                     : preparation.binder(List.of(term)).bind(select.where(), "WHERE");
+            term = withStoredValues(term, where);
             LinkedHashMap<String, String> canonicalNames = new LinkedHashMap<>();
             String canonical = head(term);
             ConditionFilter condition = null;
@@ -160,6 +163,31 @@ public final class SubscriptionQuery implements RowFilter {
                             : Criteria.Alternatives.of(where, part -> ConditionFilter.constant(part, text, arguments)),
                     where == null ? FieldUse.NOTHING : FieldUse.of(0, List.of(where)),
                     warnings(parsed, term, select.range()));
+        }
+
+        /** Keeps only the CRDT types of the definitions, because remote peers evaluate the condition with those. */
+        private Term withStoredValues(Term term, @Nullable Expression where) {
+            Typing typing = term.typing();
+            if (typing.shape() == null) {
+                return term;
+            }
+            if (where != null && Trees.any(where, node -> readsShapedField(node, typing))) {
+                throw QueryException.at(
+                        ErrorCode.QUERY_UNSUPPORTED,
+                        "a subscription sees stored values, so its condition cannot read a field"
+                                + " that it defines with LIST or with the type of a value",
+                        text,
+                        where.at());
+            }
+            Typing stored = new Typing(typing.declared(), typing.strict());
+            return new Term(term.at(), term.collection(), term.system(), term.alias(), stored, term.hints());
+        }
+
+        private static boolean readsShapedField(Expression node, Typing typing) {
+            FieldShape shape = node instanceof Expression.Field field
+                    ? typing.shapeAt(Path.of(field.path().key(0)))
+                    : null;
+            return node instanceof Expression.WholeDocument || (shape != null && !shape.hasOnlyCrdtTypes());
         }
 
         private List<String> warnings(Parser.Parsed parsed, Term term, Command.Range range) {

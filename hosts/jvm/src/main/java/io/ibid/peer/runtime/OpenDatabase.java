@@ -85,6 +85,7 @@ public final class OpenDatabase implements AutoCloseable {
     private final Transport transport;
     private final Engine engine;
     private final Database database;
+    private final Settings settings;
     private final Statements statements;
 
     private final SyncControl sync;
@@ -174,7 +175,7 @@ public final class OpenDatabase implements AutoCloseable {
 
         this.localState =
                 new BlockingLocalState(database.localState(), loop, calls, this::closedError, this::refuseNesting);
-        Settings settings =
+        this.settings =
                 options.server() ? new StoredSettings(database.parameters(), localState) : database.parameters();
         this.statements = new Statements(
                 engine,
@@ -566,6 +567,13 @@ public final class OpenDatabase implements AutoCloseable {
     /** Returns the number of tasks that wait for the loop. Does not block. */
     public int loopBacklog() {
         return loop.backlog();
+    }
+
+    /** See {@link StoredSettings#rejectSchemaWhile}. Only a server has replicas. */
+    public void rejectSchemaWhile(BooleanSupplier hasOlderServer) {
+        if (settings instanceof StoredSettings stored) {
+            stored.rejectSchemaWhile(hasOlderServer);
+        }
     }
 
     /** See {@link io.ibid.core.database.Indexing#setHasOlderReplica}. */

@@ -47,6 +47,8 @@ class CorpusTest {
                 "joins.txt",
                 "subqueries.txt",
                 "server.txt",
+                "schema.txt",
+                "reference/schema.md",
                 "reference/dql.md",
                 "reference/subqueries.md",
                 "reference/traps.md",

@@ -3,6 +3,7 @@ package io.ibid.peer.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ibid.core.query.syntax.SchemaParser;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
@@ -67,6 +68,25 @@ class StoredSettingsTest {
         try (OpenDatabase database = OpenDatabase.open(DatabaseOptions.peer(folder, "t"))) {
             run(database, "ALTER SYSTEM SET dql_strict_mode = true");
             assertThat(database.localState().list("settings")).isEmpty();
+        }
+    }
+
+    @Test
+    void a_server_keeps_the_longest_schema_and_rejects_another_beside_an_older_server() {
+        String definition = "COLLECTION c (name STRING)";
+        String longest = definition + " ".repeat(SchemaParser.BYTES_MAX - definition.length());
+        try (OpenDatabase database = server()) {
+            run(database, "ALTER SYSTEM SET schema = '" + longest + "'");
+            database.rejectSchemaWhile(() -> true);
+            assertThatThrownBy(() -> run(database, "ALTER SYSTEM SET SCHEMA = 'COLLECTION c (a MAP)'"))
+                    .hasMessageContaining("upgrade every server");
+        }
+        try (OpenDatabase database = server()) {
+            String misspelt = "SELECT COUNT(nmae) AS n FROM c";
+            assertThatThrownBy(() -> run(database, misspelt)).hasMessageContaining("did you mean name?");
+            database.rejectSchemaWhile(() -> true);
+            run(database, "ALTER SYSTEM RESET schema");
+            assertThat(run(database, misspelt)).endsWith(":0}");
         }
     }
 }

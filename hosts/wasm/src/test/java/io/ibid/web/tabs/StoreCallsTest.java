@@ -111,4 +111,34 @@ class StoreCallsTest {
         assertThat(Tabs.rows(observer.events().getLast())).containsExactly(Json.parse("{\"_id\": 1, \"n\": 5}"));
         assertThat(Tabs.field(observer.events().getLast(), "runs")).isEqualTo(Json.parse("[1, 3]"));
     }
+
+    @Test
+    void an_observer_follows_the_schema_and_still_waits_until_it_is_asked() {
+        tabs.execute("INSERT INTO c DOCUMENTS ({'_id': 1, 'n': 1, 'other': 1})");
+        Sent observer = tabs.send("a", "store.observe", Tabs.query("SELECT * FROM c WHERE n > 0"));
+        Runnable next =
+                () -> tabs.send("a", "store.next", Value.Struct.EMPTY.with("observer", Value.of(observer.id())));
+        assertThat(observer.events()).hasSize(1);
+
+        tabs.execute("ALTER SYSTEM SET schema = 'COLLECTION c (n INTEGER)'").reply();
+        assertThat(observer.events()).hasSize(1);
+        next.run();
+        assertThat(Tabs.rows(observer.events().getLast())).containsExactly(Json.parse("{\"_id\": 1, \"n\": 1}"));
+
+        next.run();
+        tabs.execute("ALTER SYSTEM SET schema = 'COLLECTION c (m INTEGER)'").reply();
+        assertThat(Json.write(observer.events().getLast())).contains("n is not declared in c");
+
+        next.run();
+        tabs.execute("ALTER SYSTEM SET schema = 'COLLECTION c (n INTEGER)'").reply();
+        assertThat(Tabs.rows(observer.events().getLast())).containsExactly(Json.parse("{\"_id\": 1, \"n\": 1}"));
+
+        next.run();
+        tabs.execute("ALTER SYSTEM RESET schema").reply();
+        assertThat(observer.events()).hasSize(5);
+        next.run();
+        tabs.execute("UPDATE c SET n = 2").reply();
+        assertThat(Tabs.rows(observer.events().getLast()))
+                .containsExactly(Json.parse("{\"_id\": 1, \"n\": 2, \"other\": 1}"));
+    }
 }

@@ -40,6 +40,7 @@ record ServingListener(Member server, NodeOptions options, Supplier<List<String>
                         : NodeOptions.Upstream.NONE;
         database.setHasOlderReplica(() -> serverVersions.get().stream().anyMatch(Release::isBefore040));
         database.deferRebuildWhile(() -> serverVersions.get().stream().anyMatch(Release::isBefore050));
+        database.rejectSchemaWhile(() -> serverVersions.get().stream().anyMatch(Release::isBefore050));
         upstream.setUp().accept(database);
         server.serve(
                 database,

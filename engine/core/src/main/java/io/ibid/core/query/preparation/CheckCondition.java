@@ -19,8 +19,8 @@ import io.ibid.core.query.syntax.SchemaParser;
 import io.ibid.core.query.syntax.Trees;
 import io.ibid.core.value.FieldType;
 import io.ibid.core.value.Value;
+import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -54,9 +54,12 @@ public final class CheckCondition {
 
     /** Rejects a condition whose result depends on anything but the field's value. */
     public static void validate(String schema, String field, FieldShape shape, Expression parsed) {
+        if (Trees.hasSubquery(parsed)) {
+            throw dependsOn(field, "a subquery", schema, parsed);
+        }
         Expression bound = new CheckCondition(schema, parsed).condition.expression();
         requireOnly(field, bound, schema);
-        FieldShape document = FieldShape.withFields(ShapeKind.MAP, Map.of(field, shape));
+        FieldShape document = FieldShape.withFields(ShapeKind.MAP, Collections.singletonMap(field, shape));
         new DeclaredNames(schema, terms(new Typing(new TreeMap<>(), false, FieldType.MAP, document))).checked(bound);
     }
 
@@ -71,10 +74,14 @@ public final class CheckCondition {
             default -> null;
         };
         if (foreign != null) {
-            String message = "the CHECK of " + field + " depends on " + foreign + ": " + SchemaParser.ONLY_OWN_REGISTER;
-            throw QueryException.at(ErrorCode.QUERY_INVALID, message, schema, node.at());
+            throw dependsOn(field, foreign, schema, node);
         }
         Trees.forEachChild(node, child -> requireOnly(field, child, schema));
+    }
+
+    private static QueryException dependsOn(String field, String foreign, String schema, Expression node) {
+        String message = "the CHECK of " + field + " depends on " + foreign + ": " + SchemaParser.ONLY_OWN_REGISTER;
+        return QueryException.at(ErrorCode.QUERY_INVALID, message, schema, node.at());
     }
 
     boolean holds(String field, Value value, Limits limits) {

@@ -5,6 +5,7 @@ import io.ibid.core.error.NearestName;
 import io.ibid.core.query.plan.Term;
 import io.ibid.core.query.schema.FieldShape;
 import io.ibid.core.query.schema.ShapeKind;
+import io.ibid.core.query.schema.TokenShape;
 import io.ibid.core.query.syntax.Command;
 import io.ibid.core.query.syntax.Expression;
 import io.ibid.core.query.syntax.QueryException;
@@ -12,26 +13,22 @@ import io.ibid.core.query.syntax.Trees;
 import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Rejects the names in a statement that the schema does not declare. Confined to the statement's preparation. */
 final class DeclaredNames {
-    private static final FieldShape TOKEN = FieldShape.withFields(
-            ShapeKind.OBJECT,
-            new TreeMap<>(Map.of(
-                    "id", FieldShape.of(ShapeKind.STRING),
-                    "len", FieldShape.of(ShapeKind.INTEGER),
-                    "metadata", FieldShape.of(ShapeKind.OBJECT))));
-
     private final String text;
     private final List<Term> terms;
 
     /** The variables of the enclosing loops. */
     private Map<String, Known> variables = new LinkedHashMap<>();
+
+    /** Whether paths pass through the elements of arrays, as those of searched texts do. */
+    private boolean entersElements;
 
     /**
      * What the schema says about a value.
@@ -60,13 +57,15 @@ final class DeclaredNames {
     }
 
     /** Returns the message for a name that is not among the fields. */
-    static String undeclared(String collection, String path, String name, Iterable<String> fields) {
+    static String undeclared(String collection, String path, String name, Collection<String> fields) {
+        String problem = path + " is not declared in " + collection;
         String nearest = NearestName.typo(name, fields);
         if (nearest.isEmpty()) {
             nearest = NearestName.resembling(name, fields);
         }
-        return path + " is not declared in " + collection
-                + (nearest.isEmpty() ? "" : ", did you mean " + nearest + "?");
+        return nearest.isEmpty()
+                ? problem + "; the nearest name is " + NearestName.of(name, fields)
+                : problem + ", did you mean " + nearest + "?";
     }
 
     /** Returns the names that are valid in an object of a closed shape. */
@@ -100,7 +99,8 @@ final class DeclaredNames {
         }
     }
 
-    void checkIndexKey(Command.IndexKey key) {
+    void checkIndexKey(Command.IndexKey key, boolean fulltext) {
+        entersElements = fulltext;
         follow(document(0), new Path(key.names()), key.at());
     }
 
@@ -158,6 +158,15 @@ final class DeclaredNames {
                 arguments.subList(1, arguments.size()).forEach(this::visit);
                 checkKeys(array.element(), arguments.getLast());
                 yield array;
+            }
+            case Expression.Call call
+            when call.name().equals("match") || call.name().equals("rank") -> {
+                boolean outer = entersElements;
+                entersElements = true;
+                visit(call.arguments().getFirst());
+                entersElements = outer;
+                call.arguments().subList(1, call.arguments().size()).forEach(this::visit);
+                yield Known.NOTHING;
             }
             default -> {
                 Trees.forEachChild(expression, this::visit);
@@ -223,6 +232,11 @@ final class DeclaredNames {
     }
 
     private Known member(Known parent, String name, int at) {
+        if (entersElements
+                && parent.shape != null
+                && (parent.shape.kind() == ShapeKind.ARRAY || parent.shape.kind() == ShapeKind.LIST)) {
+            return member(parent.element(), name, at);
+        }
         FieldShape shape = objectShape(parent, parent.pathOf(name), at);
         if (shape == null) {
             return Known.NOTHING;
@@ -246,7 +260,7 @@ final class DeclaredNames {
         }
         return switch (value.shape.kind()) {
             case MAP, OBJECT -> value.shape;
-            case ATTACHMENT -> TOKEN;
+            case ATTACHMENT -> TokenShape.FIELDS;
             case REGISTER -> null;
             default ->
                 throw error(

@@ -186,7 +186,7 @@ public final class Preparation {
             keys.add(new IndexShape.Key(path, key.descending()));
         }
         Term term = term(new Command.FromTerm(create.at(), create.collection(), null, List.of()), create.directive());
-        create.keys().forEach(new DeclaredNames(text, List.of(term))::checkIndexKey);
+        create.keys().forEach(key -> new DeclaredNames(text, List.of(term)).checkIndexKey(key, create.fulltext()));
         return new Program.CreateIndex(
                 create.at(), indexed(create.collection()), create.name(), keys, kind, create.ifNotExists());
     }

@@ -157,13 +157,13 @@ public final class WriteCheck {
 
         private Value value(Rule rule, Value value, WritePlace place) {
             ShapeKind kind = rule.shape.kind();
-            if (value instanceof Value.Null) {
+            if (value instanceof Value.Null && !place.isElement()) {
                 if (rule.shape.required()) {
                     report(place, "is REQUIRED, and cannot be NULL");
                 }
                 return value;
             }
-            if (!kind.accepts(value)) {
+            if (value instanceof Value.Null || !kind.accepts(value)) {
                 report(place, "must be " + kind.description() + ", not " + shown(value));
                 return value;
             }

@@ -58,6 +58,10 @@ final class WritePlace {
         return parent == null;
     }
 
+    boolean isElement() {
+        return index != NO_INDEX;
+    }
+
     String path() {
         if (parent == null || parent.isDocument()) {
             return name;

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /** The parsed value of the parameter {@code schema}. Two schemas are equal if their texts are. Immutable. */
 public final class DeclaredSchema {
     /** The schema that declares nothing. */
-    public static final DeclaredSchema NONE = new DeclaredSchema("", Map.of());
+    public static final DeclaredSchema NONE = new DeclaredSchema("", new LinkedHashMap<>());
 
     /** The directive with which a statement sees stored values. It goes at the start, or after SELECT. */
     public static final String UNDECLARED = "/*+ {\"#undeclared\": true} */ ";

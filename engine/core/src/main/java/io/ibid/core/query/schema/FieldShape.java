@@ -34,7 +34,7 @@ public record FieldShape(
 
     /** Returns an optional field about whose contents nothing is declared. */
     public static FieldShape of(ShapeKind kind) {
-        return new FieldShape(kind, false, null, Map.of(), false, null);
+        return new FieldShape(kind, false, null, new LinkedHashMap<>(), false, null);
     }
 
     /** Returns an optional MAP or OBJECT that has only these fields. */
@@ -45,7 +45,7 @@ public record FieldShape(
     /** Returns an optional ARRAY, LIST, MAP or OBJECT of such elements. Those of an ARRAY or a LIST are never NULL. */
     public static FieldShape withElements(ShapeKind kind, FieldShape element) {
         boolean isSequence = kind == ShapeKind.ARRAY || kind == ShapeKind.LIST;
-        return new FieldShape(kind, false, null, Map.of(), false, element.constrained(isSequence, null));
+        return new FieldShape(kind, false, null, new LinkedHashMap<>(), false, element.constrained(isSequence, null));
     }
 
     /** Returns this shape with other constraints. */

@@ -1,13 +1,26 @@
 package io.ibid.core.query.schema;
 
 import io.ibid.core.value.Value;
+import java.util.LinkedHashMap;
+import java.util.Map;
 
 /** Recognizes the value of an ATTACHMENT: {@code {id, len, metadata}}, with an id in base64url. */
 public final class TokenShape {
+    /** The fields that a statement can read of a token. */
+    public static final FieldShape FIELDS = fields();
+
     private static final int ID_LENGTH = 46;
     private static final int HASH_LENGTH = 43;
 
     private TokenShape() {}
+
+    private static FieldShape fields() {
+        Map<String, FieldShape> fields = new LinkedHashMap<>();
+        fields.put("id", FieldShape.of(ShapeKind.STRING));
+        fields.put("len", FieldShape.of(ShapeKind.INTEGER));
+        fields.put("metadata", FieldShape.of(ShapeKind.OBJECT));
+        return FieldShape.withFields(ShapeKind.OBJECT, fields);
+    }
 
     /** Whether a value is shaped like a token. */
     public static boolean matches(Value value) {

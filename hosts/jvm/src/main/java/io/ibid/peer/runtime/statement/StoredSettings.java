@@ -76,8 +76,8 @@ public final class StoredSettings implements Settings {
         }
     }
 
-    /** Rejects a schema whenever the condition holds. */
-    public void setHasReplicaWithoutSchemas(BooleanSupplier condition) {
+    /** Rejects a schema while the condition holds, which says that a replica would ignore it. */
+    public void rejectSchemaWhile(BooleanSupplier condition) {
         hasReplicaWithoutSchemas = condition;
     }
 

@@ -1,5 +1,6 @@
 import { useEffect, useState } from 'preact/hooks';
 import { request } from '../api.js';
+import { UNDECLARED } from '../dql.js';
 import { formatBytes, formatCount, formatDuration, plural } from '../format.js';
 import { useLoad, useQuery } from '../hooks.js';
 import { html } from '../html.js';
@@ -10,7 +11,7 @@ import { Age, RemoveButton } from './parts.js';
 const PATH = 'api/v5/connectors';
 const REFRESH_MS = 2000;
 const REJECTIONS_SHOWN = 50;
-const REJECTIONS = `SELECT * FROM connector_rejections WHERE connector = :name ORDER BY rejectedAt DESC LIMIT ${REJECTIONS_SHOWN}`;
+const REJECTIONS = `SELECT ${UNDECLARED} * FROM connector_rejections WHERE connector = :name ORDER BY rejectedAt DESC LIMIT ${REJECTIONS_SHOWN}`;
 
 const GIVE_UP_EFFECT = 'A write gets a last attempt. If that fails, it is undone on every device, and listed as a rejection that can be retried.';
 const RETRY_EFFECT = 'The rejected values replace those that the document has now. A document that was deleted meanwhile is inserted again.';
