@@ -104,7 +104,7 @@ class TypedImportTest {
         }
         assertThat(db.run("SELECT l FROM COLLECTION " + collection + " (l LIST (n COUNTER))")).map(Json::write)
                 .containsExactly("{'l':[{'_id':'z','n':2},{},{}]}".replace('\'', '"'));
-        assertThatThrownBy(() -> importText("{'l':[{'_id':'a'},{'_id':'a'}]}", null, "--declare=l LIST")).hasMessageContaining("two elements with the _id");
+        assertThatThrownBy(() -> importText("{'_id':2,'l':[{'_id':'a'},{'_id':'a'}]}", null, "--declare=l LIST")).hasMessageContaining("two elements with the _id");
         assertThatThrownBy(() -> importText("{'l':1}", null, "--declare=l LIST")).hasMessageContaining("LIST needs an array");
     }
 

@@ -1,5 +1,7 @@
 package io.ibid.core.list;
 
+import java.util.function.Predicate;
+import io.ibid.core.threshold.StoreThreshold;
 import java.util.Objects;
 import io.ibid.core.value.Path;
 import io.ibid.core.value.BinaryWriter;
@@ -60,6 +62,44 @@ public record StoredList(List<Element> elements, List<String> remains) {
         return new StoredList(elements, remains);
     }
 
+    /**
+     * Reads as much of a map as an append needs. That is only the last element and the remains, unless the append may
+     * repeat an id, exceed the limit or renumber the list.
+     *
+     * @param isShown whether the statement sees an element
+     */
+    public static StoredList forAppending(View map, List<Value> appended, Predicate<View> isShown) {
+        int size = map.size();
+        boolean mayFail = size + appended.size() > StoreThreshold.LIST_ELEMENTS.value();
+        for (Value element : appended) {
+            String id = ElementMatching.idOf(element);
+            mayFail |= id != null && map.field(id) != null;
+        }
+        if (mayFail) {
+            return of(map);
+        }
+        List<String> remains = new ArrayList<>();
+        ListPosition greatest = null;
+        int index = -1;
+        for (int i = 0; i < size; i++) {
+            View entry = map.child(i);
+            if (entry.tag() != Tag.MAP) {
+                continue;
+            }
+            ListPosition position = position(entry);
+            if (position != null && (greatest == null || position.compareTo(greatest) >= 0)) {
+                greatest = position;
+                index = i;
+            } else if (position == null && isRemains(entry)) {
+                remains.add(map.name(i));
+            }
+        }
+        Element last = index < 0 ? null : element(map.name(index), map.child(index));
+        return last != null && isShown.test(last.value) && ListPosition.between(last.position, null, 0).extended(0).isWithinLimits()
+                ? new StoredList(List.of(last), remains)
+                : of(map);
+    }
+
     /** Reads a map that has been decoded, as by a statement without the declaration. */
     public static StoredList of(Value.Struct map) {
         ByteWriter bytes = new ByteWriter();
@@ -91,21 +131,20 @@ public record StoredList(List<Element> elements, List<String> remains) {
     }
 
     private static @Nullable Element element(String key, View entry) {
-        View at = entry.field(AT);
+        ListPosition position = position(entry);
         View value = entry.field(VALUE);
-        if (at == null || value == null) {
+        if (position == null || value == null) {
             return null;
         }
         View id = value.field(ID);
-        if (id != null && id.tag() == Tag.TEXT && id.compare(Value.of(key)) != 0) {
-            return null;
-        }
-        ListPosition position = ListPosition.read(at);
-        View moved = entry.size() == 2 ? null : entry.field(MOVED);
-        if (position != null && moved != null) {
-            position = ListPosition.read(moved);
-        }
-        return position == null ? null : new Element(key, position, value);
+        return id != null && id.tag() == Tag.TEXT && id.compare(Value.of(key)) != 0 ? null : new Element(key, position, value);
+    }
+
+    private static @Nullable ListPosition position(View entry) {
+        View at = entry.field(AT);
+        ListPosition inserted = at == null ? null : ListPosition.read(at);
+        View moved = inserted == null || entry.size() == 2 ? null : entry.field(MOVED);
+        return moved == null ? inserted : ListPosition.read(moved);
     }
 
     private static boolean isRemains(View entry) {

@@ -68,6 +68,10 @@ public final class View {
         return tag() == Tag.ARRAY;
     }
 
+    public int sizeBytes() {
+        return limit - start;
+    }
+
     /** Returns the array index after the value's last byte. */
     public int end() {
         return limit;
@@ -124,6 +128,12 @@ public final class View {
     public String name(int index) {
         long name = nameRange(entry(index, true));
         return Names.of(bytes, BinaryLayout.start(name), BinaryLayout.end(name) - BinaryLayout.start(name));
+    }
+
+    /** Returns the length of that name in UTF-8. */
+    public int nameBytes(int index) {
+        long name = nameRange(entry(index, true));
+        return BinaryLayout.end(name) - BinaryLayout.start(name);
     }
 
     /** Returns the value of the field at an index, in the order of names. */

@@ -187,6 +187,20 @@ class ListTest {
     }
 
     @Test
+    void an_append_that_does_not_read_the_list_has_the_same_effect_as_one_that_does() {
+        one.insert(ABC).set("array_move(items, 'a', NULL)");
+        one.raw("UPDATE c SET items.remains.moved = [99999]");
+        assertThat(one.set("array_append(items, {'_id': 'd'})")).containsExactly("items.d.at", "items.d.value._id", "items.remains.moved");
+        one.raw("UPDATE c SET items.hidden = {'at': [99999], 'value': 1}");
+        one.set("array_append(items, {'_id': 'e'})");
+        one.raw("UPDATE c SET items.e.moved = [9007199254740991]");
+        one.set("array_append(items, {'_id': 'f'})");
+        one.set("array_append(items, {'_id': repeat('g', array_length(items))})");
+        assertThat(one.ids()).isEqualTo("bcadefgggggg");
+        assertFails("UPDATE c SET items = array_append(items, {'ok': 1})", "items[7].ok");
+    }
+
+    @Test
     void a_wrong_value_fails_and_never_removes_the_list() {
         one.insert(ABC);
         assertFails("UPDATE c SET items = 7", "array");

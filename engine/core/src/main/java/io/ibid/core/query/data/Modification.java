@@ -1,5 +1,6 @@
 package io.ibid.core.query.data;
 
+import io.ibid.core.list.ListIntent;
 import java.util.Collection;
 import java.util.List;
 import io.ibid.core.value.Path;
@@ -14,11 +15,11 @@ public sealed interface Modification {
      * Assigns a value, which is never MISSING. An object that is assigned to a MAP is merged into it.
      *
      * @param isArgument whether the app has passed the value, whose integers may then be whole floats of JavaScript
-     * @param moved for a LIST, the ids that the operand has passed to {@code array_move}
+     * @param intent {@link ListIntent#NONE} unless the field is a LIST
      */
-    record Set(Path path, Value value, boolean isArgument, Collection<String> moved) implements Modification {
+    record Set(Path path, Value value, boolean isArgument, ListIntent intent) implements Modification {
         public Set(Path path, Value value, boolean isArgument) {
-            this(path, value, isArgument, List.of());
+            this(path, value, isArgument, ListIntent.NONE);
         }
 
         public Set(Path path, Value value) {
@@ -26,7 +27,7 @@ public sealed interface Modification {
         }
 
         public Set withValue(Value other) {
-            return new Set(path, other, isArgument, moved);
+            return new Set(path, other, isArgument, intent);
         }
     }
 

@@ -1,5 +1,11 @@
 package io.ibid.core.query.execution;
 
+import java.util.ArrayList;
+import io.ibid.core.query.access.FieldUse;
+import java.util.List;
+import io.ibid.core.list.ListIntent;
+import org.jspecify.annotations.Nullable;
+import io.ibid.core.query.preparation.WriteCheck;
 import java.util.Collections;
 import io.ibid.core.query.expression.Compiled;
 import io.ibid.core.value.DocumentId;
@@ -37,13 +43,16 @@ record ListAssignments(Program.Update update, Source source, Scope scope) {
 
     /** Evaluates the operand for a declared list. If the list is absent, the functions see an empty one. */
     Modification toList(Path path, Compiled operand, Row row) {
+        Modification append = appendWithoutReading(path, operand);
+        if (append != null) {
+            return append;
+        }
         Set<String> moved = new TreeSet<>();
         Value value = evaluate(operand, row, moved);
         if (isAbsent(value)) {
             Row whole = source.find(update.target().collection(), row.documentId(), update.target().typing());
             if (whole != null && isAbsent(whole.field(path))) {
-                Value.Struct started = Path.setAll(whole.document(), Collections.singletonMap(path, Value.Array.EMPTY));
-                value = evaluate(operand, StructRow.of(started, Typing.FLEXIBLE), moved);
+                value = evaluate(operand, withEmptyList(whole.document(), path), moved);
                 if (value.equals(Value.Array.EMPTY)) {
                     return new Modification.Unset(path);
                 }
@@ -53,7 +62,34 @@ record ListAssignments(Program.Update update, Source source, Scope scope) {
             throw new IbidException(ErrorCode.QUERY_EVALUATION, "Expected an array for the LIST " + path + ", but the expression returned "
                     + (value instanceof Value.Null ? "NULL" : "MISSING") + "; check its arguments, or remove the list with UNSET");
         }
-        return new Modification.Set(path, Storable.of(value, path, scope.warnings()), false, moved);
+        return new Modification.Set(path, Storable.of(value, path, scope.warnings()), false, new ListIntent(moved, false));
+    }
+
+    /**
+     * The fast path for {@code list = array_append(list, ...)} with elements that do not depend on the document. Returns
+     * null for other operands, and for invalid elements, whose error must name their index in the whole list.
+     */
+    private @Nullable Modification appendWithoutReading(Path path, Compiled operand) {
+        boolean isAppend = operand.expression() instanceof Expression.Call call
+                && call.name().equals("array_append")
+                && call.arguments().getFirst() instanceof Expression.Field list
+                && list.path().equals(path)
+                && FieldUse.of(0, call.arguments().subList(1, call.arguments().size())).equals(FieldUse.NOTHING);
+        Value elements = isAppend ? evaluate(operand, withEmptyList(Value.Struct.EMPTY, path), new TreeSet<>()) : Value.MISSING;
+        if (isAbsent(elements)) {
+            return null;
+        }
+        Modification append = new Modification.Set(path, Storable.of(elements, path, scope.warnings()), false, ListIntent.APPEND);
+        List<String> violations = new ArrayList<>();
+        WriteCheck check = update.check();
+        if (check != null) {
+            check.modification(append, List.of(append), WriteCheck.Former.NONE, scope.limits, (field, message) -> violations.add(message));
+        }
+        return violations.isEmpty() ? append : null;
+    }
+
+    private static Row withEmptyList(Value.Struct document, Path path) {
+        return StructRow.of(Path.setAll(document, Collections.singletonMap(path, Value.Array.EMPTY)), Typing.FLEXIBLE);
     }
 
     private Value evaluate(Compiled operand, Row row, Set<String> moved) {

@@ -17,6 +17,8 @@ import java.util.List;
 
 /** Enforces the size limits of a written document. Stateless. */
 final class DocumentSize {
+    private static final int SMALL_MAP_BYTES = 256;
+
     private DocumentSize() {}
 
     /**
@@ -58,6 +60,9 @@ final class DocumentSize {
             return;
         }
         boolean hasMaps = RecordFlags.has(encoded.flags(), RecordFlags.TYPED);
+        if (hasMaps && stored + repeatedKeyBytesMax(new View(encoded.body()), 0) <= SyncThreshold.ENTRY_BYTES.value()) {
+            return;
+        }
         long sent = stored + (hasMaps ? repeatedKeyBytes(new View(encoded.body()), 0) : 0);
         if (SyncThreshold.ENTRY_BYTES.isExceededBy(sent)) {
             warnings.add(new Warning(
@@ -68,12 +73,28 @@ final class DocumentSize {
         }
     }
 
+    /** Returns an upper bound without entering small maps, such as a list's entries. A field takes three bytes or more, and repeats only keys that are stored before it. */
+    private static long repeatedKeyBytesMax(View map, long pathBytes) {
+        long bytes = 0;
+        for (int i = map.size() - 1; i >= 0; i--) {
+            View field = map.child(i);
+            long size = field.sizeBytes();
+            long fieldPathBytes = pathBytes + map.nameBytes(i) + 1;
+            if (field.fieldType() != FieldType.MAP) {
+                bytes += pathBytes;
+            } else {
+                bytes += size > SMALL_MAP_BYTES ? repeatedKeyBytesMax(field, fieldPathBytes) : size / 3 * (fieldPathBytes + size / 2);
+            }
+        }
+        return bytes;
+    }
+
     private static long repeatedKeyBytes(View map, long pathBytes) {
         long bytes = 0;
         for (int i = 0; i < map.size(); i++) {
             View field = map.child(i);
             bytes += field.fieldType() == FieldType.MAP
-                    ? repeatedKeyBytes(field, pathBytes + map.name(i).getBytes(StandardCharsets.UTF_8).length + 1)
+                    ? repeatedKeyBytes(field, pathBytes + map.nameBytes(i) + 1)
                     : pathBytes;
         }
         return bytes;

@@ -68,7 +68,7 @@ public final class References {
 
     /** Returns the blobs whose tokens were written after an earlier version, or all of them if that version is null. */
     static SortedSet<AttachmentId> writtenAfter(@Nullable VersionVector earlier, @Nullable Record record) {
-        if (record == null || record.isTombstone() || !mayHaveTokens(record)) {
+        if (record == null || record.isTombstone() || !record.mayHaveTokens()) {
             return Collections.emptySortedSet();
         }
         SortedSet<AttachmentId> ids = new TreeSet<>();
@@ -84,12 +84,6 @@ public final class References {
             }
         }
         return ids;
-    }
-
-    private static boolean mayHaveTokens(Record record) {
-        return RecordFlags.has(record.flags(), RecordFlags.HIDDEN)
-                || (RecordFlags.has(record.flags(), RecordFlags.TYPED)
-                        && record.guarded(() -> record.view().hasAttachment()));
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.ibid.core.store.record;
 
+import io.ibid.core.list.ListIntent;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Nesting;
@@ -37,19 +38,18 @@ final class ListWriter {
     private final Typing typing;
     private final @Nullable ClosedEntries closed;
     private final ShapeReader reader;
-    private final Collection<String> moved;
+    private final ListIntent intent;
 
     /** Null only compares. */
     private final @Nullable FieldWriter out;
 
     private boolean differs;
 
-    /** @param moved the ids that the statement has passed to {@code array_move} */
-    ListWriter(Typing typing, @Nullable ClosedEntries closed, Collection<String> moved, @Nullable FieldWriter out) {
+    ListWriter(Typing typing, @Nullable ClosedEntries closed, ListIntent intent, @Nullable FieldWriter out) {
         this.typing = typing;
         this.reader = new ShapeReader(ShapeFilter.silent(), typing.strict());
         this.closed = closed;
-        this.moved = moved;
+        this.intent = intent;
         this.out = out;
     }
 
@@ -60,15 +60,15 @@ final class ListWriter {
      */
     boolean assign(Path path, Value value, @Nullable Record document) {
         View stored = document == null ? null : ((DocumentRow) document.row(typing)).view.at(path);
-        list(path, Objects.requireNonNull(typing.shapeAt(path)), value, asMap(stored));
+        list(path, Objects.requireNonNull(typing.shapeAt(path)), value, asMap(stored), intent.appends());
         return differs;
     }
 
-    private void list(Path path, FieldShape shape, Value value, @Nullable View map) {
+    private void list(Path path, FieldShape shape, Value value, @Nullable View map, boolean appends) {
         if (!(value instanceof Value.Array(List<Value> elements))) {
             throw TypedFields.expected(value, "an array, because " + path + " is a LIST");
         }
-        StoredList stored = map == null ? StoredList.EMPTY : StoredList.of(map);
+        StoredList stored = map == null ? StoredList.EMPTY : appends ? StoredList.forAppending(map, elements, last -> !(reader.element(last, shape.element()) instanceof Value.Missing)) : StoredList.of(map);
         List<ListDifference.Shown> shown = new ArrayList<>(stored.elements().size());
         Map<String, View> hidden = new TreeMap<>();
         for (StoredList.Element element : stored.elements()) {
@@ -79,7 +79,12 @@ final class ListWriter {
                 shown.add(new ListDifference.Shown(element, seen));
             }
         }
-        ListDifference difference = ListDifference.of(path, shown, key -> map != null && map.field(key) != null, elements, moved, origin(map));
+        List<Value> after = new ArrayList<>();
+        if (appends) {
+            shown.forEach(element -> after.add(element.value()));
+        }
+        after.addAll(elements);
+        ListDifference difference = ListDifference.of(path, shown, key -> map != null && map.field(key) != null, after, intent.moved(), origin(map));
         if (out instanceof Edit edit) {
             stored.remains().forEach(key -> edit.unset(openEntry(path, key), null));
         }
@@ -148,7 +153,7 @@ final class ListWriter {
             return;
         }
         if (type == FieldType.MAP && shape != null && shape.kind() == ShapeKind.LIST) {
-            list(path, shape, given, asMap(stored));
+            list(path, shape, given, asMap(stored), false);
         } else if (type == FieldType.MAP && given instanceof Value.Struct fields) {
             View map = asMap(stored);
             fields(path, shape, fields, map != null && seen instanceof Value.Struct old ? old : Value.Struct.EMPTY, map);

@@ -43,6 +43,9 @@ public final class Record {
     private @Nullable DocumentId id;
     private @Nullable View view;
 
+    /** Set once a scan of the value has found no attachment. A race scans twice, which is harmless. */
+    private boolean lacksTokens;
+
     private Record(
             Names names,
             String collection,
@@ -198,6 +201,15 @@ public final class Record {
             view = known;
         }
         return known;
+    }
+
+    /** Returns false if the document has no attachment, not even a hidden one. */
+    public boolean mayHaveTokens() {
+        if (RecordFlags.has(flags, RecordFlags.HIDDEN)) {
+            return true;
+        }
+        lacksTokens = lacksTokens || !RecordFlags.has(flags, RecordFlags.TYPED) || !guarded(() -> view().hasAttachment());
+        return !lacksTokens;
     }
 
     /** Returns the version vector, without decoding the rest of the metadata. */

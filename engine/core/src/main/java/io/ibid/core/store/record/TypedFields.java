@@ -1,5 +1,6 @@
 package io.ibid.core.store.record;
 
+import io.ibid.core.list.ListIntent;
 import io.ibid.core.query.schema.FieldShape;
 import io.ibid.core.query.schema.ShapeKind;
 import io.ibid.core.crdt.Edit;
@@ -104,7 +105,7 @@ private boolean isPlainObject(Value.Struct object, int depth) {
             return differs;
         }
         if (typing.isList(path)) {
-            return new ListWriter(typing, closed, List.of(), out).assign(path, value, stored);
+            return new ListWriter(typing, closed, ListIntent.NONE, out).assign(path, value, stored);
         }
         FieldType type = type(path, value);
         if (type == FieldType.MAP && value instanceof Value.Struct fields && !fields.isEmpty()) {
@@ -137,7 +138,7 @@ private boolean isPlainObject(Value.Struct object, int depth) {
         }
         FieldType type = type(path, value);
         if (type == FieldType.MAP && typing.isList(path)) {
-            new ListWriter(typing, closed, List.of(), out).assign(path, value, stored);
+            new ListWriter(typing, closed, ListIntent.NONE, out).assign(path, value, stored);
         } else {
             assign(out, path, type, value);
         }
@@ -279,7 +280,7 @@ private boolean isPlainObject(Value.Struct object, int depth) {
         }
         FieldType declared = declared(path);
         switch (modification) {
-            case Modification.Set set when !set.moved().isEmpty() -> new ListWriter(typing, closed, set.moved(), out).assign(path, set.value(), seen);
+            case Modification.Set set when set.value() instanceof Value.Array && typing.isList(path) -> new ListWriter(typing, closed, set.intent(), out).assign(path, set.value(), seen);
             case Modification.Set set -> assign(out, path, set.value());
             case Modification.Unset unset -> {
                 out.unset(path, declared != null ? declared : typing.strict() ? FieldType.REGISTER : null);

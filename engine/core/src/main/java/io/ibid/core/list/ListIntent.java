@@ -1,0 +1,14 @@
+package io.ibid.core.list;
+
+import java.util.Collection;
+import java.util.List;
+/**
+ * What a statement tells about its assignment of a list, besides the array.
+ *
+ * @param moved the ids that it has passed to {@code array_move}
+ * @param appends whether the array has only the elements to append, because the statement has not read the list
+ */
+public record ListIntent(Collection<String> moved, boolean appends) {
+    public static final ListIntent NONE = new ListIntent(List.of(), false);
+    public static final ListIntent APPEND = new ListIntent(List.of(), true);
+}
