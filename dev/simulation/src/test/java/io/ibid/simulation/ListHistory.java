@@ -1,23 +1,31 @@
 package io.ibid.simulation;
 
-import java.util.ArrayList;
-import java.util.function.BinaryOperator;
-import java.util.Comparator;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.ibid.core.crdt.Dot;
+import io.ibid.core.value.Value;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import io.ibid.core.value.Value;
-import static org.assertj.core.api.Assertions.assertThat;
+import java.util.function.BinaryOperator;
+
 /**
  * The edits of one list, and what a peer must show that has a given number of each writer's edits. It knows nothing of
  * positions: an insert or a move is a <i>placement</i>, and two placements have the same order wherever both are in
  * effect. So unmoved elements keep their order, and the later of two moves wins.
  */
 final class ListHistory {
-    enum Kind { INSERT, MOVE, EDIT, REMOVE, NOTHING }
+    enum Kind {
+        INSERT,
+        MOVE,
+        EDIT,
+        REMOVE,
+        NOTHING
+    }
 
     /** An EDIT sets the writer's own field to the number of its step, and adds 1 to the element's counter. */
     record Step(Kind kind, String id, Dot dot) {}
@@ -40,10 +48,15 @@ final class ListHistory {
         stepsByWriter.forEach((writer, steps) -> {
             for (int number = 0; number < count(counts, writer); number++) {
                 Step step = steps.get(number);
-                Value.Struct element = elements.computeIfAbsent(step.id, id -> Value.Struct.EMPTY.with("_id", Value.of(id)));
+                Value.Struct element =
+                        elements.computeIfAbsent(step.id, id -> Value.Struct.EMPTY.with("_id", Value.of(id)));
                 switch (step.kind) {
-                    case INSERT, MOVE -> placements.merge(step.id, step, BinaryOperator.maxBy(Comparator.comparing(Step::dot)));
-                    case EDIT -> elements.put(step.id, element.with(writer, Value.of(number)).with("n", Value.of(count(element, "n") + 1L)));
+                    case INSERT, MOVE ->
+                        placements.merge(step.id, step, BinaryOperator.maxBy(Comparator.comparing(Step::dot)));
+                    case EDIT ->
+                        elements.put(
+                                step.id,
+                                element.with(writer, Value.of(number)).with("n", Value.of(count(element, "n") + 1L)));
                     case REMOVE -> removed.add(step.id);
                     case NOTHING -> {}
                 }
@@ -54,7 +67,8 @@ final class ListHistory {
         List<Step> order = ids(shown).stream().map(placements::get).toList();
         for (int i = 0; i < order.size(); i++) {
             for (Step earlier : order.subList(0, i)) {
-                if (orderedPairs.add(List.of(earlier, order.get(i))) && orderedPairs.contains(List.of(order.get(i), earlier))) {
+                if (orderedPairs.add(List.of(earlier, order.get(i)))
+                        && orderedPairs.contains(List.of(order.get(i), earlier))) {
                     throw new AssertionError(earlier + " and " + order.get(i) + " have changed their order");
                 }
             }
@@ -70,6 +84,8 @@ final class ListHistory {
     }
 
     static List<String> ids(List<Value> elements) {
-        return elements.stream().map(element -> ((Value.Text) ((Value.Struct) element).get("_id")).value()).toList();
+        return elements.stream()
+                .map(element -> ((Value.Text) ((Value.Struct) element).get("_id")).value())
+                .toList();
     }
 }

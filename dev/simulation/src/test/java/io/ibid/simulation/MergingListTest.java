@@ -1,31 +1,32 @@
 package io.ibid.simulation;
 
-import org.junit.jupiter.params.provider.Arguments;
-import java.util.ArrayList;
-import org.junit.jupiter.api.BeforeAll;
-import io.ibid.core.store.Decided;
-import io.ibid.core.value.DocumentId;
-import io.ibid.core.store.record.DocumentKey;
-import java.util.stream.IntStream;
-import io.ibid.core.query.expression.Limits;
-import java.util.List;
-import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.Random;
-import io.ibid.simulation.machine.Release;
-import io.ibid.core.query.execution.Result;
-import io.ibid.core.query.data.ResultRow;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.ibid.core.query.Schemas;
-import io.ibid.simulation.machine.SimulatedPeer;
 import io.ibid.core.query.Statement;
+import io.ibid.core.query.data.ResultRow;
+import io.ibid.core.query.execution.Result;
+import io.ibid.core.query.expression.Limits;
 import io.ibid.core.query.plan.StatementOptions;
+import io.ibid.core.store.Decided;
+import io.ibid.core.store.decision.Transaction;
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.value.DocumentId;
+import io.ibid.core.value.Value;
+import io.ibid.simulation.ListHistory.Kind;
+import io.ibid.simulation.machine.Release;
+import io.ibid.simulation.machine.SimulatedPeer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import io.ibid.core.store.decision.Transaction;
-import io.ibid.core.value.Value;
-import static org.assertj.core.api.Assertions.assertThat;
-import io.ibid.simulation.ListHistory.Kind;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Three devices edit one list through statements. They converge, lose or repeat no element, lose no edit of a remaining
@@ -33,12 +34,17 @@ import io.ibid.simulation.ListHistory.Kind;
  */
 @Tag("slow")
 class MergingListTest {
-    private static final StatementOptions SCHEMA = StatementOptions.FLEXIBLE.withSchema(Schemas.parse("COLLECTION c (steps MAP, items LIST (w0 INTEGER, w1 INTEGER, w2 INTEGER, n COUNTER))"));
+    private static final StatementOptions SCHEMA = StatementOptions.FLEXIBLE.withSchema(
+            Schemas.parse("COLLECTION c (steps MAP, items LIST (w0 INTEGER, w1 INTEGER, w2 INTEGER, n COUNTER))"));
     private static final DocumentKey KEY = new DocumentKey("c", DocumentId.of(Value.of(1)));
     private static final int WRITERS = 3;
 
     /** With a relay, the devices reach each other only through a fourth peer that has the protocol of 0.1.0. */
-    enum Setting { PARTITIONS, FAULTS, FAULTS_AND_OLD_RELAY }
+    enum Setting {
+        PARTITIONS,
+        FAULTS,
+        FAULTS_AND_OLD_RELAY
+    }
 
     private final Lab lab = Lab.distant();
     private final ListHistory history = new ListHistory();
@@ -53,7 +59,8 @@ class MergingListTest {
     }
 
     static Stream<Arguments> runs() {
-        return IntStream.range(0, Boolean.getBoolean("ibid.long") ? 600 : 9).mapToObj(seed -> Arguments.of(seed, Setting.values()[seed % 3]));
+        return IntStream.range(0, Boolean.getBoolean("ibid.long") ? 600 : 9)
+                .mapToObj(seed -> Arguments.of(seed, Setting.values()[seed % 3]));
     }
 
     @ParameterizedTest
@@ -68,7 +75,10 @@ class MergingListTest {
         }
         lab.peers.forEach(this::start);
         List<SimulatedPeer> writers = lab.peers.subList(0, WRITERS);
-        writers.forEach(peer -> lab.write(peer, transaction -> run(transaction, "INSERT INTO c INITIAL DOCUMENTS ({'_id': 1, 'steps': {}, 'items': []})")));
+        writers.forEach(peer -> lab.write(
+                peer,
+                transaction ->
+                        run(transaction, "INSERT INTO c INITIAL DOCUMENTS ({'_id': 1, 'steps': {}, 'items': []})")));
         for (int step = 0; step < 80; step++) {
             begin(any(writers));
             lab.run(random.nextInt(3) == 0 ? random.nextInt(2_000) : random.nextInt(2));
@@ -123,23 +133,29 @@ class MergingListTest {
         Value.Struct before = read(transaction);
         int number = ListHistory.count(steps(before), writer);
         List<String> ids = new ArrayList<>(ListHistory.ids(items(before)));
-        Kind kind = ids.size() < 3 ? Kind.INSERT : any(List.of(Kind.INSERT, Kind.MOVE, Kind.MOVE, Kind.EDIT, Kind.EDIT, Kind.REMOVE));
+        Kind kind = ids.size() < 3
+                ? Kind.INSERT
+                : any(List.of(Kind.INSERT, Kind.MOVE, Kind.MOVE, Kind.EDIT, Kind.EDIT, Kind.REMOVE));
         String id = kind == Kind.INSERT ? "e" + inserts++ : any(ids);
         int from = ids.indexOf(id);
         ids.remove(id);
         int to = kind == Kind.EDIT ? from : random.nextInt(ids.size() + 1);
         String expression = switch (kind) {
             case INSERT -> "array_insert(items, %d, {'_id': '%s'})".formatted(to, id);
-            case MOVE -> "array_move(items, '%s', %s)".formatted(id, to == ids.size() ? "NULL" : "'" + ids.get(to) + "'");
-            case EDIT -> "array_update(items, '%s', {'%s': %d, 'n': coalesce(items[%d].n, 0) + 1})".formatted(id, writer, number, from);
+            case MOVE ->
+                "array_move(items, '%s', %s)".formatted(id, to == ids.size() ? "NULL" : "'" + ids.get(to) + "'");
+            case EDIT ->
+                "array_update(items, '%s', {'%s': %d, 'n': coalesce(items[%d].n, 0) + 1})"
+                        .formatted(id, writer, number, from);
             default -> "array_delete(items, '%s')".formatted(id);
         };
         if (kind != Kind.REMOVE) {
             ids.add(to, id);
         }
         run(transaction, "UPDATE c SET items = %s, steps.%s = %d".formatted(expression, writer, number + 1));
-        ListHistory.Step step = new ListHistory.Step(kind == Kind.MOVE && to == from ? Kind.NOTHING : kind, id, transaction.dotOf(KEY));
-history.record(writer, number, step);
+        ListHistory.Step step =
+                new ListHistory.Step(kind == Kind.MOVE && to == from ? Kind.NOTHING : kind, id, transaction.dotOf(KEY));
+        history.record(writer, number, step);
         assertThat(ListHistory.ids(items(read(transaction)))).as(expression).isEqualTo(ids);
         return step;
     }
@@ -155,7 +171,11 @@ history.record(writer, number, step);
         SimulatedPeer sender = lab.peer(false);
         lab.peer(false);
         lab.peers.forEach(this::start);
-        lab.write(sender, transaction -> run(transaction, "INSERT INTO COLLECTION c (tasks LIST) DOCUMENTS ({'_id': 1, 'tasks': array_range(0, 1000)})"));
+        lab.write(
+                sender,
+                transaction -> run(
+                        transaction,
+                        "INSERT INTO COLLECTION c (tasks LIST) DOCUMENTS ({'_id': 1, 'tasks': array_range(0, 1000)})"));
         int bytes = 0;
         for (int i = 0; i < 3; i++) {
             lab.run(2_000);
@@ -163,14 +183,18 @@ history.record(writer, number, step);
             String append = "UPDATE COLLECTION c (tasks LIST) SET tasks = array_append(tasks, 'valve')";
             lab.write(sender, transaction -> run(transaction, append));
             lab.run(100);
-            bytes = lab.sent.stream().filter(frame -> frame.from().equals(sender.address())).mapToInt(Lab.Sent::bytes).sum();
+            bytes = lab.sent.stream()
+                    .filter(frame -> frame.from().equals(sender.address()))
+                    .mapToInt(Lab.Sent::bytes)
+                    .sum();
         }
         assertThat(bytes).isBetween(50, 99);
     }
 
     /** Returns the first row, or an empty one. */
     private static Value.Struct run(Transaction transaction, String text) {
-        try (Result result = Statement.prepare(text, SCHEMA).execute(transaction, Value.Struct.EMPTY, Limits.of(0, 1 << 24))) {
+        try (Result result =
+                Statement.prepare(text, SCHEMA).execute(transaction, Value.Struct.EMPTY, Limits.of(0, 1 << 24))) {
             ResultRow row = result.next();
             return row == null ? Value.Struct.EMPTY : row.value();
         }

@@ -364,7 +364,9 @@ class StoreThresholdTest {
     @Test
     void a_list_is_renumbered_at_a_long_position_and_does_not_grow_beyond_its_limit() {
         String insert = "UPDATE COLLECTION c (l LIST) SET l = array_insert(l, 1, 2)";
-        try (Tuning.Scope scope = install(Tuning.production().with(StoreThreshold.LIST_ELEMENTS, 3).with(StoreThreshold.LIST_POSITION_NUMBERS, 3))) {
+        try (Tuning.Scope scope = install(Tuning.production()
+                .with(StoreThreshold.LIST_ELEMENTS, 3)
+                .with(StoreThreshold.LIST_POSITION_NUMBERS, 3))) {
             withStore(store -> {
                 commit(store, "INSERT INTO COLLECTION c (l LIST) DOCUMENTS ({'l': [1, 3]})");
                 commit(store, insert);

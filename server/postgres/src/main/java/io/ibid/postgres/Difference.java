@@ -77,7 +77,9 @@ final class Difference {
 
     /** @param isInList whether the field is inside a list's element, whose declaration would hide another type */
     private void assign(Path path, Value have, Value want, boolean isInList) {
-        if (isInList && want instanceof Value.Int(long total) && specialType(path).endsWith(FieldType.COUNTER.name())) {
+        if (isInList
+                && want instanceof Value.Int(long total)
+                && specialType(path).endsWith(FieldType.COUNTER.name())) {
             count(path, have, total);
             return;
         }
@@ -87,7 +89,11 @@ final class Difference {
                     .forEach(name -> remove(path.child(name), old.get(name)));
             for (String name : Values.names(fields)) {
                 if (ValueOrder.compare(old.get(name), fields.get(name)) != 0) {
-                    assign(path.child(name), old.get(name), fields.get(name), isInList || StoredList.isEntry(name, old.get(name)));
+                    assign(
+                            path.child(name),
+                            old.get(name),
+                            fields.get(name),
+                            isInList || StoredList.isEntry(name, old.get(name)));
                 }
             }
             if (fields.isEmpty()) {

@@ -51,7 +51,9 @@ sealed interface Patch {
     /** An edit or a move of a list's element must not bring it back if PostgreSQL has removed it. */
     private static Patch betweenMembers(String name, Value before, Value after) {
         Patch patch = between(before, after);
-        return patch instanceof Members members && !members.patches().containsKey(StoredList.AT) && StoredList.isEntry(name, before)
+        return patch instanceof Members members
+                        && !members.patches().containsKey(StoredList.AT)
+                        && StoredList.isEntry(name, before)
                 ? new Members(false, members.patches(), Value.MISSING)
                 : patch;
     }

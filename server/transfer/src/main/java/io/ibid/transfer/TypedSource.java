@@ -1,10 +1,10 @@
 package io.ibid.transfer;
 
 import io.ibid.core.error.IbidException;
-import io.ibid.core.value.Path;
 import io.ibid.core.list.StoredList;
 import io.ibid.core.value.FieldType;
 import io.ibid.core.value.Json;
+import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
 import io.ibid.transfer.Declarations.Declaration;
 import io.ibid.transfer.file.Entry;
@@ -141,7 +141,8 @@ final class TypedSource implements EntrySource {
         }
 
         private Value convertField(Value given, List<Declaration> matching) {
-            Value value = matching.stream().anyMatch(each -> endsHere(each) && each.isList()) ? storedList(given) : given;
+            Value value =
+                    matching.stream().anyMatch(each -> endsHere(each) && each.isList()) ? storedList(given) : given;
             FieldType declared = declaredType(matching);
             if (value.equals(Value.NULL)) {
                 return value;

@@ -48,10 +48,13 @@ class RoundTripTest {
     void a_list_comes_back_with_its_keys_and_positions(String name) {
         try (TestDatabase db = new TestDatabase(folder)) {
             db.run("ALTER SYSTEM SET schema = 'COLLECTION a (l LIST); COLLECTION b (l LIST)'");
-            db.run("INSERT INTO a DOCUMENTS ({'_id': 1, 'l': [{'_id': 'x.y'}, 'b', {}, [1], NULL, {'_id': '0'}]}), ({'_id': 2, 'l': []})");
+            db.run(
+                    "INSERT INTO a DOCUMENTS ({'_id': 1, 'l': [{'_id': 'x.y'}, 'b', {}, [1], NULL, {'_id': '0'}]}), ({'_id': 2, 'l': []})");
             db.run("UPDATE a SET l = array_move(l, 'x.y', NULL)");
-            db.importFile(db.export("a", name), name.endsWith("sv") ? TestDatabase.typed("b") : ImportOptions.into("b"));
-            for (String query : List.of("SELECT l FROM %s ORDER BY _id", "SELECT l FROM COLLECTION %s (l MAP) ORDER BY _id")) {
+            db.importFile(
+                    db.export("a", name), name.endsWith("sv") ? TestDatabase.typed("b") : ImportOptions.into("b"));
+            for (String query :
+                    List.of("SELECT l FROM %s ORDER BY _id", "SELECT l FROM COLLECTION %s (l MAP) ORDER BY _id")) {
                 assertThat(db.run(query.formatted("b"))).hasSize(2).isEqualTo(db.run(query.formatted("a")));
             }
         }

@@ -100,12 +100,19 @@ class TypedImportTest {
     @Test
     void an_array_becomes_a_declared_list_and_a_repeated_import_does_not_double_it() throws IOException {
         for (int i = 0; i < 2; i++) {
-            importText("{'_id':1,'l':[{'_id':'z','n':2},{},{}]}", null, "--declare=l LIST (n COUNTER)", "--on-conflict=update");
+            importText(
+                    "{'_id':1,'l':[{'_id':'z','n':2},{},{}]}",
+                    null,
+                    "--declare=l LIST (n COUNTER)",
+                    "--on-conflict=update");
         }
-        assertThat(db.run("SELECT l FROM COLLECTION " + collection + " (l LIST (n COUNTER))")).map(Json::write)
+        assertThat(db.run("SELECT l FROM COLLECTION " + collection + " (l LIST (n COUNTER))"))
+                .map(Json::write)
                 .containsExactly("{'l':[{'_id':'z','n':2},{},{}]}".replace('\'', '"'));
-        assertThatThrownBy(() -> importText("{'_id':2,'l':[{'_id':'a'},{'_id':'a'}]}", null, "--declare=l LIST")).hasMessageContaining("two elements with the _id");
-        assertThatThrownBy(() -> importText("{'l':1}", null, "--declare=l LIST")).hasMessageContaining("LIST needs an array");
+        assertThatThrownBy(() -> importText("{'_id':2,'l':[{'_id':'a'},{'_id':'a'}]}", null, "--declare=l LIST"))
+                .hasMessageContaining("two elements with the _id");
+        assertThatThrownBy(() -> importText("{'l':1}", null, "--declare=l LIST"))
+                .hasMessageContaining("LIST needs an array");
     }
 
     @Test

@@ -102,7 +102,8 @@ class ConsoleEditingTest {
     @Tag("long")
     void an_edit_inside_a_list_keeps_its_types_and_a_concurrent_move() {
         String checks = "COLLECTION checks (items LIST (n COUNTER))";
-        site.execute("INSERT INTO " + checks + " DOCUMENTS ({'_id': 1, 'items': [{'_id': 'a', 'text': 'valve', 'n': 1}]})");
+        site.execute(
+                "INSERT INTO " + checks + " DOCUMENTS ({'_id': 1, 'items': [{'_id': 'a', 'text': 'valve', 'n': 1}]})");
         browser.open(site, "/data/checks?id=1");
         browser.press("Edit");
         data.edit("valve", "pump");
@@ -111,7 +112,8 @@ class ConsoleEditingTest {
         site.execute("UPDATE " + checks + " SET items = array_move(items, 'a', NULL)");
         data.submit("Save");
 
-        assertThat(data.rows("SELECT items FROM " + checks)).isEqualTo("[{'items':[{'_id':'b'},{'_id':'a','n':3,'text':'pump'}]}]");
+        assertThat(data.rows("SELECT items FROM " + checks))
+                .isEqualTo("[{'items':[{'_id':'b'},{'_id':'a','n':3,'text':'pump'}]}]");
     }
 
     @Test

@@ -1,12 +1,12 @@
 package io.ibid.acceptance.processes;
 
-import io.ibid.core.value.Json;
 import static io.ibid.acceptance.releases.ReleasedBuild.V0_1_0;
 import static io.ibid.acceptance.releases.ReleasedBuild.V0_3_0;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.acceptance.Launched;
 import io.ibid.acceptance.releases.ReleasedBuild;
+import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.peer.transport.tls.SharedKey;
 import io.ibid.testkit.VirtualNetwork;
@@ -165,20 +165,31 @@ final class ReleasedPeersTest {
     void concurrent_edits_of_a_list_merge_through_a_relay_of_the_first_release() throws Exception {
         Node[] chain = chain(ReleasedBuild.V0_1_0, Link.TCP, sharedKey());
         String declared = "COLLECTION orders (items LIST)";
-        chain[0].execute("INSERT INTO " + declared + " DOCUMENTS ({'items': ARRAY {'_id': id} FOR id IN ['a', 'b', 'c', 'd'] END})");
+        chain[0].execute("INSERT INTO " + declared
+                + " DOCUMENTS ({'items': ARRAY {'_id': id} FOR id IN ['a', 'b', 'c', 'd'] END})");
         chain[2].awaitOrders(1);
         chain[1].process().kill();
-        for (String edit : List.of("append(items, 'last')", "move(items, 'a', NULL)", "move(items, 'd', 'c')", "delete(items, 'b')")) {
+        for (String edit : List.of(
+                "append(items, 'last')", "move(items, 'a', NULL)", "move(items, 'd', 'c')", "delete(items, 'b')")) {
             chain[0].execute("UPDATE " + declared + " SET items = array_" + edit);
         }
-        for (String edit : List.of("move(items, 'd', 'a')", "prepend('first', items)", "update(items, 'a', {'ok': true})", "update(items, 'b', {'ok': true})")) {
+        for (String edit : List.of(
+                "move(items, 'd', 'a')",
+                "prepend('first', items)",
+                "update(items, 'a', {'ok': true})",
+                "update(items, 'b', {'ok': true})")) {
             chain[2].execute("UPDATE " + declared + " SET items = array_" + edit);
         }
         chain[1].restart();
 
-        Value merged = Json.parse("{'items':['first',{'_id':'d'},{'_id':'c'},'last',{'_id':'a','ok':true}]}".replace('\'', '"'));
+        Value merged = Json.parse(
+                "{'items':['first',{'_id':'d'},{'_id':'c'},'last',{'_id':'a','ok':true}]}".replace('\'', '"'));
         for (Node end : List.of(chain[0], chain[2])) {
-            end.await("the merged list", () -> end.execute("SELECT items FROM " + declared).getFirst().equals(merged));
+            end.await(
+                    "the merged list",
+                    () -> end.execute("SELECT items FROM " + declared)
+                            .getFirst()
+                            .equals(merged));
             assertThat(chain[1].execute("SELECT * FROM orders")).isEqualTo(end.execute("SELECT * FROM orders"));
         }
     }

@@ -1,21 +1,22 @@
 package io.ibid.bench.sync;
 
-import java.util.ArrayList;
 import io.ibid.bench.Benchmark;
 import io.ibid.bench.BenchmarkFailure;
 import io.ibid.bench.Better;
+import io.ibid.bench.Measurement;
+import io.ibid.bench.Rounds;
+import io.ibid.bench.Settings;
+import io.ibid.core.value.Value;
+import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.runtime.statement.ExecuteOptions;
 import io.ibid.runtime.statement.Execution;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
-import java.util.List;
-import io.ibid.bench.Measurement;
-import io.ibid.peer.runtime.OpenDatabase;
-import io.ibid.bench.Rounds;
-import io.ibid.bench.Settings;
-import io.ibid.core.value.Value;
+
 /**
  * Appends to a list whose elements were written one by one, beside the same append to an array in a register. The first
  * line is the time of the statement in a database without files, and the others are the bytes that the writer sends.
@@ -36,7 +37,10 @@ record ListAppendBenchmark(String name, int elements) implements Benchmark {
     }
 
     private static Value object(int number) {
-        return Value.Struct.builder().put("_id", id(number)).put("text", Value.of("valve")).build();
+        return Value.Struct.builder()
+                .put("_id", id(number))
+                .put("text", Value.of("valve"))
+                .build();
     }
 
     /** Returns a short id. The ids are not in the order of the list, as an app's random ones are not. */
@@ -49,18 +53,29 @@ record ListAppendBenchmark(String name, int elements) implements Benchmark {
     }
 
     private static Value.Struct arguments(String id, Value value) {
-        return Value.Struct.builder().put("id", Value.of(id)).put("value", value).build();
+        return Value.Struct.builder()
+                .put("id", Value.of(id))
+                .put("value", value)
+                .build();
     }
 
     private Measurement time(Settings settings) throws IOException, InterruptedException {
         try (OpenDatabase database = OpenDatabase.open(DatabaseOptions.peer(null, Sender.DATABASE))) {
             List<Rounds.Side> sides = new ArrayList<>();
             for (String type : TYPES) {
-                write(database, "INSERT INTO COLLECTION orders (items " + type + ") DOCUMENTS ({'_id': :id, 'items': :value})", type, Value.Array.EMPTY);
+                write(
+                        database,
+                        "INSERT INTO COLLECTION orders (items " + type + ") DOCUMENTS ({'_id': :id, 'items': :value})",
+                        type,
+                        Value.Array.EMPTY);
                 append(database, type, 0, elements);
                 sides.add(slice -> {
                     double ms = append(database, type, elements, APPENDS);
-                    write(database, update(type, "ARRAY e FOR i:e IN items WHEN i < :value END"), type, Value.of(elements));
+                    write(
+                            database,
+                            update(type, "ARRAY e FOR i:e IN items WHEN i < :value END"),
+                            type,
+                            Value.of(elements));
                     return ms;
                 });
             }
@@ -88,7 +103,8 @@ record ListAppendBenchmark(String name, int elements) implements Benchmark {
         }
     }
 
-    private Measurement bytes(Settings settings, String suffix, IntFunction<Value> element) throws IOException, InterruptedException {
+    private Measurement bytes(Settings settings, String suffix, IntFunction<Value> element)
+            throws IOException, InterruptedException {
         try (Sender sender = new Sender(settings.folder().resolve("sender" + suffix), 2);
                 Tap tap = new Tap(sender.address(), 0);
                 ReceiverProcess receiver = new ReceiverProcess()) {
@@ -97,7 +113,14 @@ record ListAppendBenchmark(String name, int elements) implements Benchmark {
             List<List<Double>> sides = new ArrayList<>();
             for (String type : List.of("LIST", "REGISTER")) {
                 String id = sender.ids().get(sides.size());
-                sender.write(update(type, ":value"), arguments(id, new Value.Array(IntStream.range(0, elements).mapToObj(element).toList())), 1);
+                sender.write(
+                        update(type, ":value"),
+                        arguments(
+                                id,
+                                new Value.Array(IntStream.range(0, elements)
+                                        .mapToObj(element)
+                                        .toList())),
+                        1);
                 List<Double> bytes = new ArrayList<>();
                 for (int i = elements; i < elements + 5; i++) {
                     tap.awaitQuiet(QUIET_MS);
@@ -105,7 +128,10 @@ record ListAppendBenchmark(String name, int elements) implements Benchmark {
                     sender.write(update(type, "array_append(items, :value)"), arguments(id, element.apply(i)), 1);
                     Thread.sleep(QUIET_MS);
                     tap.awaitQuiet(QUIET_MS);
-                    bytes.add(tap.frames().stream().filter(frame -> !frame.isUp()).mapToDouble(Tap.Frame::bytes).sum());
+                    bytes.add(tap.frames().stream()
+                            .filter(frame -> !frame.isUp())
+                            .mapToDouble(Tap.Frame::bytes)
+                            .sum());
                 }
                 sides.add(bytes);
             }

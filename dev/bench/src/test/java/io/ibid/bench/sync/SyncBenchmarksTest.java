@@ -32,7 +32,7 @@ final class SyncBenchmarksTest {
                         "sync/catalogue",
                         "sync/update-bytes",
                         "sync/list-append",
-"sync/reconnect",
+                        "sync/reconnect",
                         "sync/hundred-changes");
     }
 
@@ -90,7 +90,8 @@ final class SyncBenchmarksTest {
         List<Measurement> lines = new ListAppendBenchmark("sync/test", 100).run(Settings.trial(folder));
 
         assertThat(lines).extracting(Measurement::unit).containsExactly("ms", "B", "B");
-        assertThat(lines.subList(1, 3)).allSatisfy(line -> assertThat(line.ratio()).isBetween(0.01, 0.5));
+        assertThat(lines.subList(1, 3))
+                .allSatisfy(line -> assertThat(line.ratio()).isBetween(0.01, 0.5));
     }
 
     @Test

@@ -1,8 +1,8 @@
 package io.ibid.core.crdt;
 
-import io.ibid.core.value.FieldType;
 import io.ibid.core.threshold.Ablation;
 import io.ibid.core.threshold.StoreThreshold;
+import io.ibid.core.value.FieldType;
 import io.ibid.core.value.Path;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,13 +1,14 @@
 package io.ibid.core.list;
 
-import java.util.ArrayDeque;
-import java.util.function.IntPredicate;
-import java.util.List;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import java.util.TreeMap;
 import io.ibid.core.value.Value;
 import io.ibid.core.value.ValueOrder;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
+
 /** Pairs the elements of an assigned array with the stored ones: by their string {@code _id}, or else by value. */
 final class ElementMatching {
 
@@ -18,7 +19,9 @@ final class ElementMatching {
 
     /** Returns an element's string {@code _id}, or null. */
     static @Nullable String idOf(Value element) {
-        return element instanceof Value.Struct fields && fields.get(StoredList.ID) instanceof Value.Text(String id) ? id : null;
+        return element instanceof Value.Struct fields && fields.get(StoredList.ID) instanceof Value.Text(String id)
+                ? id
+                : null;
     }
 
     /** Returns, for each element of {@code after}, its index in {@code before} or {@link #NEW}. */
@@ -28,16 +31,20 @@ final class ElementMatching {
         int beforeEnd = before.size();
         int afterEnd = after.size();
         // Matching both ends first is fast, and finds which of several equal values was inserted or removed.
-        while (start < Math.min(beforeEnd, afterEnd) && compare(before.get(start).value(), after.get(start)) == 0) {
+        while (start < Math.min(beforeEnd, afterEnd)
+                && compare(before.get(start).value(), after.get(start)) == 0) {
             sources[start] = start;
             start++;
         }
-        while (start < Math.min(beforeEnd, afterEnd) && compare(before.get(beforeEnd - 1).value(), after.get(afterEnd - 1)) == 0) {
+        while (start < Math.min(beforeEnd, afterEnd)
+                && compare(before.get(beforeEnd - 1).value(), after.get(afterEnd - 1)) == 0) {
             sources[--afterEnd] = --beforeEnd;
         }
         Map<Value, ArrayDeque<Integer>> unmatched = new TreeMap<>(ElementMatching::compare);
         for (int i = start; i < beforeEnd; i++) {
-            unmatched.computeIfAbsent(before.get(i).value(), any -> new ArrayDeque<>(1)).add(i);
+            unmatched
+                    .computeIfAbsent(before.get(i).value(), any -> new ArrayDeque<>(1))
+                    .add(i);
         }
         for (int i = start; i < afterEnd; i++) {
             ArrayDeque<Integer> equal = unmatched.get(after.get(i));
@@ -52,7 +59,9 @@ final class ElementMatching {
         if (first != null && second != null) {
             return first.compareTo(second);
         }
-        return first == null && second == null ? ValueOrder.compare(a, b) : Boolean.compare(first == null, second == null);
+        return first == null && second == null
+                ? ValueOrder.compare(a, b)
+                : Boolean.compare(first == null, second == null);
     }
 
     /**

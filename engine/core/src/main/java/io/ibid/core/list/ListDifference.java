@@ -1,20 +1,21 @@
 package io.ibid.core.list;
 
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+import io.ibid.core.threshold.StoreThreshold;
+import io.ibid.core.value.Json;
+import io.ibid.core.value.Path;
+import io.ibid.core.value.Value;
+import io.ibid.core.value.ValueOrder;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
-import io.ibid.core.error.ErrorCode;
-import io.ibid.core.error.IbidException;
-import io.ibid.core.value.Json;
 import java.util.LinkedHashSet;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
-import io.ibid.core.value.Path;
-import java.util.function.Predicate;
 import java.util.Set;
-import io.ibid.core.threshold.StoreThreshold;
-import io.ibid.core.value.Value;
-import io.ibid.core.value.ValueOrder;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
 /** The entries that must be written or removed, so that a list shows an assigned array. Used once. */
 public final class ListDifference {
 
@@ -27,7 +28,11 @@ public final class ListDifference {
      * @param before null for a new element
      * @param position null if the element stays in its place
      */
-    public record ElementWrite(String key, Value value, @Nullable Shown before, @Nullable ListPosition position) {}
+    public record ElementWrite(
+            String key,
+            Value value,
+            @Nullable Shown before,
+            @Nullable ListPosition position) {}
 
     private final List<Shown> before;
     private final List<Value> after;
@@ -54,14 +59,24 @@ public final class ListDifference {
      * @param isStored whether the map has a key, also for a hidden entry
      * @param moved the ids that the statement has passed to {@code array_move}
      */
-    public static ListDifference of(Path list, List<Shown> before, Predicate<String> isStored, List<Value> after, Collection<String> moved, ListOrigin origin) {
+    public static ListDifference of(
+            Path list,
+            List<Shown> before,
+            Predicate<String> isStored,
+            List<Value> after,
+            Collection<String> moved,
+            ListOrigin origin) {
         // A merge may exceed the limit. Such a list can still be edited and shortened.
         if (after.size() > before.size() && StoreThreshold.LIST_ELEMENTS.isExceededBy(after.size())) {
-            throw refusal(list, "would have " + after.size() + " elements, and the limit is " + StoreThreshold.LIST_ELEMENTS.value() + "; store them as documents of their own");
+            throw refusal(
+                    list,
+                    "would have " + after.size() + " elements, and the limit is " + StoreThreshold.LIST_ELEMENTS.value()
+                            + "; store them as documents of their own");
         }
         ListDifference difference = new ListDifference(before, after, origin);
         difference.chooseKeys(distinctIds(list, after), isStored);
-        if (!difference.place(ElementMatching.staying(difference.sources, i -> moved.contains(difference.keys.get(i))))) {
+        if (!difference.place(
+                ElementMatching.staying(difference.sources, i -> moved.contains(difference.keys.get(i))))) {
             difference.placeRun(0, after.size());
         }
         return difference;
@@ -87,7 +102,8 @@ public final class ListDifference {
             String id = ElementMatching.idOf(after.get(i));
             if (id != null) {
                 keys.add(id);
-            } else if (sources[i] != ElementMatching.NEW && !taken.contains(stored(i).key())) {
+            } else if (sources[i] != ElementMatching.NEW
+                    && !taken.contains(stored(i).key())) {
                 keys.add(stored(i).key());
             } else {
                 sources[i] = ElementMatching.NEW; // also if another element has its key as an id
@@ -106,7 +122,13 @@ public final class ListDifference {
         while (from < stays.length) {
             int to = from;
             // Nothing fits between equal positions, so the later neighbour moves too.
-            while (to < stays.length && (!stays[to] || (to > from && from > 0 && stored(to).position().equals(stored(from - 1).position())))) {
+            while (to < stays.length
+                    && (!stays[to]
+                            || (to > from
+                                    && from > 0
+                                    && stored(to)
+                                            .position()
+                                            .equals(stored(from - 1).position())))) {
                 to++;
             }
             if (to > from && !placeRun(from, to)) {
@@ -119,7 +141,10 @@ public final class ListDifference {
 
     /** Positions the elements [from, to), whose neighbours stay, and returns whether that is within the limits. */
     private boolean placeRun(int from, int to) {
-        List<ListPosition> run = origin.positions(from == 0 ? null : stored(from - 1).position(), to == sources.length ? null : stored(to).position(), keys.subList(from, to));
+        List<ListPosition> run = origin.positions(
+                from == 0 ? null : stored(from - 1).position(),
+                to == sources.length ? null : stored(to).position(),
+                keys.subList(from, to));
         for (int i = from; i < to; i++) {
             newPositions[i] = run.get(i - from);
         }

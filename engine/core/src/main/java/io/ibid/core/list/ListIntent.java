@@ -2,6 +2,7 @@ package io.ibid.core.list;
 
 import java.util.Collection;
 import java.util.List;
+
 /**
  * What a statement tells about its assignment of a list, besides the array.
  *

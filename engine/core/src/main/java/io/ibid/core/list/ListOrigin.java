@@ -1,19 +1,20 @@
 package io.ibid.core.list;
 
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Base64;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.Cbor;
-import java.util.List;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import io.ibid.core.value.Sha256;
-import java.nio.charset.StandardCharsets;
-import java.util.TreeMap;
 import io.ibid.core.value.Value;
 import io.ibid.core.value.ValueOrder;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
 /** The write that places elements. It supplies the keys and positions that no concurrent write will choose. */
 public sealed interface ListOrigin {
 
@@ -41,7 +42,8 @@ public sealed interface ListOrigin {
 
         /** The elements share a position and add a counter, so that no concurrent insert separates them. */
         @Override
-        public List<ListPosition> positions(@Nullable ListPosition lower, @Nullable ListPosition upper, List<String> keys) {
+        public List<ListPosition> positions(
+                @Nullable ListPosition lower, @Nullable ListPosition upper, List<String> keys) {
             ListPosition shared = ListPosition.between(lower, upper, tag(dot));
             List<ListPosition> positions = new ArrayList<>(keys.size());
             for (int i = 0; i < keys.size(); i++) {
@@ -64,10 +66,12 @@ public sealed interface ListOrigin {
 
         /** The hash of the key separates the elements that two versions of a default list have at one index. */
         @Override
-        public List<ListPosition> positions(@Nullable ListPosition lower, @Nullable ListPosition upper, List<String> keys) {
+        public List<ListPosition> positions(
+                @Nullable ListPosition lower, @Nullable ListPosition upper, List<String> keys) {
             List<ListPosition> positions = new ArrayList<>(keys.size());
             for (int i = 0; i < keys.size(); i++) {
-                positions.add(new ListPosition(i * ListPosition.STEP, tag(keys.get(i).getBytes(StandardCharsets.UTF_8))));
+                positions.add(
+                        new ListPosition(i * ListPosition.STEP, tag(keys.get(i).getBytes(StandardCharsets.UTF_8))));
             }
             return positions;
         }
@@ -75,7 +79,8 @@ public sealed interface ListOrigin {
 
     /** Returns 48 bits of a hash as 8 characters. Each path on the wire repeats the key, so it is short. */
     private static String key(byte[] seed, int counter) {
-        byte[] hash = Sha256.digest().digest(new ByteWriter().bytes(seed).varint(counter).toByteArray());
+        byte[] hash = Sha256.digest()
+                .digest(new ByteWriter().bytes(seed).varint(counter).toByteArray());
         return Base64.getUrlEncoder().withoutPadding().encodeToString(Arrays.copyOf(hash, 6));
     }
 

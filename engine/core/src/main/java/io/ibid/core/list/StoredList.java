@@ -1,18 +1,17 @@
 package io.ibid.core.list;
 
-import java.util.function.Predicate;
 import io.ibid.core.threshold.StoreThreshold;
-import java.util.Objects;
-import io.ibid.core.value.Path;
 import io.ibid.core.value.BinaryWriter;
 import io.ibid.core.value.ByteWriter;
-import io.ibid.core.value.FieldType;
+import io.ibid.core.value.Path;
 import io.ibid.core.value.Tag;
 import io.ibid.core.value.Value;
 import io.ibid.core.value.View;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -95,7 +94,11 @@ public record StoredList(List<Element> elements, List<String> remains) {
             }
         }
         Element last = index < 0 ? null : element(map.name(index), map.child(index));
-        return last != null && isShown.test(last.value) && ListPosition.between(last.position, null, 0).extended(0).isWithinLimits()
+        return last != null
+                        && isShown.test(last.value)
+                        && ListPosition.between(last.position, null, 0)
+                                .extended(0)
+                                .isWithinLimits()
                 ? new StoredList(List.of(last), remains)
                 : of(map);
     }
@@ -113,16 +116,25 @@ public record StoredList(List<Element> elements, List<String> remains) {
      */
     public static Value.Struct mapOf(Path list, Value.Array array) {
         Value.Struct.Builder map = Value.Struct.builder(array.elements().size());
-        for (ListDifference.ElementWrite write : ListDifference.of(list, List.of(), key -> false, array.elements(), List.of(), new ListOrigin.Initial()).writes()) {
+        for (ListDifference.ElementWrite write : ListDifference.of(
+                        list, List.of(), key -> false, array.elements(), List.of(), new ListOrigin.Initial())
+                .writes()) {
             Value at = Objects.requireNonNull(write.position()).toValue();
-            map.put(write.key(), Value.Struct.builder(2).put(AT, at).put(VALUE, write.value()).build());
+            map.put(
+                    write.key(),
+                    Value.Struct.builder(2)
+                            .put(AT, at)
+                            .put(VALUE, write.value())
+                            .build());
         }
         return map.build();
     }
 
     /** Returns whether a decoded field of a map is a well-formed entry. */
     public static boolean isEntry(String key, Value field) {
-        return field instanceof Value.Struct entry && entry.get(AT) instanceof Value.Array && resembles(Value.Struct.EMPTY.with(key, entry));
+        return field instanceof Value.Struct entry
+                && entry.get(AT) instanceof Value.Array
+                && resembles(Value.Struct.EMPTY.with(key, entry));
     }
 
     /** Returns whether a field is a map that has an element, and so was most likely written as a list. */
@@ -137,7 +149,9 @@ public record StoredList(List<Element> elements, List<String> remains) {
             return null;
         }
         View id = value.field(ID);
-        return id != null && id.tag() == Tag.TEXT && id.compare(Value.of(key)) != 0 ? null : new Element(key, position, value);
+        return id != null && id.tag() == Tag.TEXT && id.compare(Value.of(key)) != 0
+                ? null
+                : new Element(key, position, value);
     }
 
     private static @Nullable ListPosition position(View entry) {

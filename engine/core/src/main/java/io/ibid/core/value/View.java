@@ -164,7 +164,8 @@ public final class View {
 
     /** Returns the number of registers and attachments in a map and all maps below it. Either by itself counts as one. */
     public int leafCount() {
-        return BinaryLayout.count(bytes, start, limit, ~(1 << Tag.COUNTER.ordinal() | 1 << Tag.PN_COUNTER.ordinal()), 0);
+        return BinaryLayout.count(
+                bytes, start, limit, ~(1 << Tag.COUNTER.ordinal() | 1 << Tag.PN_COUNTER.ordinal()), 0);
     }
 
     /** Returns whether this is an attachment, or a map with one at any depth. */

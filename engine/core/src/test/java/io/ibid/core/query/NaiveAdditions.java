@@ -25,8 +25,16 @@ final class NaiveAdditions {
             Set.of("round", "round_even", "trunc", "sign", "sqrt", "power", "pi", "array_range");
     private static final Set<String> TEXTS = Set.of("replace", "reverse", "title");
     private static final Set<String> OBJECTS = Set.of("object_put", "object_remove");
-    private static final Set<String> WITH_VALUES =
-            Set.of("array_append", "array_prepend", "array_insert", "array_put", "array_remove", "array_replace", "array_move", "array_update", "array_delete");
+    private static final Set<String> WITH_VALUES = Set.of(
+            "array_append",
+            "array_prepend",
+            "array_insert",
+            "array_put",
+            "array_remove",
+            "array_replace",
+            "array_move",
+            "array_update",
+            "array_delete");
     private static final Set<String> OF_ARRAYS = Set.of(
             "array_concat",
             "array_union",
@@ -288,7 +296,12 @@ final class NaiveAdditions {
     }
 
     private static int placeOf(List<Value> list, Value id) {
-        return list.stream().map(it -> !id.equals(Value.NULL) && it instanceof Value.Struct object && among(object.get("_id"), List.of(id))).toList().indexOf(true);
+        return list.stream()
+                .map(it -> !id.equals(Value.NULL)
+                        && it instanceof Value.Struct object
+                        && among(object.get("_id"), List.of(id)))
+                .toList()
+                .indexOf(true);
     }
 
     private static Value replaced(List<Value> list, Value old, Value replacement, Value limit) {

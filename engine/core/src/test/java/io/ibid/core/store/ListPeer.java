@@ -1,23 +1,24 @@
 package io.ibid.core.store;
 
-import java.util.ArrayList;
 import io.ibid.core.crdt.Document;
-import io.ibid.core.value.DocumentId;
-import io.ibid.core.store.record.DocumentKey;
-import java.util.stream.IntStream;
-import io.ibid.core.value.Json;
 import io.ibid.core.crdt.Known;
-import io.ibid.core.query.expression.Limits;
-import java.util.List;
-import io.ibid.core.store.read.Published;
-import io.ibid.core.query.execution.Result;
-import io.ibid.core.query.data.ResultRow;
-import io.ibid.core.query.Schemas;
 import io.ibid.core.crdt.Slots;
-import io.ibid.core.query.Statement;
-import io.ibid.core.query.plan.StatementOptions;
-import io.ibid.core.value.Value;
 import io.ibid.core.crdt.VersionVector;
+import io.ibid.core.query.Schemas;
+import io.ibid.core.query.Statement;
+import io.ibid.core.query.data.ResultRow;
+import io.ibid.core.query.execution.Result;
+import io.ibid.core.query.expression.Limits;
+import io.ibid.core.query.plan.StatementOptions;
+import io.ibid.core.store.read.Published;
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.value.DocumentId;
+import io.ibid.core.value.Json;
+import io.ibid.core.value.Value;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+
 /** A store whose collection {@code c} has one document with the list {@code items}. Results have single quotes. */
 final class ListPeer {
     final TestStore store;
@@ -32,7 +33,8 @@ final class ListPeer {
 
     ListPeer(TestStore store, String type) {
         this.store = store;
-        this.options = StatementOptions.FLEXIBLE.withSchema(Schemas.parse("COLLECTION c (note STRING, items " + type + ")"));
+        this.options =
+                StatementOptions.FLEXIBLE.withSchema(Schemas.parse("COLLECTION c (note STRING, items " + type + ")"));
     }
 
     /** Runs statements in one transaction, and returns the first column of their rows. */
@@ -42,9 +44,13 @@ final class ListPeer {
         store.advanceClock(1);
         store.transact(transaction -> {
             for (String text : statements) {
-                try (Result result = Statement.prepare(text, with).execute(transaction, Value.Struct.EMPTY, Limits.of(0, 64 << 20))) {
+                try (Result result = Statement.prepare(text, with)
+                        .execute(transaction, Value.Struct.EMPTY, Limits.of(0, 64 << 20))) {
                     for (ResultRow row = result.next(); row != null; row = result.next()) {
-                        values.add(row.value().isEmpty() ? Value.MISSING : row.value().value(0));
+                        values.add(
+                                row.value().isEmpty()
+                                        ? Value.MISSING
+                                        : row.value().value(0));
                     }
                     result.warnings().forEach(warning -> warnings.add(warning.description()));
                 }
@@ -63,7 +69,13 @@ final class ListPeer {
     }
 
     private static String shown(List<Value> values) {
-        return String.join(" ", values.stream().map(value -> value.equals(Value.MISSING) ? "MISSING" : Json.write(value).replace('"', '\'')).toList());
+        return String.join(
+                " ",
+                values.stream()
+                        .map(value -> value.equals(Value.MISSING)
+                                ? "MISSING"
+                                : Json.write(value).replace('"', '\''))
+                        .toList());
     }
 
     ListPeer insert(String items) {
@@ -80,12 +92,15 @@ final class ListPeer {
         VersionVector before = document().vv();
         run(statement);
         Slots slots = document().extract(new Known.ByVector(before)).slots();
-        return IntStream.range(0, slots.size()).mapToObj(i -> slots.key(i).path().toString()).toList();
+        return IntStream.range(0, slots.size())
+                .mapToObj(i -> slots.key(i).path().toString())
+                .toList();
     }
 
     Document document() {
         try (Published state = store.store.published()) {
-            return state.record(new DocumentKey("c", DocumentId.of(Value.of(1)))).document();
+            return state.record(new DocumentKey("c", DocumentId.of(Value.of(1))))
+                    .document();
         }
     }
 

@@ -1,31 +1,34 @@
 package io.ibid.core.store;
 
-import java.util.ArrayList;
-import io.ibid.core.store.record.AttachmentId;
-import io.ibid.core.store.record.AttachmentToken;
-import java.util.Collections;
-import org.junit.jupiter.params.provider.CsvSource;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.data.IndexShape;
-import io.ibid.core.store.decision.IndexWork;
-import io.ibid.core.value.Json;
-import java.util.List;
-import org.junit.jupiter.params.ParameterizedTest;
-import io.ibid.core.value.Path;
-import java.util.Random;
 import io.ibid.core.query.plan.StatementOptions;
+import io.ibid.core.store.decision.IndexWork;
+import io.ibid.core.store.record.AttachmentId;
+import io.ibid.core.store.record.AttachmentToken;
+import io.ibid.core.value.Json;
+import io.ibid.core.value.Path;
+import io.ibid.core.value.Value;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import io.ibid.core.value.Value;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 /** What statements write into a list, and how two peers' writes merge. */
 @Tag("slow")
 class ListTest {
-    private static final String CHECKLIST = "LIST (text STRING CHECK (text != 'new'), ok BOOLEAN, n COUNTER, size INTEGER, photo ATTACHMENT, steps LIST)";
+    private static final String CHECKLIST =
+            "LIST (text STRING CHECK (text != 'new'), ok BOOLEAN, n COUNTER, size INTEGER, photo ATTACHMENT, steps LIST)";
     private static final String ABC = "[{'_id': 'a'}, {'_id': 'b'}, {'_id': 'c'}]";
 
     private ListPeer one = new ListPeer(1, CHECKLIST);
@@ -49,8 +52,11 @@ class ListTest {
 
     private void assertFails(String statement, String message) {
         String before = one.raw("SELECT items FROM c");
-        assertThatThrownBy(() -> one.run(statement)).hasMessageContaining(message)
-                .isInstanceOfSatisfying(IbidException.class, failure -> assertThat(failure.code()).isEqualTo(ErrorCode.QUERY_EVALUATION));
+        assertThatThrownBy(() -> one.run(statement))
+                .hasMessageContaining(message)
+                .isInstanceOfSatisfying(
+                        IbidException.class,
+                        failure -> assertThat(failure.code()).isEqualTo(ErrorCode.QUERY_EVALUATION));
         assertThat(one.raw("SELECT items FROM c")).isEqualTo(before);
     }
 
@@ -60,10 +66,17 @@ class ListTest {
         assertThat(one.set(ABC)).isEmpty();
         assertThat(one.set("array_append(items, {'_id': 'd'})")).containsExactly("items.d.at", "items.d.value._id");
         assertThat(one.set("array_update(items, 'b', {'ok': true})")).containsExactly("items.b.value.ok");
-        assertThat(one.set("[{'_id': 'd'}, {'_id': 'a'}, {'_id': 'b'}, {'_id': 'c'}]")).containsExactly("items.b.value.ok", "items.d.moved");
+        assertThat(one.set("[{'_id': 'd'}, {'_id': 'a'}, {'_id': 'b'}, {'_id': 'c'}]"))
+                .containsExactly("items.b.value.ok", "items.d.moved");
         assertThat(one.set("array_delete(items, 'a')")).containsExactly("items.a.at", "items.a.value._id");
         assertThat(one.items()).isEqualTo("[{'_id':'d'},{'_id':'b'},{'_id':'c'}]");
-        for (String idle : List.of("array_move(items, 'x', NULL)", "array_move(items, 'd', 'x')", "array_move(items, 'd', 'b')", "array_move(items, 'd', 'd')", "array_update(items, 'x', {'ok': true})", "array_delete(items, NULL)")) {
+        for (String idle : List.of(
+                "array_move(items, 'x', NULL)",
+                "array_move(items, 'd', 'x')",
+                "array_move(items, 'd', 'b')",
+                "array_move(items, 'd', 'd')",
+                "array_update(items, 'x', {'ok': true})",
+                "array_delete(items, NULL)")) {
             assertThat(one.set(idle)).as(idle).isEmpty();
         }
     }
@@ -73,14 +86,16 @@ class ListTest {
         one.insert(ABC);
         assertThat(one.set("array_move(items, 'a', 'c')")).containsExactly("items.a.moved");
         assertThat(one.set("array_move(items, 'a', 'b')")).containsExactly("items.a.moved");
-        assertThat(one.set("array_update(array_move(items, 'b', NULL), 'b', {'size': 1.0})")).containsExactly("items.b.moved", "items.b.value.size");
+        assertThat(one.set("array_update(array_move(items, 'b', NULL), 'b', {'size': 1.0})"))
+                .containsExactly("items.b.moved", "items.b.value.size");
     }
 
     @Test
     void the_elements_of_one_statement_stay_together() {
         declare("LIST OF INTEGER");
         one.insert("[0, 0]");
-        assertThat(concurrently("array_insert(items, 1, 1, 2, 3)", "array_insert(items, 1, 3, 4)")).isIn("[0,1,2,3,3,4,0]", "[0,3,4,1,2,3,0]");
+        assertThat(concurrently("array_insert(items, 1, 1, 2, 3)", "array_insert(items, 1, 3, 4)"))
+                .isIn("[0,1,2,3,3,4,0]", "[0,3,4,1,2,3,0]");
     }
 
     @Test
@@ -96,8 +111,10 @@ class ListTest {
 
     @Test
     void a_list_stays_empty_when_two_peers_remove_its_last_elements() {
-        one.raw("INSERT INTO c DOCUMENTS ({'_id': 1, 'items': {'a': {'at': [0], 'value': {'_id': 'a'}}, 'b': {'at': [1], 'value': {'_id': 'b'}}}})");
-        assertThat(concurrently("array_delete(items, 'a')", "array_delete(items, 'b')")).isEqualTo("[]");
+        one.raw(
+                "INSERT INTO c DOCUMENTS ({'_id': 1, 'items': {'a': {'at': [0], 'value': {'_id': 'a'}}, 'b': {'at': [1], 'value': {'_id': 'b'}}}})");
+        assertThat(concurrently("array_delete(items, 'a')", "array_delete(items, 'b')"))
+                .isEqualTo("[]");
     }
 
     @Test
@@ -122,7 +139,9 @@ class ListTest {
         String upsert = "INSERT INTO c DOCUMENTS ({'_id': 1, 'items': %s}) ON ID CONFLICT DO %s";
         assertThat(one.written(upsert.formatted(ABC, "UPDATE_LOCAL_DIFF"))).isEmpty();
         assertThat(one.written(upsert.formatted(ABC, "UPDATE"))).containsExactly("");
-        assertThat(one.written(upsert.formatted("[{'_id': 'c', 'n': 2}, {'_id': 'a'}, {'_id': 'b'}]", "UPDATE_LOCAL_DIFF"))).containsExactly("", "items.c.moved", "items.c.value.n");
+        assertThat(one.written(
+                        upsert.formatted("[{'_id': 'c', 'n': 2}, {'_id': 'a'}, {'_id': 'b'}]", "UPDATE_LOCAL_DIFF")))
+                .containsExactly("", "items.c.moved", "items.c.value.n");
         one.run(upsert.formatted("[]", "UPDATE"));
         assertThat(one.items()).isEqualTo("[]");
         one.run("DELETE FROM c WHERE _id = 1");
@@ -146,18 +165,23 @@ class ListTest {
     @Test
     void an_insert_between_equal_positions_moves_the_later_neighbours() {
         declare("LIST");
-        one.raw("INSERT INTO c DOCUMENTS ({'_id': 1, 'items': OBJECT k: {'at': [5], 'value': {'_id': k}} FOR k IN ['c', 'a', 'b'] END})");
-        assertThat(one.set("array_insert(items, 1, {'_id': 'x'})")).containsExactly("items", "items.b.moved", "items.c.moved", "items.x.at", "items.x.value._id");
+        one.raw(
+                "INSERT INTO c DOCUMENTS ({'_id': 1, 'items': OBJECT k: {'at': [5], 'value': {'_id': k}} FOR k IN ['c', 'a', 'b'] END})");
+        assertThat(one.set("array_insert(items, 1, {'_id': 'x'})"))
+                .containsExactly("items", "items.b.moved", "items.c.moved", "items.x.at", "items.x.value._id");
         assertThat(one.ids()).isEqualTo("axbc");
     }
 
     @Test
     void counters_lists_and_attachments_inside_an_element_keep_their_types() {
-        String token = Json.write(AttachmentToken.of(AttachmentId.ofContent(new byte[32], 3), 3, Value.Struct.EMPTY)).replace('"', '\'');
+        String token = Json.write(AttachmentToken.of(AttachmentId.ofContent(new byte[32], 3), 3, Value.Struct.EMPTY))
+                .replace('"', '\'');
         one.insert("[{'_id': 'a', 'n': 10, 'steps': [1], 'photo': " + token + "}, {'_id': 'b'}]");
         String edit = "array_update(array_update(items, 'a', {'n': items[0].n + %d, 'steps': %s}), 'b', {'n': 1})";
-        assertThat(concurrently(edit.formatted(1, "[0, 1]"), edit.formatted(2, "[1, 2]"))).isEqualTo("[{'_id':'a','n':13,'photo':" + token + ",'steps':[0,1,2]},{'_id':'b','n':2}]");
-        assertThat(one.raw("SELECT ARRAY t.type FOR t IN field_types(c) END FROM c")).isEqualTo("['COUNTER','ATTACHMENT','COUNTER']");
+        assertThat(concurrently(edit.formatted(1, "[0, 1]"), edit.formatted(2, "[1, 2]")))
+                .isEqualTo("[{'_id':'a','n':13,'photo':" + token + ",'steps':[0,1,2]},{'_id':'b','n':2}]");
+        assertThat(one.raw("SELECT ARRAY t.type FOR t IN field_types(c) END FROM c"))
+                .isEqualTo("['COUNTER','ATTACHMENT','COUNTER']");
         one.set("[{'_id': 'a', 'n': NULL, 'steps': NULL, 'photo': NULL}]");
         assertThat(one.items()).isEqualTo("[{'_id':'a','n':null,'photo':null,'steps':null}]");
         assertThat(one.raw("SELECT field_types(c) FROM c")).isEqualTo("MISSING");
@@ -172,7 +196,8 @@ class ListTest {
                   items.m6 = {'at': [1], 'moved': [0.5], 'value': {}}, items.m7 = {'at': [9007199254740992], 'value': {}},
                   items.m8 = {'other': 1}, items.m9 = {'at': [1], 'value': 'no object'}""");
         assertThat(one.items()).isEqualTo("[{'_id':'a','text':'new'},{'_id':'b'},{'_id':'c'}]");
-        assertThat(one.set("array_move(array_update(items, 'a', {'size': 1}), 'a', NULL)")).containsExactly("items.a.moved", "items.a.value.size");
+        assertThat(one.set("array_move(array_update(items, 'a', {'size': 1}), 'a', NULL)"))
+                .containsExactly("items.a.moved", "items.a.value.size");
         assertThat(one.set("[]")).isNotEmpty().noneMatch(path -> path.startsWith("items.m"));
         one.set("[{'_id': 'm6'}, {'_id': 'm9'}, {'_id': 'm1'}]");
         assertThat(one.ids()).isEqualTo("m6m9m1");
@@ -181,7 +206,8 @@ class ListTest {
     @Test
     void a_register_inside_an_element_keeps_its_undeclared_fields() {
         declare("LIST (spot REGISTER (x NUMBER))");
-        one.raw("INSERT INTO COLLECTION c (items LIST (spot REGISTER)) DOCUMENTS ({'_id': 1, 'items': [{'_id': 'a', 'spot': {'x': 1, 'y': 1}}]})");
+        one.raw(
+                "INSERT INTO COLLECTION c (items LIST (spot REGISTER)) DOCUMENTS ({'_id': 1, 'items': [{'_id': 'a', 'spot': {'x': 1, 'y': 1}}]})");
         one.set("array_update(items, 'a', {'spot': {'x': 2}})");
         assertThat(one.raw("SELECT items.a.`value`.spot FROM c")).isEqualTo("{'x':2,'y':1}");
     }
@@ -190,7 +216,8 @@ class ListTest {
     void an_append_that_does_not_read_the_list_has_the_same_effect_as_one_that_does() {
         one.insert(ABC).set("array_move(items, 'a', NULL)");
         one.raw("UPDATE c SET items.remains.moved = [99999]");
-        assertThat(one.set("array_append(items, {'_id': 'd'})")).containsExactly("items.d.at", "items.d.value._id", "items.remains.moved");
+        assertThat(one.set("array_append(items, {'_id': 'd'})"))
+                .containsExactly("items.d.at", "items.d.value._id", "items.remains.moved");
         one.raw("UPDATE c SET items.hidden = {'at': [99999], 'value': 1}");
         one.set("array_append(items, {'_id': 'e'})");
         one.raw("UPDATE c SET items.e.moved = [9007199254740991]");
@@ -218,7 +245,11 @@ class ListTest {
     void a_statement_without_the_declaration_warns_and_loses_nothing() {
         one.insert(ABC);
         for (StatementOptions mode : List.of(StatementOptions.FLEXIBLE, StatementOptions.STRICT)) {
-            for (String statement : List.of("UPDATE c SET items = array_append(items, 1)", "UPDATE c SET items = [1]", "UPDATE c SET items = array_append(items, 2)", "UPDATE c SET items = array_append(items, note)",
+            for (String statement : List.of(
+                    "UPDATE c SET items = array_append(items, 1)",
+                    "UPDATE c SET items = [1]",
+                    "UPDATE c SET items = array_append(items, 2)",
+                    "UPDATE c SET items = array_append(items, note)",
                     "INSERT INTO c DOCUMENTS ({'_id': 1, 'items': []}) ON ID CONFLICT DO UPDATE")) {
                 one.run(mode, statement);
                 assertThat(one.warnings).as(statement).anyMatch(text -> text.contains("items holds a list"));
@@ -244,14 +275,16 @@ class ListTest {
         assertFails("UPDATE c SET items = array_append(items, 'x')", "would have 10001 elements");
         two.run("UPDATE c SET items = array_append(items, 'b')");
         one.syncWith(two);
-        assertThat(one.run("UPDATE c SET items = array_replace(items, 5, 'c') RETURNING array_length(items)")).isEqualTo("10001");
+        assertThat(one.run("UPDATE c SET items = array_replace(items, 5, 'c') RETURNING array_length(items)"))
+                .isEqualTo("10001");
     }
 
     @ParameterizedTest
     @CsvSource({"61, 3", "62, 5"})
     void a_position_beyond_64_numbers_renumbers_the_list_and_loses_no_concurrent_insert(int common, int writes) {
         String at = "0, ".repeat(common);
-        one.raw("INSERT INTO c DOCUMENTS ({'_id': 1, 'items': {'a': {'at': [" + at + "0], 'value': {'_id': 'a'}}, 'b': {'at': [" + at + "1], 'value': {'_id': 'b'}}}})");
+        one.raw("INSERT INTO c DOCUMENTS ({'_id': 1, 'items': {'a': {'at': [" + at
+                + "0], 'value': {'_id': 'a'}}, 'b': {'at': [" + at + "1], 'value': {'_id': 'b'}}}})");
         one.syncWith(two);
         assertThat(one.set("array_insert(items, 1, {'_id': 'x'})")).hasSize(writes);
         two.set("array_append(items, {'_id': 'y'})");
@@ -264,17 +297,36 @@ class ListTest {
         declare("LIST");
         one.insert("['valve', 'pump', {'_id': 'a', 'text': 'hose'}]");
         one.run("INSERT INTO c DOCUMENTS ({'_id': 2, 'items': []}), ({'_id': 3})");
-        one.raw("INSERT INTO c DOCUMENTS ({'_id': 4, 'items': ['valve']}), ({'_id': 5, 'items': {'x': {'value': 'pump'}}})");
+        one.raw(
+                "INSERT INTO c DOCUMENTS ({'_id': 4, 'items': ['valve']}), ({'_id': 5, 'items': {'x': {'value': 'pump'}}})");
         one.run("INSERT INTO c DOCUMENTS ({'_id': 6, 'items': ['pump']})");
         one.raw("UPDATE c SET items = [] WHERE _id = 6");
-        List<String> queries = Stream.of("items = []", "items > ['a']", "items IS MISSING", "array_contains(items, 'valve')", "'pump' IN items", "ANY e IN items SATISFIES e = 'pump' END", "MATCH(items, 'pump')", "MATCH(items, 'hose')")
-                .map(condition -> "SELECT [_id, coalesce(items, 0)] FROM c USE INDEX '%s' WHERE " + condition + " ORDER BY items, _id").toList();
+        List<String> queries = Stream.of(
+                        "items = []",
+                        "items > ['a']",
+                        "items IS MISSING",
+                        "array_contains(items, 'valve')",
+                        "'pump' IN items",
+                        "ANY e IN items SATISFIES e = 'pump' END",
+                        "MATCH(items, 'pump')",
+                        "MATCH(items, 'hose')")
+                .map(condition -> "SELECT [_id, coalesce(items, 0)] FROM c USE INDEX '%s' WHERE " + condition
+                        + " ORDER BY items, _id")
+                .toList();
         for (IndexShape.Kind kind : IndexShape.Kind.values()) {
-            IndexShape index = new IndexShape("c", kind.name(), List.of(new IndexShape.Key(Path.of("items"), false)), kind == IndexShape.Kind.ORDERED, kind);
+            IndexShape index = new IndexShape(
+                    "c",
+                    kind.name(),
+                    List.of(new IndexShape.Key(Path.of("items"), false)),
+                    kind == IndexShape.Kind.ORDERED,
+                    kind);
             one.store.write(IndexWork.create(one.store.store.head(), index, false));
             one.store.work(Integer.MAX_VALUE, 1_000);
             for (String query : queries) {
-                assertThat(one.run(query.formatted(kind))).as(query, kind).isNotEmpty().isEqualTo(one.run(query.formatted("")));
+                assertThat(one.run(query.formatted(kind)))
+                        .as(query, kind)
+                        .isNotEmpty()
+                        .isEqualTo(one.run(query.formatted("")));
             }
         }
     }
@@ -282,7 +334,8 @@ class ListTest {
     @Test
     void an_undo_restores_elements_and_their_places_and_keeps_later_work() {
         UndoneStore archive = new UndoneStore();
-        ListPeer server = new ListPeer(archive.server, CHECKLIST).insert("[{'_id': 'a'}, {'_id': 'b', 'ok': true}, {'_id': 'c'}, {'_id': 'd'}]");
+        ListPeer server = new ListPeer(archive.server, CHECKLIST)
+                .insert("[{'_id': 'a'}, {'_id': 'b', 'ok': true}, {'_id': 'c'}, {'_id': 'd'}]");
         server.set("[{'_id': 'd'}, {'_id': 'a'}, {'_id': 'x'}, {'_id': 'c', 'ok': false}]");
         long mistake = archive.server.store.head().commitId();
         server.set("array_append(array_update(items, 'x', {'ok': true}), {'_id': 'e'})");
@@ -295,7 +348,19 @@ class ListTest {
     void any_array_reads_back_as_it_was_assigned(boolean isStrict) {
         one.run("INSERT INTO c DOCUMENTS ({'_id': 1})");
         one.options = new StatementOptions(isStrict);
-        List<String> values = List.of("1", "1", "2.5", "'a'", "NULL", "[]", "[[1]]", "{}", "{'x': 1}", "{'y': {}}", "{'y': {'z': 1}}", "{'_id': 7}");
+        List<String> values = List.of(
+                "1",
+                "1",
+                "2.5",
+                "'a'",
+                "NULL",
+                "[]",
+                "[[1]]",
+                "{}",
+                "{'x': 1}",
+                "{'y': {}}",
+                "{'y': {'z': 1}}",
+                "{'_id': 7}");
         Random random = new Random(1);
         for (int round = 0; round < 150; round++) {
             List<String> statements = new ArrayList<>();
@@ -303,12 +368,19 @@ class ListTest {
                 List<String> elements = new ArrayList<>();
                 for (int i = random.nextInt(9); i > 0; i--) {
                     String value = values.get(random.nextInt(values.size()));
-                    elements.add(random.nextBoolean() ? value : "{'_id': '%s', 'f%d': %s}".formatted("k".repeat(i - 1), random.nextInt(2), value));
+                    elements.add(
+                            random.nextBoolean()
+                                    ? value
+                                    : "{'_id': '%s', 'f%d': %s}"
+                                            .formatted("k".repeat(i - 1), random.nextInt(2), value));
                 }
                 Collections.shuffle(elements, random);
-                statements.add("UPDATE COLLECTION c (m MAP (l LIST)) SET m.l = %1$s RETURNING m.l = %1$s".formatted(elements));
+                statements.add(
+                        "UPDATE COLLECTION c (m MAP (l LIST)) SET m.l = %1$s RETURNING m.l = %1$s".formatted(elements));
             }
-            assertThat(one.run(statements.toArray(String[]::new))).as("%s", statements).isEqualTo("true true");
+            assertThat(one.run(statements.toArray(String[]::new)))
+                    .as("%s", statements)
+                    .isEqualTo("true true");
         }
         assertThat(one.store.check()).isEmpty();
     }

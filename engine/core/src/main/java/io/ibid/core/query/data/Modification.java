@@ -1,8 +1,6 @@
 package io.ibid.core.query.data;
 
 import io.ibid.core.list.ListIntent;
-import java.util.Collection;
-import java.util.List;
 import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
 

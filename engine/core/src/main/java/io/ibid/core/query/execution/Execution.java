@@ -309,7 +309,9 @@ public final class Execution {
         for (Program.Change change : update.changes()) {
             Path path = change.path().resolve(arguments, text);
             Compiled operand = change.operand();
-            boolean isComputed = operand != null && change.kind() == Program.ChangeKind.SET && ListAssignments.isComputed(operand.expression());
+            boolean isComputed = operand != null
+                    && change.kind() == Program.ChangeKind.SET
+                    && ListAssignments.isComputed(operand.expression());
             if (operand != null && isComputed && update.typing().isList(path)) {
                 try {
                     modifications.add(lists.toList(path, operand, current()));
@@ -319,7 +321,9 @@ public final class Execution {
                 continue;
             }
             Value value = operand == null ? Value.MISSING : operand.evaluate(scope);
-            if (isComputed && ListAssignments.isAbsent(value) && lists.warnOfUndeclared(path, current().documentId())) {
+            if (isComputed
+                    && ListAssignments.isAbsent(value)
+                    && lists.warnOfUndeclared(path, current().documentId())) {
                 return null;
             }
             modifications.add(modification(change, path, value));

@@ -1,31 +1,32 @@
 package io.ibid.core.query.execution;
 
-import java.util.ArrayList;
-import io.ibid.core.query.access.FieldUse;
-import java.util.List;
-import io.ibid.core.list.ListIntent;
-import org.jspecify.annotations.Nullable;
-import io.ibid.core.query.preparation.WriteCheck;
-import java.util.Collections;
-import io.ibid.core.query.expression.Compiled;
-import io.ibid.core.value.DocumentId;
 import io.ibid.core.error.ErrorCode;
-import io.ibid.core.query.syntax.Expression;
 import io.ibid.core.error.IbidException;
-import io.ibid.core.value.Json;
-import io.ibid.core.query.data.Modification;
-import io.ibid.core.value.Path;
-import io.ibid.core.query.preparation.Program;
-import io.ibid.core.query.data.Row;
-import io.ibid.core.query.expression.Scope;
-import java.util.Set;
-import io.ibid.core.query.data.Source;
+import io.ibid.core.list.ListIntent;
 import io.ibid.core.list.StoredList;
+import io.ibid.core.query.access.FieldUse;
+import io.ibid.core.query.data.Modification;
+import io.ibid.core.query.data.Row;
+import io.ibid.core.query.data.Source;
 import io.ibid.core.query.data.StructRow;
-import java.util.TreeSet;
 import io.ibid.core.query.data.Typing;
-import io.ibid.core.value.Value;
 import io.ibid.core.query.data.Warning;
+import io.ibid.core.query.expression.Compiled;
+import io.ibid.core.query.expression.Scope;
+import io.ibid.core.query.preparation.Program;
+import io.ibid.core.query.preparation.WriteCheck;
+import io.ibid.core.query.syntax.Expression;
+import io.ibid.core.value.DocumentId;
+import io.ibid.core.value.Json;
+import io.ibid.core.value.Path;
+import io.ibid.core.value.Value;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
 /**
  * The rules of a SET that computes a list. A function returns MISSING or NULL for a wrong argument, and assigning that
  * would remove the whole list on every peer. Confined to one UPDATE.
@@ -37,7 +38,10 @@ record ListAssignments(Program.Update update, Source source, Scope scope) {
         return switch (operand) {
             case Expression.Member member -> isComputed(member.base());
             case Expression.Keyed keyed -> isComputed(keyed.base());
-            default -> !(operand instanceof Expression.Literal || operand instanceof Expression.Parameter || operand instanceof Expression.Field);
+            default ->
+                !(operand instanceof Expression.Literal
+                        || operand instanceof Expression.Parameter
+                        || operand instanceof Expression.Field);
         };
     }
 
@@ -50,7 +54,10 @@ record ListAssignments(Program.Update update, Source source, Scope scope) {
         Set<String> moved = new TreeSet<>();
         Value value = evaluate(operand, row, moved);
         if (isAbsent(value)) {
-            Row whole = source.find(update.target().collection(), row.documentId(), update.target().typing());
+            Row whole = source.find(
+                    update.target().collection(),
+                    row.documentId(),
+                    update.target().typing());
             if (whole != null && isAbsent(whole.field(path))) {
                 value = evaluate(operand, withEmptyList(whole.document(), path), moved);
                 if (value.equals(Value.Array.EMPTY)) {
@@ -59,10 +66,14 @@ record ListAssignments(Program.Update update, Source source, Scope scope) {
             }
         }
         if (isAbsent(value)) {
-            throw new IbidException(ErrorCode.QUERY_EVALUATION, "Expected an array for the LIST " + path + ", but the expression returned "
-                    + (value instanceof Value.Null ? "NULL" : "MISSING") + "; check its arguments, or remove the list with UNSET");
+            throw new IbidException(
+                    ErrorCode.QUERY_EVALUATION,
+                    "Expected an array for the LIST " + path + ", but the expression returned "
+                            + (value instanceof Value.Null ? "NULL" : "MISSING")
+                            + "; check its arguments, or remove the list with UNSET");
         }
-        return new Modification.Set(path, Storable.of(value, path, scope.warnings()), false, new ListIntent(moved, false));
+        return new Modification.Set(
+                path, Storable.of(value, path, scope.warnings()), false, new ListIntent(moved, false));
     }
 
     /**
@@ -74,16 +85,24 @@ record ListAssignments(Program.Update update, Source source, Scope scope) {
                 && call.name().equals("array_append")
                 && call.arguments().getFirst() instanceof Expression.Field list
                 && list.path().equals(path)
-                && FieldUse.of(0, call.arguments().subList(1, call.arguments().size())).equals(FieldUse.NOTHING);
-        Value elements = isAppend ? evaluate(operand, withEmptyList(Value.Struct.EMPTY, path), new TreeSet<>()) : Value.MISSING;
+                && FieldUse.of(0, call.arguments().subList(1, call.arguments().size()))
+                        .equals(FieldUse.NOTHING);
+        Value elements =
+                isAppend ? evaluate(operand, withEmptyList(Value.Struct.EMPTY, path), new TreeSet<>()) : Value.MISSING;
         if (isAbsent(elements)) {
             return null;
         }
-        Modification append = new Modification.Set(path, Storable.of(elements, path, scope.warnings()), false, ListIntent.APPEND);
+        Modification append =
+                new Modification.Set(path, Storable.of(elements, path, scope.warnings()), false, ListIntent.APPEND);
         List<String> violations = new ArrayList<>();
         WriteCheck check = update.check();
         if (check != null) {
-            check.modification(append, List.of(append), WriteCheck.Former.NONE, scope.limits, (field, message) -> violations.add(message));
+            check.modification(
+                    append,
+                    List.of(append),
+                    WriteCheck.Former.NONE,
+                    scope.limits,
+                    (field, message) -> violations.add(message));
         }
         return violations.isEmpty() ? append : null;
     }
@@ -110,8 +129,11 @@ record ListAssignments(Program.Update update, Source source, Scope scope) {
         if (stored == null || !StoredList.resembles(stored.field(path))) {
             return false;
         }
-        scope.warnings().add(new Warning(id.value(), "Document `_id = " + Json.write(id.value()) + "` was not updated: " + path
-                + " holds a list, which this statement would remove. Declare the field as LIST"));
+        scope.warnings()
+                .add(new Warning(
+                        id.value(),
+                        "Document `_id = " + Json.write(id.value()) + "` was not updated: " + path
+                                + " holds a list, which this statement would remove. Declare the field as LIST"));
         return true;
     }
 

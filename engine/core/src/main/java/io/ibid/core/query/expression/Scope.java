@@ -1,7 +1,5 @@
 package io.ibid.core.query.expression;
 
-import java.util.Set;
-import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.query.data.MisfitListener;
 import io.ibid.core.query.data.ResultRow;
 import io.ibid.core.query.data.Row;
@@ -11,6 +9,7 @@ import io.ibid.core.query.schema.Misfit;
 import io.ibid.core.search.SearchMatcher;
 import io.ibid.core.search.SearchQuery;
 import io.ibid.core.threshold.QueryThreshold;
+import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.value.ParseBudget;
 import io.ibid.core.value.Value;
 import java.time.Instant;
@@ -18,6 +17,7 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -227,7 +227,9 @@ public final class Scope implements Invocation, MisfitListener {
 
     @Override
     public void noteMove(Value id) {
-        if (movedIds != null && id instanceof Value.Text(String text) && !StoreThreshold.LIST_ELEMENTS.isReachedBy(movedIds.size())) {
+        if (movedIds != null
+                && id instanceof Value.Text(String text)
+                && !StoreThreshold.LIST_ELEMENTS.isReachedBy(movedIds.size())) {
             movedIds.add(text);
         }
     }

@@ -1,9 +1,10 @@
 package io.ibid.core.query.function;
 
-import java.util.List;
-import org.jspecify.annotations.Nullable;
 import io.ibid.core.value.Value;
 import io.ibid.core.value.ValueOrder;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
 /**
  * The array functions that find an element by its {@code _id}, since an index from the screen may be stale. An unknown
  * id changes nothing, because another peer may have removed its element.
@@ -13,7 +14,8 @@ final class ElementFunctions {
     private ElementFunctions() {}
 
     static List<Function> all() {
-        Function move = AddedArrayFunctions.ofArray("array_move", 3, 3, false, (list, a, budget) -> move(list, a[1], a[2]));
+        Function move =
+                AddedArrayFunctions.ofArray("array_move", 3, 3, false, (list, a, budget) -> move(list, a[1], a[2]));
         return List.of(
                 Function.lenient(move.name(), 3, 3, (arguments, in) -> {
                     in.noteMove(arguments[1]);

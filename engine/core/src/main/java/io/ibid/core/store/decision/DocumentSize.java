@@ -12,7 +12,6 @@ import io.ibid.core.value.Json;
 import io.ibid.core.value.View;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /** Enforces the size limits of a written document. Stateless. */
@@ -83,7 +82,9 @@ final class DocumentSize {
             if (field.fieldType() != FieldType.MAP) {
                 bytes += pathBytes;
             } else {
-                bytes += size > SMALL_MAP_BYTES ? repeatedKeyBytesMax(field, fieldPathBytes) : size / 3 * (fieldPathBytes + size / 2);
+                bytes += size > SMALL_MAP_BYTES
+                        ? repeatedKeyBytesMax(field, fieldPathBytes)
+                        : size / 3 * (fieldPathBytes + size / 2);
             }
         }
         return bytes;

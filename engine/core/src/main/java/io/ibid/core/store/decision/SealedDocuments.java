@@ -99,7 +99,9 @@ final class SealedDocuments {
         VersionVector before = pending.before();
         Record record = image.pending(pending.key, encoded);
         Change.Event event = () -> record.document().extract(new Known.ByVector(before));
-        if (encoded.isTombstone() || (encoded.removals() > 0 && Removals.purge(record.withoutValue(), record.vv().maxHlc()))) {
+        if (encoded.isTombstone()
+                || (encoded.removals() > 0
+                        && Removals.purge(record.withoutValue(), record.vv().maxHlc()))) {
             Document document = record.document();
             // Removals that are due are purged from the stored document, but stay in the event.
             Removals.purge(document, document.vv().maxHlc());

@@ -1,7 +1,5 @@
 package io.ibid.core.store.decision;
 
-import io.ibid.core.store.record.HiddenParts;
-import io.ibid.core.value.Path;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.crdt.Actor;
 import io.ibid.core.crdt.Arrivals;
@@ -38,11 +36,12 @@ import io.ibid.core.store.image.Suspension;
 import io.ibid.core.store.image.UndeliveredBlobTable;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.AttachmentId;
+import io.ibid.core.store.record.ClosedEntries;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.DocumentRow;
 import io.ibid.core.store.record.Encoded;
+import io.ibid.core.store.record.HiddenParts;
 import io.ibid.core.store.record.ListWarnings;
-import io.ibid.core.store.record.ClosedEntries;
 import io.ibid.core.store.record.Overwrite;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.store.record.RecordWriter;
@@ -51,6 +50,7 @@ import io.ibid.core.threshold.Ablation;
 import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Json;
+import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
 import io.ibid.core.value.View;
 import java.util.ArrayList;
@@ -207,9 +207,11 @@ public final class Transaction implements Target {
                 case NOTHING -> {
                     return null;
                 }
-                case UPDATE -> document = HiddenParts.keep(WholeFloats.keep(document, record.row(typing)), record, typing);
+                case UPDATE ->
+                    document = HiddenParts.keep(WholeFloats.keep(document, record.row(typing)), record, typing);
                 case UPDATE_LOCAL_DIFF -> {
-                    Value.Struct kept = HiddenParts.keep(WholeFloats.keep(document, record.row(typing)), record, typing);
+                    Value.Struct kept =
+                            HiddenParts.keep(WholeFloats.keep(document, record.row(typing)), record, typing);
                     return insertDifferences(pending, kept, fields) ? id : null;
                 }
             }
@@ -274,7 +276,7 @@ public final class Transaction implements Target {
             }
         }
         HiddenParts.keep(modifications, record, typing);
-Overwrite overwrite = Overwrite.of(record, modifications, typing);
+        Overwrite overwrite = Overwrite.of(record, modifications, typing);
         if (overwrite != null && pending.stub().copy() == null && !Ablation.EXISTUPD.isOn()) {
             Dot event = event(pending, overwrite.vv());
             written(pending, overwrite.vv().with(event), writer.overwritten(overwrite, event), "Update");
@@ -296,7 +298,11 @@ Overwrite overwrite = Overwrite.of(record, modifications, typing);
                 warnings.add(new Warning(id.value(), "Document `_id = " + Json.write(id.value()) + "`: " + hidden));
             }
         }
-        written(pending, target.vv(), closed == null ? writer.encode(target, Arrivals.PENDING, hlc) : writer.spliced(closed), "Update");
+        written(
+                pending,
+                target.vv(),
+                closed == null ? writer.encode(target, Arrivals.PENDING, hlc) : writer.spliced(closed),
+                "Update");
         return true;
     }
 

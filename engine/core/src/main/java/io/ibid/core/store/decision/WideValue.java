@@ -1,6 +1,5 @@
 package io.ibid.core.store.decision;
 
-import java.util.List;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.data.Typing;
@@ -8,6 +7,7 @@ import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.FieldType;
 import io.ibid.core.value.Nesting;
 import io.ibid.core.value.Value;
+import java.util.List;
 
 /**
  * Rejects an object of very many fields before it is written. Each field becomes a cell with its whole path, which

@@ -1,23 +1,24 @@
 package io.ibid.core.store.record;
 
-import java.util.ArrayList;
-import java.util.Arrays;
-import io.ibid.core.value.BinaryWriter;
-import java.util.BitSet;
 import io.ibid.core.crdt.Document;
 import io.ibid.core.crdt.Dot;
-import io.ibid.core.value.FieldType;
-import java.util.Iterator;
-import java.util.List;
-import io.ibid.core.query.data.Modification;
 import io.ibid.core.crdt.Node;
-import org.jspecify.annotations.Nullable;
-import io.ibid.core.value.Path;
 import io.ibid.core.crdt.Slot;
 import io.ibid.core.crdt.SlotKey;
+import io.ibid.core.query.data.Modification;
 import io.ibid.core.query.data.Typing;
+import io.ibid.core.value.BinaryWriter;
+import io.ibid.core.value.FieldType;
+import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
 import io.ibid.core.value.View;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.Iterator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
 /**
  * The fast path for an UPDATE that assigns a list. Only the entries that the statement opens become cells of the
  * document, and the others are copied as bytes. The record is the same, byte for byte, as if all had been decoded.
@@ -60,7 +61,9 @@ public final class ClosedEntries {
         }
         for (Modification modification : modifications) {
             Path path = modification.path();
-            boolean isAssigned = modification instanceof Modification.Set set && set.value() instanceof Value.Array && typing.isList(path);
+            boolean isAssigned = modification instanceof Modification.Set set
+                    && set.value() instanceof Value.Array
+                    && typing.isList(path);
             View map = isAssigned ? record.view().at(path) : null;
             if (map != null && map.fieldType() == FieldType.MAP) {
                 ClosedEntries closed = record.guarded(() -> new ClosedEntries(record, path, map));

@@ -1,20 +1,21 @@
 package io.ibid.core.store.record;
 
-import java.util.ArrayList;
-import io.ibid.core.query.schema.FieldShape;
-import io.ibid.core.value.FieldType;
-import java.util.List;
-import java.util.Map;
 import io.ibid.core.query.data.Modification;
-import org.jspecify.annotations.Nullable;
+import io.ibid.core.query.data.Typing;
+import io.ibid.core.query.schema.FieldShape;
 import io.ibid.core.query.schema.ShapeFilter;
 import io.ibid.core.query.schema.ShapeKind;
 import io.ibid.core.query.schema.ShapePattern;
-import java.util.TreeMap;
-import io.ibid.core.query.data.Typing;
+import io.ibid.core.value.FieldType;
 import io.ibid.core.value.Value;
 import io.ibid.core.value.ValueOrder;
 import io.ibid.core.value.View;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Keeps what a schema hides inside a register, which is written as a whole. Otherwise saving a document that was read
  * would remove the fields that a newer app has added. Stateless.
@@ -25,13 +26,17 @@ public final class HiddenParts {
     /** Returns the document of an upsert, with the hidden parts of the registers that it replaces. */
     public static Value.Struct keep(Value.Struct given, Record stored, Typing typing) {
         ShapePattern pattern = typing.pattern();
-        return pattern == null ? given : (Value.Struct) stored.guarded(() -> inField(given, VariantChoice.apply(stored, typing), pattern, true));
+        return pattern == null
+                ? given
+                : (Value.Struct)
+                        stored.guarded(() -> inField(given, VariantChoice.apply(stored, typing), pattern, true));
     }
 
     /** Adds the hidden parts to the values that an UPDATE sets. */
     public static void keep(List<Modification> modifications, Record stored, Typing typing) {
         for (int i = 0; typing.shape() != null && i < modifications.size(); i++) {
-            if (modifications.get(i) instanceof Modification.Set set && (set.value() instanceof Value.Struct || set.value() instanceof Value.Array)) {
+            if (modifications.get(i) instanceof Modification.Set set
+                    && (set.value() instanceof Value.Struct || set.value() instanceof Value.Array)) {
                 modifications.set(i, set.withValue(stored.guarded(() -> inSet(set, stored, typing))));
             }
         }
@@ -47,7 +52,10 @@ public final class HiddenParts {
 
     /** @param isSaved whether the app supplies the value, so that an unchanged register also keeps its misfits */
     private static Value inField(Value given, @Nullable View stored, @Nullable ShapePattern pattern, boolean isSaved) {
-        if (stored == null || pattern == null || stored.fieldType() != pattern.shape().kind().storedAs() || pattern.matches(stored)) {
+        if (stored == null
+                || pattern == null
+                || stored.fieldType() != pattern.shape().kind().storedAs()
+                || pattern.matches(stored)) {
             return given;
         }
         FieldShape shape = pattern.shape();
@@ -63,7 +71,9 @@ public final class HiddenParts {
             return given;
         }
         Value old = stored.toValue();
-        return isSaved && given.equals(ShapeFilter.silent().value(shape, old)) ? old : withUndeclared(given, old, shape);
+        return isSaved && given.equals(ShapeFilter.silent().value(shape, old))
+                ? old
+                : withUndeclared(given, old, shape);
     }
 
     static Value withUndeclared(Value given, Value stored, @Nullable FieldShape shape) {
@@ -71,7 +81,9 @@ public final class HiddenParts {
             return given;
         }
         FieldShape element = shape.element();
-        if (element != null && given instanceof Value.Array(List<Value> now) && stored instanceof Value.Array(List<Value> old)) {
+        if (element != null
+                && given instanceof Value.Array(List<Value> now)
+                && stored instanceof Value.Array(List<Value> old)) {
             return withUndeclared(now, old, element);
         }
         if (!(given instanceof Value.Struct fields) || !(stored instanceof Value.Struct old)) {
@@ -94,7 +106,8 @@ public final class HiddenParts {
     private static Value withUndeclared(List<Value> given, List<Value> stored, FieldShape shape) {
         Map<Value, List<Value>> bySeen = new TreeMap<>(ValueOrder::compare);
         for (int i = stored.size() - 1; i >= 0; i--) {
-            bySeen.computeIfAbsent(ShapeFilter.silent().value(shape, stored.get(i)), seen -> new ArrayList<>()).add(stored.get(i));
+            bySeen.computeIfAbsent(ShapeFilter.silent().value(shape, stored.get(i)), seen -> new ArrayList<>())
+                    .add(stored.get(i));
         }
         List<Value> kept = new ArrayList<>(given.size());
         for (Value element : given) {

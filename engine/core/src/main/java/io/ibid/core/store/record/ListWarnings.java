@@ -1,14 +1,15 @@
 package io.ibid.core.store.record;
 
-import io.ibid.core.value.FieldType;
-import io.ibid.core.value.Json;
-import java.util.List;
-import io.ibid.core.value.Path;
 import io.ibid.core.list.StoredList;
 import io.ibid.core.query.data.Typing;
+import io.ibid.core.query.data.Warning;
+import io.ibid.core.value.FieldType;
+import io.ibid.core.value.Json;
+import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
 import io.ibid.core.value.View;
-import io.ibid.core.query.data.Warning;
+import java.util.List;
+
 /** Warns of writes after which one field has both a list and an array, so that statements disagree about it. */
 public final class ListWarnings {
 
@@ -16,7 +17,9 @@ public final class ListWarnings {
 
     /** Checks a value that is assigned at a path of a stored document. The root stands for an upsert. */
     public static void check(Record document, Path path, Value value, Typing typing, List<Warning> warnings) {
-        View stored = value instanceof Value.Array || value instanceof Value.Struct ? document.view().at(path) : null;
+        View stored = value instanceof Value.Array || value instanceof Value.Struct
+                ? document.view().at(path)
+                : null;
         if (stored == null) {
             return;
         }

@@ -1,34 +1,34 @@
 package io.ibid.core.store.record;
 
-import io.ibid.core.list.ListIntent;
+import io.ibid.core.crdt.Edit;
+import io.ibid.core.crdt.FieldWriter;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
-import io.ibid.core.value.Nesting;
-import io.ibid.core.threshold.QueryThreshold;
-import io.ibid.core.query.function.Arithmetic;
-import java.util.ArrayList;
-import io.ibid.core.value.ByteWriter;
-import java.util.Collection;
-import io.ibid.core.crdt.Edit;
-import io.ibid.core.query.schema.FieldShape;
-import io.ibid.core.value.FieldType;
-import io.ibid.core.crdt.FieldWriter;
-import java.util.List;
 import io.ibid.core.list.ListDifference;
+import io.ibid.core.list.ListIntent;
 import io.ibid.core.list.ListOrigin;
 import io.ibid.core.list.ListPosition;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
-import io.ibid.core.value.Path;
+import io.ibid.core.list.StoredList;
+import io.ibid.core.query.data.Typing;
+import io.ibid.core.query.function.Arithmetic;
+import io.ibid.core.query.schema.FieldShape;
 import io.ibid.core.query.schema.ShapeFilter;
 import io.ibid.core.query.schema.ShapeKind;
-import io.ibid.core.list.StoredList;
-import java.util.TreeMap;
-import io.ibid.core.query.data.Typing;
+import io.ibid.core.threshold.QueryThreshold;
+import io.ibid.core.value.ByteWriter;
+import io.ibid.core.value.FieldType;
+import io.ibid.core.value.Nesting;
+import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
 import io.ibid.core.value.ValueOrder;
 import io.ibid.core.value.View;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Writes the difference between a stored list and an assigned array. It leaves alone what the statement does not see:
  * malformed entries, and elements and fields that are undeclared or have another type. Used once.
@@ -68,7 +68,14 @@ final class ListWriter {
         if (!(value instanceof Value.Array(List<Value> elements))) {
             throw TypedFields.expected(value, "an array, because " + path + " is a LIST");
         }
-        StoredList stored = map == null ? StoredList.EMPTY : appends ? StoredList.forAppending(map, elements, last -> !(reader.element(last, shape.element()) instanceof Value.Missing)) : StoredList.of(map);
+        StoredList stored = map == null
+                ? StoredList.EMPTY
+                : appends
+                        ? StoredList.forAppending(
+                                map,
+                                elements,
+                                last -> !(reader.element(last, shape.element()) instanceof Value.Missing))
+                        : StoredList.of(map);
         List<ListDifference.Shown> shown = new ArrayList<>(stored.elements().size());
         Map<String, View> hidden = new TreeMap<>();
         for (StoredList.Element element : stored.elements()) {
@@ -84,7 +91,8 @@ final class ListWriter {
             shown.forEach(element -> after.add(element.value()));
         }
         after.addAll(elements);
-        ListDifference difference = ListDifference.of(path, shown, key -> map != null && map.field(key) != null, after, intent.moved(), origin(map));
+        ListDifference difference = ListDifference.of(
+                path, shown, key -> map != null && map.field(key) != null, after, intent.moved(), origin(map));
         if (out instanceof Edit edit) {
             stored.remains().forEach(key -> edit.unset(openEntry(path, key), null));
         }
@@ -112,25 +120,37 @@ final class ListWriter {
         if (!(out instanceof Edit edit)) {
             return new ListOrigin.Initial();
         }
-        byte[] dot = new ByteWriter().fixed64(edit.dot().hlc()).bytes(edit.dot().actor().bytes()).toByteArray();
+        byte[] dot = new ByteWriter()
+                .fixed64(edit.dot().hlc())
+                .bytes(edit.dot().actor().bytes())
+                .toByteArray();
         return new ListOrigin.Event(dot, map == null ? 0 : map.size());
     }
 
     /** @param hidden the value of an element with this key that does not fit the declaration */
-    private void element(Path entry, @Nullable FieldShape declared, ListDifference.ElementWrite write, @Nullable View hidden) {
+    private void element(
+            Path entry, @Nullable FieldShape declared, ListDifference.ElementWrite write, @Nullable View hidden) {
         ListDifference.Shown before = write.before();
         if (before == null) {
             unset(hidden == null ? entry : entry.child(StoredList.MOVED), null);
         }
         ListPosition position = write.position();
         if (position != null) {
-            write(entry.child(before == null ? StoredList.AT : StoredList.MOVED), FieldType.REGISTER, position.toValue());
+            write(
+                    entry.child(before == null ? StoredList.AT : StoredList.MOVED),
+                    FieldType.REGISTER,
+                    position.toValue());
         }
         // The fields of an element merge in every mode.
         FieldShape shape = declared == null && write.value() instanceof Value.Struct
                 ? FieldShape.of(AttachmentToken.is(write.value()) ? ShapeKind.ATTACHMENT : ShapeKind.MAP)
                 : declared;
-        value(entry.child(StoredList.VALUE), shape, write.value(), before == null ? Value.MISSING : before.value(), before == null ? hidden : before.stored().value());
+        value(
+                entry.child(StoredList.VALUE),
+                shape,
+                write.value(),
+                before == null ? Value.MISSING : before.value(),
+                before == null ? hidden : before.stored().value());
     }
 
     /**
@@ -143,7 +163,9 @@ final class ListWriter {
         if (ValueOrder.compare(given, seen) == 0) {
             return;
         }
-        FieldType type = shape == null || given instanceof Value.Null ? TypedFields.inferredType(given, typing) : shape.kind().storedAs();
+        FieldType type = shape == null || given instanceof Value.Null
+                ? TypedFields.inferredType(given, typing)
+                : shape.kind().storedAs();
         boolean isRemoved = given instanceof Value.Missing;
         // A value of another type must go too, or it would return when the new one is removed.
         if (stored != null && !(seen instanceof Value.Missing) && (isRemoved || stored.fieldType() != type)) {
@@ -156,13 +178,24 @@ final class ListWriter {
             list(path, shape, given, asMap(stored), false);
         } else if (type == FieldType.MAP && given instanceof Value.Struct fields) {
             View map = asMap(stored);
-            fields(path, shape, fields, map != null && seen instanceof Value.Struct old ? old : Value.Struct.EMPTY, map);
+            fields(
+                    path,
+                    shape,
+                    fields,
+                    map != null && seen instanceof Value.Struct old ? old : Value.Struct.EMPTY,
+                    map);
         } else {
-            write(path, type, stored != null && stored.fieldType() == type ? HiddenParts.withUndeclared(given, stored.toValue(), shape) : given);
+            write(
+                    path,
+                    type,
+                    stored != null && stored.fieldType() == type
+                            ? HiddenParts.withUndeclared(given, stored.toValue(), shape)
+                            : given);
         }
     }
 
-    private void fields(Path path, @Nullable FieldShape shape, Value.Struct given, Value.Struct seen, @Nullable View map) {
+    private void fields(
+            Path path, @Nullable FieldShape shape, Value.Struct given, Value.Struct seen, @Nullable View map) {
         for (int i = 0; i < seen.size(); i++) {
             if (given.indexOf(seen.name(i)) < 0) {
                 field(path, shape, seen.name(i), Value.MISSING, seen.value(i), map);
@@ -177,13 +210,20 @@ final class ListWriter {
         }
     }
 
-    private void field(Path parent, @Nullable FieldShape shape, String name, Value given, Value seen, @Nullable View map) {
+    private void field(
+            Path parent, @Nullable FieldShape shape, String name, Value given, Value seen, @Nullable View map) {
         FieldShape declared = shape == null ? null : shape.child(name);
         boolean isCounter = declared != null && declared.kind() == ShapeKind.COUNTER;
         View stored = map == null ? null : map.field(name);
-        if (isCounter && map != null && Arithmetic.isNumber(given) && ValueOrder.compare(given, seen) != 0 && out instanceof Edit edit) {
+        if (isCounter
+                && map != null
+                && Arithmetic.isNumber(given)
+                && ValueOrder.compare(given, seen) != 0
+                && out instanceof Edit edit) {
             // No path leads into a list, so this is how concurrent additions to an element's counter all count.
-            long count = stored != null && stored.fieldType() == FieldType.COUNTER ? TypedFields.integer(stored.toValue()) : 0;
+            long count = stored != null && stored.fieldType() == FieldType.COUNTER
+                    ? TypedFields.integer(stored.toValue())
+                    : 0;
             edit.increment(parent.child(name), TypedFields.integer(given) - count);
             differs = true;
         } else {
@@ -193,7 +233,10 @@ final class ListWriter {
 
     private void write(Path path, FieldType type, Value value) {
         if (QueryThreshold.VALUE_NESTING_LEVELS.isExceededBy(path.depth() + Nesting.depth(value))) {
-            throw new IbidException(ErrorCode.QUERY_INVALID, "a document cannot be nested deeper than " + QueryThreshold.VALUE_NESTING_LEVELS.value() + " levels, of which a LIST takes two");
+            throw new IbidException(
+                    ErrorCode.QUERY_INVALID,
+                    "a document cannot be nested deeper than " + QueryThreshold.VALUE_NESTING_LEVELS.value()
+                            + " levels, of which a LIST takes two");
         }
         differs = true;
         if (out != null) {

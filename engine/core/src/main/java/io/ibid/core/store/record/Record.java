@@ -1,9 +1,8 @@
 package io.ibid.core.store.record;
 
-import io.ibid.core.crdt.Dot;
-import io.ibid.core.value.Path;
 import io.ibid.core.crdt.Arrivals;
 import io.ibid.core.crdt.Document;
+import io.ibid.core.crdt.Dot;
 import io.ibid.core.crdt.Hint;
 import io.ibid.core.crdt.Slots;
 import io.ibid.core.crdt.VersionVector;
@@ -16,6 +15,7 @@ import io.ibid.core.value.Cbor;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.MalformedException;
 import io.ibid.core.value.OrderedKey;
+import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
 import io.ibid.core.value.View;
 import java.util.Arrays;
@@ -208,7 +208,8 @@ public final class Record {
         if (RecordFlags.has(flags, RecordFlags.HIDDEN)) {
             return true;
         }
-        lacksTokens = lacksTokens || !RecordFlags.has(flags, RecordFlags.TYPED) || !guarded(() -> view().hasAttachment());
+        lacksTokens =
+                lacksTokens || !RecordFlags.has(flags, RecordFlags.TYPED) || !guarded(() -> view().hasAttachment());
         return !lacksTokens;
     }
 

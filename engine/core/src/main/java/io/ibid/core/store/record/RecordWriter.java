@@ -1,7 +1,5 @@
 package io.ibid.core.store.record;
 
-import io.ibid.core.query.schema.FieldShape;
-import io.ibid.core.query.data.Typing;
 import io.ibid.core.crdt.Arrivals;
 import io.ibid.core.crdt.Cell;
 import io.ibid.core.crdt.Document;
@@ -9,6 +7,8 @@ import io.ibid.core.crdt.Dot;
 import io.ibid.core.crdt.HybridClock;
 import io.ibid.core.crdt.Slot;
 import io.ibid.core.crdt.Slots;
+import io.ibid.core.query.data.Typing;
+import io.ibid.core.query.schema.FieldShape;
 import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.value.BinaryWriter;
 import io.ibid.core.value.ByteReader;
@@ -163,14 +163,16 @@ public final class RecordWriter {
         leaves.write(value);
         int valueBytes = body.size();
         @Nullable Dot[] dots = leaves.dots();
-        tail.any(document, document.arrivals().retaining(dots, document.slots()), leaves.rest(), dots, Arrivals.PENDING);
+        tail.any(
+                document, document.arrivals().retaining(dots, document.slots()), leaves.rest(), dots, Arrivals.PENDING);
         return new Encoded(leaves.flags(), takeBody(), valueBytes, removals(document), tail.greatestActor(), 0, true);
     }
 
     /** Writes a field as it is given, and returns whether it is a map. */
     private boolean field(String name, Value field, @Nullable FieldShape parent, FieldType objects) {
-FieldShape shape = parent != null && field instanceof Value.Struct ? parent.child(name) : null;
-if ((shape == null ? objects : shape.kind().storedAs()) != FieldType.MAP || !(field instanceof Value.Struct map)) {
+        FieldShape shape = parent != null && field instanceof Value.Struct ? parent.child(name) : null;
+        if ((shape == null ? objects : shape.kind().storedAs()) != FieldType.MAP
+                || !(field instanceof Value.Struct map)) {
             value.opaque(field);
             return false;
         }

@@ -261,7 +261,9 @@ final class TailReader {
     /** Returns the cell of a register or an attachment. */
     static Cell cell(View leaf) {
         Value value = leaf.toValue();
-        return value instanceof Value.Struct token && leaf.fieldType() == FieldType.ATTACHMENT ? new Cell.Attachment(token) : new Cell.Register(value);
+        return value instanceof Value.Struct token && leaf.fieldType() == FieldType.ATTACHMENT
+                ? new Cell.Attachment(token)
+                : new Cell.Register(value);
     }
 
     Dot nextEvent() {

@@ -1,16 +1,16 @@
 package io.ibid.core.store.record;
 
-import io.ibid.core.list.ListIntent;
-import io.ibid.core.query.schema.FieldShape;
-import io.ibid.core.query.schema.ShapeKind;
 import io.ibid.core.crdt.Edit;
 import io.ibid.core.crdt.Field;
 import io.ibid.core.crdt.FieldWriter;
 import io.ibid.core.crdt.Node;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.list.ListIntent;
 import io.ibid.core.query.data.Modification;
 import io.ibid.core.query.data.Typing;
+import io.ibid.core.query.schema.FieldShape;
+import io.ibid.core.query.schema.ShapeKind;
 import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.value.FieldType;
 import io.ibid.core.value.Json;
@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  * @param stored the visible document before the statement, against whose lists an array is compared; null for none
  * @param closed the entries of a list that the edited document lacks, if any
  */
-public record TypedFields(Typing typing, @Nullable Record stored, @Nullable ClosedEntries closed) {
+public record TypedFields(
+        Typing typing, @Nullable Record stored, @Nullable ClosedEntries closed) {
 
     public TypedFields(Typing typing) {
         this(typing, null, null);
@@ -65,10 +66,15 @@ public record TypedFields(Typing typing, @Nullable Record stored, @Nullable Clos
     }
 
     private boolean isPlain(Value value, @Nullable FieldShape shape, int depth) {
-if (shape == null) { return value instanceof Value.Struct object ? isPlainObject(object, depth) : !holdsUnstorable(value); }
-return shape.kind() == ShapeKind.MAP ? value instanceof Value.Struct map && !map.isEmpty() && isPlainMap(map, shape, depth + 1) : shape.kind().storedAs() == FieldType.REGISTER && !holdsUnstorable(value); }
+        if (shape == null) {
+            return value instanceof Value.Struct object ? isPlainObject(object, depth) : !holdsUnstorable(value);
+        }
+        return shape.kind() == ShapeKind.MAP
+                ? value instanceof Value.Struct map && !map.isEmpty() && isPlainMap(map, shape, depth + 1)
+                : shape.kind().storedAs() == FieldType.REGISTER && !holdsUnstorable(value);
+    }
 
-private boolean isPlainObject(Value.Struct object, int depth) {
+    private boolean isPlainObject(Value.Struct object, int depth) {
         if (object.isEmpty() || (!typing.strict() && AttachmentToken.is(object))) {
             return false;
         }
@@ -275,12 +281,17 @@ private boolean isPlainObject(Value.Struct object, int depth) {
             FieldType declared = declared(parent);
             require(FieldType.MAP, declared == null ? typing.objects() : declared, parent);
             if (typing.isList(parent)) {
-                throw new IbidException(ErrorCode.QUERY_EVALUATION, "Unsupported DML operation on LIST field \"" + parent + "\": change an element with array_update or array_delete");
+                throw new IbidException(
+                        ErrorCode.QUERY_EVALUATION,
+                        "Unsupported DML operation on LIST field \"" + parent
+                                + "\": change an element with array_update or array_delete");
             }
         }
         FieldType declared = declared(path);
         switch (modification) {
-            case Modification.Set set when set.value() instanceof Value.Array && typing.isList(path) -> new ListWriter(typing, closed, set.intent(), out).assign(path, set.value(), seen);
+            case Modification.Set set
+            when set.value() instanceof Value.Array && typing.isList(path) ->
+                new ListWriter(typing, closed, set.intent(), out).assign(path, set.value(), seen);
             case Modification.Set set -> assign(out, path, set.value());
             case Modification.Unset unset -> {
                 out.unset(path, declared != null ? declared : typing.strict() ? FieldType.REGISTER : null);
