@@ -278,4 +278,20 @@ class ConsoleEditingTest {
                 .isEqualTo("[{'guest':{'code':'AQID'},'place':{'row':7},'type':'binary'}]");
         main.execute("DELETE FROM seats");
     }
+
+    @Test
+    void a_document_that_does_not_fit_the_schema_can_be_repaired() {
+        site.execute("INSERT INTO misfits DOCUMENTS ({'_id': 1, 'stauts': 'open'})");
+        site.execute("ALTER SYSTEM SET schema = 'COLLECTION misfits (status STRING REQUIRED)'");
+        try {
+            browser.open(site, "/data/misfits?id=1");
+            browser.press("Edit");
+            data.edit("stauts", "status");
+            data.submit("Save");
+
+            assertThat(data.rows("SELECT * FROM misfits")).isEqualTo("[{'_id':1,'status':'open'}]");
+        } finally {
+            site.execute("ALTER SYSTEM RESET schema");
+        }
+    }
 }
