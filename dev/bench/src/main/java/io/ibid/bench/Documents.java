@@ -16,6 +16,15 @@ public final class Documents {
     /** The number of fields of every document, including {@code _id}. */
     public static final int FIELDS = 20;
 
+/** Declares every field. No index of the benchmarks has a REQUIRED one. */
+public static final String SCHEMA = """
+            COLLECTION orders (
+              _id STRING, customer STRING REQUIRED, email STRING, note STRING, sku STRING,
+              state STRING REQUIRED CHECK (state IN ('new', 'paid', 'packed', 'sent', 'returned')),
+              quantity INTEGER, price NUMBER, tax NUMBER, paid BOOLEAN, express BOOLEAN, created INTEGER,
+              updated INTEGER, weight INTEGER, rating INTEGER, country STRING, channel STRING, counter INTEGER,
+              tags ARRAY OF STRING, address (city STRING, zip INTEGER))""";
+
     private static final String[] WORDS = {
         "amber", "basil", "cedar", "delta", "ember", "fjord", "grove", "heron", "indigo", "juniper", "kelp", "lotus",
         "maple", "nectar", "onyx", "pebble", "quartz", "raven", "sable", "thistle"

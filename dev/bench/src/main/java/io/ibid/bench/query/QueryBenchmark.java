@@ -94,7 +94,7 @@ record QueryBenchmark(
         return lines;
     }
 
-    private double rate(QueryWork job, QuerySide side, int slice, TreeMap<Integer, Long> checksums) {
+    double rate(QueryWork job, QuerySide side, int slice, TreeMap<Integer, Long> checksums) {
         QueryWork.Slice work = job.slices().of(new Random(slice), slice);
         long start = System.nanoTime();
         QueryWork.Done done = work.run(side);

@@ -32,7 +32,10 @@ public final class QueryBenchmarks {
         return new Together("query", documents, statements(names));
     }
 
-    private record Together(String name, int documents, List<QueryBenchmark> rows) implements Benchmark {
+    /** Returns a benchmark of all statements with and without a schema. */
+public static Benchmark underSchema(int divisor) { return new SchemaQueryBenchmark("schema/queries", DOCUMENTS / divisor); }
+
+private record Together(String name, int documents, List<QueryBenchmark> rows) implements Benchmark {
         @Override
         public List<Measurement> run(Settings settings) throws IOException, InterruptedException {
             return QueryBenchmark.run(rows, documents, settings);

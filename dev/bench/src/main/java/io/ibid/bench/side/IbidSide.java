@@ -1,6 +1,7 @@
 package io.ibid.bench.side;
 
 import io.ibid.bench.BenchmarkFailure;
+import io.ibid.bench.Documents;
 import io.ibid.bench.Documents.Document;
 import io.ibid.bench.StoreVariant;
 import io.ibid.core.query.data.ResultRow;
@@ -35,7 +36,10 @@ public final class IbidSide implements QuerySide {
         syncsBefore = database.syncs();
     }
 
-    @Override
+    /** Sets {@link Documents#SCHEMA}. */
+public void declare() { database.execute("ALTER SYSTEM SET schema = :text", arguments("text", Value.of(Documents.SCHEMA)), ExecuteOptions.FLEXIBLE).close(); }
+
+@Override
     public void insert(List<Document> documents) {
         Value all =
                 new Value.Array(documents.stream().<Value>map(Document::struct).toList());

@@ -19,7 +19,12 @@ public final class StoreBenchmarks {
         return rows;
     }
 
-    public static Benchmark disk(int documents) {
+    /** Returns the rows {@code schema/*} that repeat the statements of this suite. */
+public static List<Benchmark> underSchema() { List<Benchmark> rows = new ArrayList<>();
+for (Benchmark row : of(Profile.SMALL, "")) { if (row instanceof WorkBenchmark work) { rows.add(new SchemaWorkBenchmark(work)); } }
+return rows; }
+
+public static Benchmark disk(int documents) {
         return new DiskBenchmark("store/disk", documents);
     }
 

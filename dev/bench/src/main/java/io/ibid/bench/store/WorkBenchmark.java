@@ -36,9 +36,9 @@ record WorkBenchmark(
         @Nullable Double rocksGoal)
         implements Benchmark {
 
-    private static final String UNIT = "docs/s";
+    static final String UNIT = "docs/s";
     private static final int SQLITE_FRAME_BYTES = 4096 + 24;
-    private static final int SLICES = 4;
+    static final int SLICES = 4;
     private static final int PROBE_SEED = 77;
 
     @Override

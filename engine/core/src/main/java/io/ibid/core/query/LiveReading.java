@@ -1,5 +1,6 @@
 package io.ibid.core.query;
 
+import io.ibid.core.query.data.Warning;
 import io.ibid.core.query.data.Navigation;
 import io.ibid.core.query.data.ResultRow;
 import io.ibid.core.query.data.Row;
@@ -93,7 +94,10 @@ public final class LiveReading {
         return !scope.warnings().isEmpty();
     }
 
-    private void begin(Row row) {
+    /** Returns the warnings since the last call, except those that functions count. */
+public List<Warning> takeWarnings() { return scope.hasWarnings() ? scope.warnings().take() : List.of(); }
+
+private void begin(Row row) {
         limits.reset();
         scope.rows[0] = row;
     }

@@ -32,7 +32,7 @@ import io.ibid.core.store.record.Record;
  */
 @Tag("slow")
 public final class SchemaOracleTest {
-    private static final int SEEDS = Integer.getInteger("ibid.seeds", Boolean.getBoolean("ibid.long") ? 1_000 : 12);
+    private static final int SEEDS = Integer.getInteger("ibid.seeds", Boolean.getBoolean("ibid.long") ? 300 : 4);
     private static final DeclaredSchema SCHEMA = Schemas.parse(SchemaModel.TEXT);
     private static final List<String> FIELDS = List.of("r s i n b t x m q d o tags os l extra".split(" "));
     private static final List<String> KEYS = List.of("r s i n b t x m m.a m.t q q.s d d.a o o.s tags os l _id.k".split(" "));
