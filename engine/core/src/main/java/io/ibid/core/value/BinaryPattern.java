@@ -1,18 +1,19 @@
 package io.ibid.core.value;
 
+import java.util.function.Predicate;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Tests the tags and the names of a value in the binary form, without decoding it and without allocating. Immutable. */
+/** Tests the tags and the names of a value in the binary form, without decoding it. Immutable. */
 public final class BinaryPattern {
     /** Matches no value. */
     public static final BinaryPattern NOTHING = of(List.of());
 
     public static final BinaryPattern ANYTHING = of(List.of(Tag.values()));
 
-    /** A named entry of a struct, a map or a token. */
+    /** A named entry of a struct or a map. */
     public record Member(String name, BinaryPattern pattern, boolean required) {}
 
     /** One bit for each permitted tag. */
@@ -27,7 +28,10 @@ public final class BinaryPattern {
     /** The pattern of elements, and of fields that are not among the members; null if contents are not tested. */
     private final @Nullable BinaryPattern others;
 
-    private BinaryPattern(List<Tag> permitted, List<Member> named, @Nullable BinaryPattern others) {
+    private final Predicate<Value> tokens;
+
+private BinaryPattern(List<Tag> permitted, List<Member> named, @Nullable BinaryPattern others, Predicate<Value> tokens) {
+this.tokens = tokens;
         int bits = 0;
         for (Tag tag : permitted) {
             bits |= 1 << tag.ordinal();
@@ -45,13 +49,15 @@ public final class BinaryPattern {
 
     /** Matches the values with these tags, whatever they contain. */
     public static BinaryPattern of(List<Tag> tags) {
-        return new BinaryPattern(tags, List.of(), null);
+        return new BinaryPattern(tags, List.of(), null, token -> true);
     }
 
     /** Matches the values with these tags whose members match their patterns, and all other entries {@code others}. */
     public static BinaryPattern of(List<Tag> tags, List<Member> members, BinaryPattern others) {
-        return new BinaryPattern(tags, members, others);
-    }
+        return new BinaryPattern(tags, members, others, token -> true); }
+
+/** Matches the scalars with these tags, and the attachments whose decoded token passes a test. */
+public static BinaryPattern ofTokens(List<Tag> tags, Predicate<Value> test) { return new BinaryPattern(tags, List.of(), NOTHING, test); }
 
     public boolean matches(View value) {
         return matches(value.buffer(), value.start(), value.end());
@@ -66,7 +72,7 @@ public final class BinaryPattern {
         return switch (Tag.BY_NUMBER[tag]) {
             case ARRAY -> elementsMatch(bytes, at, limit, rest);
             case STRUCT, MAP -> fieldsMatch(bytes, at, limit, rest);
-            case ATTACHMENT -> fieldsMatch(bytes, at + 1, limit, rest);
+            case ATTACHMENT -> tokens.test(View.within(bytes, at, limit).toValue());
             default -> true;
         };
     }

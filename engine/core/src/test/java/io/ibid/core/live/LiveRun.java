@@ -1,5 +1,6 @@
 package io.ibid.core.live;
 
+import io.ibid.core.query.data.Warning;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.env.Clock;
@@ -257,6 +258,9 @@ final class LiveRun implements AutoCloseable {
         int deliveries;
         int kept;
 
+/** The warnings of the last kept result. */
+List<Warning> warnings = List.of();
+
         Watcher(LiveSelect select) {
             this.select = select;
         }
@@ -291,6 +295,7 @@ final class LiveRun implements AutoCloseable {
                 lines = now(select);
             } else {
                 kept++;
+warnings = result.warnings();
                 if (result.commitId() < commit) {
                     throw new AssertionError("commit " + result.commitId() + " behind " + commit);
                 }

@@ -25,6 +25,25 @@ class ObservedSchemaTest {
             "SELECT _id FROM c WHERE _id IN (SELECT n FROM c) ORDER BY _id");
 
     @Test
+void a_kept_result_warns_until_the_document_fits() {
+try (LiveRun run = new LiveRun(1, MemoryAccounts.ofHeap(1 << 30).of(MemoryUse.OBSERVERS))) {
+run.upsert("{\"_id\":1,\"n\":1}");
+LiveRun.Watcher watcher = run.watch(Statement.prepare(QUERIES.getFirst(), DECLARED), "{}");
+run.settle();
+assertThat(watcher.warnings).singleElement().asString().contains("is left out");
+run.upsert("{\"_id\":1,\"r\":\"a\",\"n\":true}");
+run.settle();
+assertThat(watcher.warnings).singleElement().asString().contains("holds a boolean");
+run.upsert("{\"_id\":1,\"n\":2}");
+run.settle();
+assertThat(watcher.warnings).isEmpty();
+run.upsert("{\"_id\":1,\"r\":7}");
+run.settle();
+assertThat(watcher.warnings).singleElement().asString().contains("is left out");
+assertThat(run.loads).isEqualTo(1);
+} }
+
+@Test
     void each_result_equals_that_of_a_query() {
         try (LiveRun run = new LiveRun(1, MemoryAccounts.ofHeap(1 << 30).of(MemoryUse.OBSERVERS))) {
             QUERIES.forEach(query -> run.watch(Statement.prepare(query, DECLARED), "{}"));

@@ -15,7 +15,7 @@ final class SchemaModel {
               _id (k INTEGER), r STRING REQUIRED, s STRING, i INTEGER, n NUMBER, b BOOLEAN, t COUNTER, x REGISTER,
               m (a INTEGER, t COUNTER, s STRING), q (a INTEGER REQUIRED, s STRING), d MAP OF NUMBER,
               o REGISTER (a INTEGER REQUIRED, s STRING), tags ARRAY OF STRING, os ARRAY (a INTEGER, s STRING),
-              l LIST (a INTEGER REQUIRED, s STRING))""";
+              l LIST (a INTEGER REQUIRED, s STRING), p ATTACHMENT)""";
 
     private SchemaModel() {}
 
@@ -36,7 +36,7 @@ final class SchemaModel {
                 .put("o", register(root, "o", value -> withA(object(value))))
                 .put("tags", register(root, "tags", value -> array(value, SchemaModel::string)))
                 .put("os", register(root, "os", value -> array(value, SchemaModel::object)))
-                .put("l", map(root, "l", SchemaModel::list))
+                .put("p", field(root, "p", FieldType.ATTACHMENT, Node::value)).put("l", map(root, "l", SchemaModel::list))
                 .build();
     }
 

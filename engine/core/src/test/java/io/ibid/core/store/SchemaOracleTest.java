@@ -34,10 +34,11 @@ import io.ibid.core.store.record.Record;
 public final class SchemaOracleTest {
     private static final int SEEDS = Integer.getInteger("ibid.seeds", Boolean.getBoolean("ibid.long") ? 300 : 4);
     private static final DeclaredSchema SCHEMA = Schemas.parse(SchemaModel.TEXT);
-    private static final List<String> FIELDS = List.of("r s i n b t x m q d o tags os l extra".split(" "));
-    private static final List<String> KEYS = List.of("r s i n b t x m m.a m.t q q.s d d.a o o.s tags os l _id.k".split(" "));
+    private static final List<String> FIELDS = List.of("r s i n b t x m q d o tags os l p extra".split(" "));
+    private static final List<String> KEYS = List.of("r s i n b t x m m.a m.t q q.s d d.a o o.s tags os l p.len _id.k".split(" "));
     private static final List<String> SCALARS = List.of("0", "1", "3", "2.0", "1.5", "'tea'", "'green tea'", "'toast'", "true", "null", "'" + "long ".repeat(120) + "'");
-    private static final List<String> TESTS = List.of("= ?", "!= ?", "> ?", "<= ?", "IN (?, 1, 'tea')", "NOT IN (?, 1)", "IS MISSING", "IS NOT MISSING", "IS NULL", "IS NOT NULL");
+    private static final String TOKEN = "{'id': '" + "A".repeat(43) + "', 'len': 1, 'metadata': {}}";
+private static final List<String> TESTS = List.of("= ?", "!= ?", "> ?", "<= ?", "IN (?, 1, 'tea')", "NOT IN (?, 1)", "IS MISSING", "IS NOT MISSING", "IS NULL", "IS NOT NULL");
     private static final List<String> QUERIES = List.of(
             "SELECT * FROM c $ WHERE @ ORDER BY _id",
             "SELECT _id, %1 AS v FROM c $ WHERE @ ORDER BY _id",
@@ -208,6 +209,7 @@ public final class SchemaOracleTest {
                 case 2 -> "UPDATE c UNSET " + field + where;
                 case 3 -> "UPDATE c APPLY " + pick(List.of(field, "t", "m.t", "m.a")) + " INCREMENT BY 1" + where;
                 case 4 -> "UPDATE c APPLY " + field + " PN_INCREMENT BY 1.5" + where;
+case 7 -> "UPDATE c SET " + pick(List.of("p", "p", field)) + " = " + TOKEN + where;
                 case 5 -> "UPDATE COLLECTION c (" + field + " REGISTER) SET " + field + " = " + value(2) + where;
                 case 6 -> "UPDATE c SET " + field + " = " + value(2) + where;
                 default -> "INSERT INTO COLLECTION c (o REGISTER, x REGISTER) DOCUMENTS (" + document(id) + ") ON ID CONFLICT DO UPDATE";

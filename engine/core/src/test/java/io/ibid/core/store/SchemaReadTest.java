@@ -18,6 +18,7 @@ import io.ibid.core.store.read.ReadSettings;
 import io.ibid.core.store.decision.Reaper;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.query.data.ResultRow;
+import io.ibid.core.query.data.Source;
 import io.ibid.core.query.Schemas;
 import io.ibid.core.query.data.Span;
 import io.ibid.core.query.plan.StatementOptions;
@@ -33,6 +34,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ibid.core.query.execution.Result;
 import io.ibid.core.query.expression.Limits;
 import org.junit.jupiter.api.AfterEach;
+import io.ibid.core.store.record.DocumentRow;
 
 /** The warnings and the costs of reading under a schema, and saving what was read. */
 class SchemaReadTest {
@@ -133,7 +135,18 @@ class SchemaReadTest {
         assertThat(Overwrite.of(record, List.of(TestStore.set("t", "2")), TYPING)).isNull();
     }
 
-    private void fill(int documents) {
+    @Test
+void a_clean_census_spares_the_tests_of_only_the_documents_that_it_has_seen() {
+stored("INSERT INTO c DOCUMENTS ({'_id': 1, 'r': 'a'}), ({'_id': 2, 'r': 'a'})");
+assertThat(declared("SELECT COUNT(*) AS k FROM c")).containsExactly("{'k':2}");
+stored("UPDATE c SET n = 1 UNSET r WHERE _id = 2");
+Source source = store.store.store.written().source(ReadSettings.SHOWN);
+assertThat(source.find("c", DocumentId.of(Value.of(1)), TYPING)).isExactlyInstanceOf(DocumentRow.class);
+assertThat(declared("SELECT * FROM c WHERE _id = 2")).containsExactly(LEFT_OUT);
+assertThat(declared("SELECT * FROM c")).containsExactly("{'_id':1,'r':'a'}", LEFT_OUT);
+}
+
+private void fill(int documents) {
         List<Value> all = new ArrayList<>();
         for (int i = 0; i < documents; i++) {
             all.add(TestStore.struct("{\"_id\":" + i + ",\"n\":1,\"r\":\"a\",\"more\":1}"));

@@ -49,7 +49,9 @@ public final class ShapeFilter {
      * because without one of its parts it would name another document.
      */
     public static @Nullable Misfit violation(String name, FieldShape shape, Value value) {
-        List<Misfit> found = new ArrayList<>(0);
+        if (value instanceof Value.Text && shape.kind() == ShapeKind.STRING) { return null; // the usual id
+}
+List<Misfit> found = new ArrayList<>(0);
         ShapeFilter filter = new ShapeFilter(found::add);
         Value seen = filter.under(name, () -> filter.value(shape, value));
         boolean isId = name.equals(FieldShape.ID);
@@ -69,7 +71,7 @@ public final class ShapeFilter {
         if (value instanceof Value.Missing || (value instanceof Value.Null && !shape.required())) {
             return value;
         }
-        if (!isOfKind(value, shape.kind())) {
+        if (value instanceof Value.Null || !shape.kind().accepts(value)) {
             return reject(shape, describe(value));
         }
         FieldShape element = shape.element();
@@ -146,27 +148,6 @@ public final class ShapeFilter {
         }
         misfits.accept(new Misfit(path.toString(), reason));
         return Value.MISSING;
-    }
-
-    private static boolean isOfKind(Value value, ShapeKind kind) {
-        return switch (kind) {
-            case STRING -> value instanceof Value.Text;
-            case INTEGER, COUNTER ->
-                value instanceof Value.Int
-                        || (value instanceof Value.Float(double number) && ShapeKind.isWhole(number));
-            case NUMBER, PN_COUNTER -> value instanceof Value.Int || value instanceof Value.Float;
-            case BOOLEAN -> value instanceof Value.Bool;
-            case BINARY -> value instanceof Value.Binary;
-            case ARRAY, LIST -> value instanceof Value.Array;
-            case OBJECT, MAP -> value instanceof Value.Struct;
-            case REGISTER -> !(value instanceof Value.Null);
-            case ATTACHMENT ->
-                value instanceof Value.Struct token
-                        && token.size() == 3
-                        && token.get("id") instanceof Value.Text
-                        && token.get("len") instanceof Value.Int
-                        && token.get("metadata") instanceof Value.Struct;
-        };
     }
 
     private static String describe(Value value) {

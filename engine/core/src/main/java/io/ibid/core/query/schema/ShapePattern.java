@@ -18,11 +18,6 @@ public final class ShapePattern {
     private static final List<Tag> VALUES =
             List.of(Tag.FALSE, Tag.TRUE, Tag.INT, Tag.FLOAT, Tag.TEXT, Tag.BINARY, Tag.ARRAY, Tag.STRUCT);
 
-    private static final List<BinaryPattern.Member> TOKEN = List.of(
-            new BinaryPattern.Member("id", BinaryPattern.of(List.of(Tag.TEXT)), true),
-            new BinaryPattern.Member("len", BinaryPattern.of(List.of(Tag.INT)), true),
-            new BinaryPattern.Member("metadata", BinaryPattern.of(List.of(Tag.STRUCT)), true));
-
     private final String name;
     private final FieldShape shape;
     private final Map<String, ShapePattern> fields = new LinkedHashMap<>();
@@ -53,7 +48,7 @@ public final class ShapePattern {
         element = shape.element() == null ? null : new ShapePattern("", shape.element(), strict, false);
         others = element != null ? element.whole : untyped(shape, strict);
         whole = switch (shape.kind()) {
-            case ATTACHMENT -> BinaryPattern.of(tags(shape), TOKEN, BinaryPattern.NOTHING);
+            case ATTACHMENT -> BinaryPattern.ofTokens(tags(shape), TokenShape::matches);
             case MAP, OBJECT, ARRAY ->
                 members.isEmpty() && others.equals(BinaryPattern.ANYTHING)
                         ? BinaryPattern.of(tags(shape))

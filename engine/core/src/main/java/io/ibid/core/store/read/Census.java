@@ -53,7 +53,8 @@ final class Census {
     /** The places whose sets this census has copied, and so may change. */
     private final TreeSet<Path> copied = new TreeSet<>();
 
-    private int examined;
+    /** The documents that the last step has read. */
+private int examined;
 
     Census(Published snapshot, String collection, Typing typing, boolean hideHusks) {
         this.collection = collection;
@@ -80,13 +81,14 @@ final class Census {
         return position.commit();
     }
 
-    /** Returns the number of documents that the last step has read. */
-    int examined() {
-        return examined;
-    }
+    /** Returns whether no document has deviated so far. */
+boolean isClean() { return listed.isEmpty() && overflowed.isEmpty(); }
+
+/** Returns whether all documents of its {@link #commit} were examined. */
+boolean isComplete() { return lastChange == null && scanFrom == null; }
 
     boolean isCompleteAt(Published snapshot) {
-        return commit() == snapshot.commitId() && lastChange == null && scanFrom == null;
+        return commit() == snapshot.commitId() && isComplete();
     }
 
     /** Returns whether a new census might list the documents of a place that has overflowed in this one. */

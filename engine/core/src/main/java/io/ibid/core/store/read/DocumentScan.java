@@ -21,7 +21,7 @@ public final class DocumentScan implements Rows {
     private final Published snapshot;
     private final String collection;
     private final ReadSettings settings;
-    private final Typing typing;
+    private final RowFactory rows;
     private final int idAt;
     private final @Nullable Cursor cursor;
     private byte[] passing = new byte[BYTES];
@@ -37,7 +37,7 @@ public final class DocumentScan implements Rows {
         this.snapshot = snapshot.acquire();
         this.collection = collection;
         this.settings = settings;
-        this.typing = typing;
+        this.rows = RowFactory.of(snapshot, collection, typing, settings);
         this.idAt = range.idAt();
         this.cursor = range.isEmpty() || snapshot.image().collection(collection) == 0
                 ? null
@@ -50,7 +50,7 @@ public final class DocumentScan implements Rows {
         while (record != null && !record.isVisible(settings.hideHusks())) {
             record = nextRecord();
         }
-        return record == null ? null : record.row(typing);
+        return record == null ? null : rows.row(record);
     }
 
     /** Tests each row in a reused buffer, and copies only the rows that pass. */
@@ -68,8 +68,8 @@ public final class DocumentScan implements Rows {
                 records.value(passing);
             }
             Record record = image.passing(key, collection, idAt, passing, length);
-            if (record.isVisible(settings.hideHusks()) && test.test(record.row(typing))) {
-                return record.kept().row(typing);
+            if (record.isVisible(settings.hideHusks()) && test.test(rows.row(record))) {
+                return rows.row(record.kept());
             }
         }
         return null;

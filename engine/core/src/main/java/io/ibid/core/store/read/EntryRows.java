@@ -27,6 +27,7 @@ final class EntryRows implements FoundRows {
 
     private final Published snapshot;
     private final EntryReader reader;
+private final RowFactory rows;
     private SpanRange range;
     private final boolean reverse;
     private Cursor cursor;
@@ -41,9 +42,10 @@ final class EntryRows implements FoundRows {
     private @Nullable SortedRows group;
     private boolean closed;
 
-    EntryRows(Published snapshot, EntryReader reader, SpanRange range, boolean reverse) {
+    EntryRows(Published snapshot, EntryReader reader, RowFactory rows, SpanRange range, boolean reverse) {
         this.snapshot = snapshot.acquire();
         this.reader = reader;
+this.rows = rows;
         this.range = range;
         this.reverse = reverse;
         this.cursor = reader.image().snapshot().scan(range.from(), range.to(), reverse);
@@ -205,7 +207,7 @@ final class EntryRows implements FoundRows {
     public Row row() {
         return group != null
                 ? group.row()
-                : found != null ? found.row() : reader.record(entry()).row(reader.typing());
+                : found != null ? found.row() : rows.row(reader.record(entry()));
     }
 
     @Override

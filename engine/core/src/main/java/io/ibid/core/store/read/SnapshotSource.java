@@ -56,7 +56,8 @@ public record SnapshotSource(Published snapshot, ReadSettings settings, SystemRo
     @Override
     public @Nullable Row find(String collection, DocumentId id, Typing typing) {
         Record record = snapshot.record(new DocumentKey(collection, id));
-        return record == null || !record.isVisible(settings.hideHusks()) ? null : record.row(typing);
+        if (record == null || !record.isVisible(settings.hideHusks())) { return null; }
+return typing.shape() == null ? record.row(typing) : RowFactory.of(snapshot, collection, typing, settings).row(record);
     }
 
     @Override
@@ -70,7 +71,7 @@ CensusTaker taker = snapshot.censuses().taker(collection, typing, settings);
 Census census = taker.at(snapshot, true, limits);
 List<SortedSet<byte[]>> listed = census == null ? null : census.at(Deviations.VIOLATION::equals);
 if (listed != null) { return listed.isEmpty() ? 0 : listed.getFirst().size(); }
-taker.earn(count(collection));
+taker.spent(count(collection) * CensusTaker.SCANNED_DOCUMENT, snapshot);
 return Source.super.countIncomplete(collection, typing, limits); }
 
 @Override
@@ -97,7 +98,8 @@ return Source.super.countIncomplete(collection, typing, limits); }
 Suspects suspects = Suspects.of(snapshot, shape, typing, settings, mayStrayAnywhere, limits);
 EntryReader reader = new EntryReader(image, index, settings, typing, suspects, limits);
         SpanRange range = narrowing.apply(index.format().range(span));
-        EntryRows entries = new EntryRows(snapshot, reader, range, reverse);
+        RowFactory rows = RowFactory.of(snapshot, shape.collection(), typing, settings);
+EntryRows entries = new EntryRows(snapshot, reader, rows, range, reverse);
         return reader.isAffected()
                 ? new MergedRows(entries, StrayRows.open(reader, span, range, reverse), reverse)
                 : entries;

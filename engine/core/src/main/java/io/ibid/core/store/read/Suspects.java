@@ -15,11 +15,11 @@ import io.ibid.core.query.data.WorkLimits;
  *
  * @param deviating those whose keys a statement may see differently; null if any document may be such
  * @param violating those that queries leave out; null if any document may be such
- * @param taker earns credit for each document that is suspected only for want of a list
+ * @param unlisted runs for each document that is suspected only for want of a list
  */
-record Suspects(@Nullable List<SortedSet<byte[]>> deviating, @Nullable List<SortedSet<byte[]>> violating, @Nullable CensusTaker taker) {
+record Suspects(@Nullable List<SortedSet<byte[]>> deviating, @Nullable List<SortedSet<byte[]>> violating, Runnable unlisted) {
     /** For a statement without a shape, or with one that concerns neither the keys nor the presence of a document. */
-    static final Suspects NONE = new Suspects(List.of(), List.of(), null);
+    static final Suspects NONE = new Suspects(List.of(), List.of(), () -> {});
 
     /** @param insists as in {@link CensusTaker#at} */
     static Suspects of(Published snapshot, IndexShape index, Typing typing, ReadSettings settings, boolean insists, WorkLimits limits) {
@@ -33,13 +33,13 @@ record Suspects(@Nullable List<SortedSet<byte[]>> deviating, @Nullable List<Sort
         }
         CensusTaker taker = snapshot.censuses().taker(index.collection(), typing, settings);
         Census census = taker.at(snapshot, insists, limits);
-        if (census == null) {
-            return new Suspects(isAffected ? null : List.of(), pattern.hasRequirements() ? null : List.of(), taker);
+        Runnable unlisted = () -> taker.spent(CensusTaker.FETCHED_DOCUMENT, snapshot);
+if (census == null) {
+            return new Suspects(isAffected ? null : List.of(), pattern.hasRequirements() ? null : List.of(), unlisted);
         }
         return new Suspects(
                 census.at(place -> index.keys().stream().anyMatch(key -> Deviations.concerns(place, key.path(), pattern))),
-                census.at(Deviations.VIOLATION::equals),
-                taker);
+                census.at(Deviations.VIOLATION::equals), unlisted);
     }
 
     boolean mayAnyDeviate() {
@@ -57,7 +57,7 @@ record Suspects(@Nullable List<SortedSet<byte[]>> deviating, @Nullable List<Sort
 
     private boolean mayContain(@Nullable List<SortedSet<byte[]>> sets, byte[] key, int idAt) {
         if (sets == null) {
-            Objects.requireNonNull(taker).earn(1);
+            unlisted.run();
             return true;
         }
         for (int i = 0; i < sets.size(); i++) {
