@@ -84,8 +84,8 @@ public final class Bench {
         rows.addAll(RadioBenchmarks.all(1));
         rows.addAll(ObserversBenchmarks.all());
         rows.addAll(QueryBenchmarks.all());
-rows.addAll(StoreBenchmarks.underSchema());
-rows.add(QueryBenchmarks.underSchema(1));
+        rows.addAll(StoreBenchmarks.underSchema());
+        rows.add(QueryBenchmarks.underSchema(1));
         rows.addAll(SearchBenchmarks.all(1));
         rows.addAll(SdkBenchmarks.all());
         rows.addAll(ColdBenchmarks.all());

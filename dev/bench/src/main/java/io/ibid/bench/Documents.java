@@ -16,8 +16,8 @@ public final class Documents {
     /** The number of fields of every document, including {@code _id}. */
     public static final int FIELDS = 20;
 
-/** Declares every field. No index of the benchmarks has a REQUIRED one. */
-public static final String SCHEMA = """
+    /** Declares every field. No index of the benchmarks has a REQUIRED one. */
+    public static final String SCHEMA = """
             COLLECTION orders (
               _id STRING, customer STRING REQUIRED, email STRING, note STRING, sku STRING,
               state STRING REQUIRED CHECK (state IN ('new', 'paid', 'packed', 'sent', 'returned')),

@@ -33,9 +33,11 @@ public final class QueryBenchmarks {
     }
 
     /** Returns a benchmark of all statements with and without a schema. */
-public static Benchmark underSchema(int divisor) { return new SchemaQueryBenchmark("schema/queries", DOCUMENTS / divisor); }
+    public static Benchmark underSchema(int divisor) {
+        return new SchemaQueryBenchmark("schema/queries", DOCUMENTS / divisor);
+    }
 
-private record Together(String name, int documents, List<QueryBenchmark> rows) implements Benchmark {
+    private record Together(String name, int documents, List<QueryBenchmark> rows) implements Benchmark {
         @Override
         public List<Measurement> run(Settings settings) throws IOException, InterruptedException {
             return QueryBenchmark.run(rows, documents, settings);

@@ -37,9 +37,15 @@ public final class IbidSide implements QuerySide {
     }
 
     /** Sets {@link Documents#SCHEMA}. */
-public void declare() { database.execute("ALTER SYSTEM SET schema = :text", arguments("text", Value.of(Documents.SCHEMA)), ExecuteOptions.FLEXIBLE).close(); }
+    public void declare() {
+        database.execute(
+                        "ALTER SYSTEM SET schema = :text",
+                        arguments("text", Value.of(Documents.SCHEMA)),
+                        ExecuteOptions.FLEXIBLE)
+                .close();
+    }
 
-@Override
+    @Override
     public void insert(List<Document> documents) {
         Value all =
                 new Value.Array(documents.stream().<Value>map(Document::struct).toList());

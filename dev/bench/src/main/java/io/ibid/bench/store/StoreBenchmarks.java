@@ -20,11 +20,17 @@ public final class StoreBenchmarks {
     }
 
     /** Returns the rows {@code schema/*} that repeat the statements of this suite. */
-public static List<Benchmark> underSchema() { List<Benchmark> rows = new ArrayList<>();
-for (Benchmark row : of(Profile.SMALL, "")) { if (row instanceof WorkBenchmark work) { rows.add(new SchemaWorkBenchmark(work)); } }
-return rows; }
+    public static List<Benchmark> underSchema() {
+        List<Benchmark> rows = new ArrayList<>();
+        for (Benchmark row : of(Profile.SMALL, "")) {
+            if (row instanceof WorkBenchmark work) {
+                rows.add(new SchemaWorkBenchmark(work));
+            }
+        }
+        return rows;
+    }
 
-public static Benchmark disk(int documents) {
+    public static Benchmark disk(int documents) {
         return new DiskBenchmark("store/disk", documents);
     }
 

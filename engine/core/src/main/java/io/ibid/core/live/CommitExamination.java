@@ -131,19 +131,16 @@ final class CommitExamination {
     }
 
     private int examine(DocumentKey key, Typing typing, Source before, Source after) {
-        return examine(
-                key,
-                typing,
-                findOnLoop(before, key, typing),
-                findOnLoop(after, key, typing));
+        return examine(key, typing, findOnLoop(before, key, typing), findOnLoop(after, key, typing));
     }
 
     /** Applies the typing afterwards, because a lookup under a schema may read further documents for its census. */
-private static @Nullable Row findOnLoop(Source source, DocumentKey key, Typing typing) {
-Row row = source.find(key.collection(), key.id(), Typing.FLEXIBLE);
-return row == null ? null : row.withTyping(typing); }
+    private static @Nullable Row findOnLoop(Source source, DocumentKey key, Typing typing) {
+        Row row = source.find(key.collection(), key.id(), Typing.FLEXIBLE);
+        return row == null ? null : row.withTyping(typing);
+    }
 
-/** Returns the number of tests. */
+    /** Returns the number of tests. */
     private int examine(DocumentKey key, Typing typing, @Nullable Row before, @Nullable Row after) {
         CollectionWatchers watchers = queries.watchers(key.collection());
         if (watchers == null) {

@@ -1,6 +1,5 @@
 package io.ibid.core.live;
 
-import io.ibid.core.query.data.Warning;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.Criterion;
 import io.ibid.core.query.LiveReading;
@@ -8,6 +7,7 @@ import io.ibid.core.query.LiveSelect;
 import io.ibid.core.query.LiveTerm;
 import io.ibid.core.query.data.Row;
 import io.ibid.core.query.data.Typing;
+import io.ibid.core.query.data.Warning;
 import io.ibid.core.threshold.QueryThreshold;
 import io.ibid.core.value.DocumentId;
 import java.util.ArrayList;
@@ -270,14 +270,16 @@ public final class LiveQuery {
     private void follow(long commit, DocumentId id, @Nullable Row before, @Nullable Row after) {
         Row removed = select.isGroupWise() && matches(before) ? before : null; // a window knows its old rows
         Row added = matches(after) ? after : null;
-List<Warning> misfits = select.isGroupWise() ? List.of() : reading().takeWarnings();
+        List<Warning> misfits = select.isGroupWise() ? List.of() : reading().takeWarnings();
         if (select.isGroupWise() && reading().hasWarned()) {
             skip(commit);
         } else if (mode == Mode.LOADING) {
             bufferChange(id, removed, added);
         } else {
             updateResult(id, removed, added);
-if (result instanceof Window window) { window.warn(misfits); }
+            if (result instanceof Window window) {
+                window.warn(misfits);
+            }
         }
     }
 

@@ -32,8 +32,8 @@ final class Window implements KeptResult {
     private final LiveReading reading;
     private final List<Warning> textWarnings;
 
-/** The first warnings about documents that do not fit the schema. Each stays until its document is examined again. */
-private final List<Warning> misfits = new ArrayList<>(0);
+    /** The first warnings about documents that do not fit the schema. Each stays until its document is examined again. */
+    private final List<Warning> misfits = new ArrayList<>(0);
 
     private final Comparator<Entry> order;
     private final long offset;
@@ -95,8 +95,8 @@ private final List<Warning> misfits = new ArrayList<>(0);
                     return null;
                 }
             }
-window.warn(rows.warnings());
-window.warn(window.reading.takeWarnings());
+            window.warn(rows.warnings());
+            window.warn(window.reading.takeWarnings());
         }
         window.version(); // builds the tree here, off the loop
         return window;
@@ -114,20 +114,33 @@ window.warn(window.reading.takeWarnings());
 
     @Override
     public boolean change(DocumentId id, @Nullable Row before, @Nullable Row after) {
-        if (!misfits.isEmpty()) { misfits.removeIf(warning -> id.value().equals(warning.id())); }
-boolean changed = after == null ? remove(id) : put(Entry.of(id, after, reading));
-warn(reading.takeWarnings());
-return changed; }
+        if (!misfits.isEmpty()) {
+            misfits.removeIf(warning -> id.value().equals(warning.id()));
+        }
+        boolean changed = after == null ? remove(id) : put(Entry.of(id, after, reading));
+        warn(reading.takeWarnings());
+        return changed;
+    }
 
-/** Adds those warnings that concern a document to the following results. */
-void warn(List<Warning> warnings) {
-for (Warning warning : warnings) {
-if (warning.id() != null && !misfits.contains(warning) && !QueryThreshold.STATEMENT_WARNINGS.isReachedBy(textWarnings.size() + misfits.size())) { misfits.add(warning); } } }
+    /** Adds those warnings that concern a document to the following results. */
+    void warn(List<Warning> warnings) {
+        for (Warning warning : warnings) {
+            if (warning.id() != null
+                    && !misfits.contains(warning)
+                    && !QueryThreshold.STATEMENT_WARNINGS.isReachedBy(textWarnings.size() + misfits.size())) {
+                misfits.add(warning);
+            }
+        }
+    }
 
     @Override
     public LiveResult asOf(long commit) {
-        if (misfits.isEmpty()) { return asOf(commit, textWarnings); }
-List<Warning> all = new ArrayList<>(textWarnings); all.addAll(misfits); return asOf(commit, all);
+        if (misfits.isEmpty()) {
+            return asOf(commit, textWarnings);
+        }
+        List<Warning> all = new ArrayList<>(textWarnings);
+        all.addAll(misfits);
+        return asOf(commit, all);
     }
 
     LiveResult asOf(long commit, List<Warning> warnings) {

@@ -1,10 +1,10 @@
 package io.ibid.core.query;
 
-import io.ibid.core.query.data.Warning;
 import io.ibid.core.query.data.Navigation;
 import io.ibid.core.query.data.ResultRow;
 import io.ibid.core.query.data.Row;
 import io.ibid.core.query.data.Sizes;
+import io.ibid.core.query.data.Warning;
 import io.ibid.core.query.expression.Compiled;
 import io.ibid.core.query.expression.Scope;
 import io.ibid.core.query.plan.Plan;
@@ -95,9 +95,11 @@ public final class LiveReading {
     }
 
     /** Returns the warnings since the last call, except those that functions count. */
-public List<Warning> takeWarnings() { return scope.hasWarnings() ? scope.warnings().take() : List.of(); }
+    public List<Warning> takeWarnings() {
+        return scope.hasWarnings() ? scope.warnings().take() : List.of();
+    }
 
-private void begin(Row row) {
+    private void begin(Row row) {
         limits.reset();
         scope.rows[0] = row;
     }

@@ -118,14 +118,14 @@ public enum QueryThreshold implements Threshold {
     /** An estimate counts this many entries of a span, and uses the size on disk beyond them. */
     COUNTED_INDEX_ENTRIES(Range.tunable(16, 1, 3)),
 
-/** One step of the census of a declared collection reads this many documents. */
-CENSUS_STEP_DOCUMENTS(Range.tunable(256, 1, 8)),
+    /** One step of the census of a declared collection reads this many documents. */
+    CENSUS_STEP_DOCUMENTS(Range.tunable(256, 1, 8)),
 
-/** A census lists this many documents that deviate in one field. Beyond them, any document may deviate there. */
-CENSUS_LISTED_DOCUMENTS(Range.tunable(4096, 1, 8)),
+    /** A census lists this many documents that deviate in one field. Beyond them, any document may deviate there. */
+    CENSUS_LISTED_DOCUMENTS(Range.tunable(4096, 1, 8)),
 
-/** With more deviating documents, a narrow span finds its strays among its entries instead of reading them all. */
-STRAY_LOOKUP_DOCUMENTS(Range.tunable(16, 1, 3)),
+    /** With more deviating documents, a narrow span finds its strays among its entries instead of reading them all. */
+    STRAY_LOOKUP_DOCUMENTS(Range.tunable(16, 1, 3)),
 
     /** A longer IN list is sorted and searched by bisection. */
     LINEAR_IN_LIST_ELEMENTS(Range.tunable(8, 0, 2)),

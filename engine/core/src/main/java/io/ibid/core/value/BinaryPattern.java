@@ -1,9 +1,9 @@
 package io.ibid.core.value;
 
-import java.util.function.Predicate;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Tests the tags and the names of a value in the binary form, without decoding it. Immutable. */
@@ -30,8 +30,9 @@ public final class BinaryPattern {
 
     private final Predicate<Value> tokens;
 
-private BinaryPattern(List<Tag> permitted, List<Member> named, @Nullable BinaryPattern others, Predicate<Value> tokens) {
-this.tokens = tokens;
+    private BinaryPattern(
+            List<Tag> permitted, List<Member> named, @Nullable BinaryPattern others, Predicate<Value> tokens) {
+        this.tokens = tokens;
         int bits = 0;
         for (Tag tag : permitted) {
             bits |= 1 << tag.ordinal();
@@ -54,10 +55,13 @@ this.tokens = tokens;
 
     /** Matches the values with these tags whose members match their patterns, and all other entries {@code others}. */
     public static BinaryPattern of(List<Tag> tags, List<Member> members, BinaryPattern others) {
-        return new BinaryPattern(tags, members, others, token -> true); }
+        return new BinaryPattern(tags, members, others, token -> true);
+    }
 
-/** Matches the scalars with these tags, and the attachments whose decoded token passes a test. */
-public static BinaryPattern ofTokens(List<Tag> tags, Predicate<Value> test) { return new BinaryPattern(tags, List.of(), NOTHING, test); }
+    /** Matches the scalars with these tags, and the attachments whose decoded token passes a test. */
+    public static BinaryPattern ofTokens(List<Tag> tags, Predicate<Value> test) {
+        return new BinaryPattern(tags, List.of(), NOTHING, test);
+    }
 
     public boolean matches(View value) {
         return matches(value.buffer(), value.start(), value.end());

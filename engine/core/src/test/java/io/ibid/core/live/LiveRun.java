@@ -1,6 +1,5 @@
 package io.ibid.core.live;
 
-import io.ibid.core.query.data.Warning;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.env.Clock;
@@ -14,6 +13,7 @@ import io.ibid.core.query.Statement;
 import io.ibid.core.query.data.ResultRow;
 import io.ibid.core.query.data.Target;
 import io.ibid.core.query.data.Typing;
+import io.ibid.core.query.data.Warning;
 import io.ibid.core.query.execution.Result;
 import io.ibid.core.query.expression.Limits;
 import io.ibid.core.query.plan.StatementOptions;
@@ -258,8 +258,8 @@ final class LiveRun implements AutoCloseable {
         int deliveries;
         int kept;
 
-/** The warnings of the last kept result. */
-List<Warning> warnings = List.of();
+        /** The warnings of the last kept result. */
+        List<Warning> warnings = List.of();
 
         Watcher(LiveSelect select) {
             this.select = select;
@@ -295,7 +295,7 @@ List<Warning> warnings = List.of();
                 lines = now(select);
             } else {
                 kept++;
-warnings = result.warnings();
+                warnings = result.warnings();
                 if (result.commitId() < commit) {
                     throw new AssertionError("commit " + result.commitId() + " behind " + commit);
                 }

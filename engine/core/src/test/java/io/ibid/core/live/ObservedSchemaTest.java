@@ -1,17 +1,19 @@
 package io.ibid.core.live;
 
-import java.util.List;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.ibid.core.memory.MemoryAccounts;
 import io.ibid.core.memory.MemoryUse;
 import io.ibid.core.query.Schemas;
 import io.ibid.core.query.Statement;
 import io.ibid.core.query.plan.StatementOptions;
+import java.util.List;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** Observers under a schema follow documents that begin and cease to fit it. */
 class ObservedSchemaTest {
-    private static final StatementOptions DECLARED = StatementOptions.FLEXIBLE.withSchema(Schemas.parse("COLLECTION c (r STRING REQUIRED, n INTEGER)"));
+    private static final StatementOptions DECLARED =
+            StatementOptions.FLEXIBLE.withSchema(Schemas.parse("COLLECTION c (r STRING REQUIRED, n INTEGER)"));
     private static final List<String> VALUES = List.of("1", "2", "\"a\"", "\"b\"", "null", "{\"a\":1}");
     private static final List<String> QUERIES = List.of(
             "SELECT * FROM c ORDER BY _id",
@@ -25,25 +27,26 @@ class ObservedSchemaTest {
             "SELECT _id FROM c WHERE _id IN (SELECT n FROM c) ORDER BY _id");
 
     @Test
-void a_kept_result_warns_until_the_document_fits() {
-try (LiveRun run = new LiveRun(1, MemoryAccounts.ofHeap(1 << 30).of(MemoryUse.OBSERVERS))) {
-run.upsert("{\"_id\":1,\"n\":1}");
-LiveRun.Watcher watcher = run.watch(Statement.prepare(QUERIES.getFirst(), DECLARED), "{}");
-run.settle();
-assertThat(watcher.warnings).singleElement().asString().contains("is left out");
-run.upsert("{\"_id\":1,\"r\":\"a\",\"n\":true}");
-run.settle();
-assertThat(watcher.warnings).singleElement().asString().contains("holds a boolean");
-run.upsert("{\"_id\":1,\"n\":2}");
-run.settle();
-assertThat(watcher.warnings).isEmpty();
-run.upsert("{\"_id\":1,\"r\":7}");
-run.settle();
-assertThat(watcher.warnings).singleElement().asString().contains("is left out");
-assertThat(run.loads).isEqualTo(1);
-} }
+    void a_kept_result_warns_until_the_document_fits() {
+        try (LiveRun run = new LiveRun(1, MemoryAccounts.ofHeap(1 << 30).of(MemoryUse.OBSERVERS))) {
+            run.upsert("{\"_id\":1,\"n\":1}");
+            LiveRun.Watcher watcher = run.watch(Statement.prepare(QUERIES.getFirst(), DECLARED), "{}");
+            run.settle();
+            assertThat(watcher.warnings).singleElement().asString().contains("is left out");
+            run.upsert("{\"_id\":1,\"r\":\"a\",\"n\":true}");
+            run.settle();
+            assertThat(watcher.warnings).singleElement().asString().contains("holds a boolean");
+            run.upsert("{\"_id\":1,\"r\":\"a\",\"n\":2}");
+            run.settle();
+            assertThat(watcher.warnings).isEmpty();
+            run.upsert("{\"_id\":1,\"r\":7}");
+            run.settle();
+            assertThat(watcher.warnings).singleElement().asString().contains("is left out");
+            assertThat(run.loads).isEqualTo(1);
+        }
+    }
 
-@Test
+    @Test
     void each_result_equals_that_of_a_query() {
         try (LiveRun run = new LiveRun(1, MemoryAccounts.ofHeap(1 << 30).of(MemoryUse.OBSERVERS))) {
             QUERIES.forEach(query -> run.watch(Statement.prepare(query, DECLARED), "{}"));
@@ -52,8 +55,8 @@ assertThat(run.loads).isEqualTo(1);
                 if (run.random.nextInt(5) == 0) {
                     run.delete(id);
                 } else {
-                    String field = List.of("r", "r", "n", "more").get(run.random.nextInt(4));
-                    run.upsert("{\"_id\":" + id + ",\"" + field + "\":" + VALUES.get(run.random.nextInt(VALUES.size())) + "}");
+                    String more = run.random.nextBoolean() ? "" : ",\"more\":1";
+                    run.upsert("{\"_id\":" + id + ",\"r\":" + value(run) + ",\"n\":" + value(run) + more + "}");
                 }
                 run.settle();
                 for (LiveRun.Watcher watcher : run.watchers) {
@@ -61,5 +64,9 @@ assertThat(run.loads).isEqualTo(1);
                 }
             }
         }
+    }
+
+    private static String value(LiveRun run) {
+        return VALUES.get(run.random.nextInt(VALUES.size()));
     }
 }

@@ -1,11 +1,11 @@
 package io.ibid.core.store;
 
-import java.util.ArrayList;
 import io.ibid.core.crdt.Field;
-import io.ibid.core.value.FieldType;
-import java.util.List;
-import io.ibid.core.value.Value;
 import io.ibid.core.crdt.Node;
+import io.ibid.core.value.FieldType;
+import io.ibid.core.value.Value;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Function;
 
 /** A schema, and what its statements must see of a CRDT document. It shares no code with the product's reading. */
@@ -36,12 +36,16 @@ final class SchemaModel {
                 .put("o", register(root, "o", value -> withA(object(value))))
                 .put("tags", register(root, "tags", value -> array(value, SchemaModel::string)))
                 .put("os", register(root, "os", value -> array(value, SchemaModel::object)))
-                .put("p", field(root, "p", FieldType.ATTACHMENT, Node::value)).put("l", map(root, "l", SchemaModel::list))
+                .put("p", field(root, "p", FieldType.ATTACHMENT, Node::value))
+                .put("l", map(root, "l", SchemaModel::list))
                 .build();
     }
 
     static boolean isShown(Value.Struct seen) {
-        return seen.get("r") instanceof Value.Text && seen.get("_id") instanceof Value.Struct id && id.size() == 1 && id.get("k") instanceof Value.Int;
+        return seen.get("r") instanceof Value.Text
+                && seen.get("_id") instanceof Value.Struct id
+                && id.size() == 1
+                && id.get("k") instanceof Value.Int;
     }
 
     private static Value field(Node.Branch parent, String name, FieldType type, Function<Node, Value> read) {
@@ -62,7 +66,9 @@ final class SchemaModel {
     }
 
     private static Value.Struct pair(Node.Branch map) {
-        return Value.Struct.EMPTY.with("a", register(map, "a", SchemaModel::integer)).with("s", register(map, "s", SchemaModel::string));
+        return Value.Struct.EMPTY
+                .with("a", register(map, "a", SchemaModel::integer))
+                .with("s", register(map, "s", SchemaModel::string));
     }
 
     private static Value object(Value value) {
@@ -71,7 +77,9 @@ final class SchemaModel {
         }
         Value a = object.get("a");
         Value s = object.get("s");
-        return Value.Struct.EMPTY.with("a", a.equals(Value.NULL) ? a : integer(a)).with("s", s.equals(Value.NULL) ? s : string(s));
+        return Value.Struct.EMPTY
+                .with("a", a.equals(Value.NULL) ? a : integer(a))
+                .with("s", s.equals(Value.NULL) ? s : string(s));
     }
 
     private static Value numbers(Node.Branch map) {
@@ -86,26 +94,47 @@ final class SchemaModel {
     private static Value list(Node.Branch map) {
         List<Value> elements = new ArrayList<>();
         for (int i = 0; i < map.size(); i++) {
-            elements.add(map(map, map.name(i), entry -> only(entry.field("at") != null, map(entry, "value", SchemaModel::pair))));
+            elements.add(map(
+                    map,
+                    map.name(i),
+                    entry -> only(entry.field("at") != null, map(entry, "value", SchemaModel::pair))));
         }
-        return new Value.Array(elements.stream().filter(element -> withA(element) instanceof Value.Struct).toList());
+        return new Value.Array(elements.stream()
+                .filter(element -> withA(element) instanceof Value.Struct)
+                .toList());
     }
 
     private static Value array(Value value, Function<Value, Value> read) {
-        return value instanceof Value.Array(List<Value> elements) ? new Value.Array(elements.stream().map(read).filter(element -> !element.equals(Value.MISSING)).toList()) : Value.MISSING;
+        return value instanceof Value.Array(List<Value> elements)
+                ? new Value.Array(elements.stream()
+                        .map(read)
+                        .filter(element -> !element.equals(Value.MISSING))
+                        .toList())
+                : Value.MISSING;
     }
 
     private static Value withA(Value value) {
-        return only(value instanceof Value.Struct object && !valued(object.get("a")).equals(Value.MISSING), value);
+        return only(
+                value instanceof Value.Struct object && !valued(object.get("a")).equals(Value.MISSING), value);
     }
 
-    private static Value valued(Value value) { return only(!value.equals(Value.NULL), value); }
+    private static Value valued(Value value) {
+        return only(!value.equals(Value.NULL), value);
+    }
 
-    private static Value string(Value value) { return only(value instanceof Value.Text, value); }
+    private static Value string(Value value) {
+        return only(value instanceof Value.Text, value);
+    }
 
-    private static Value number(Value value) { return only(value instanceof Value.Int || value instanceof Value.Float, value); }
+    private static Value number(Value value) {
+        return only(value instanceof Value.Int || value instanceof Value.Float, value);
+    }
 
-    private static Value integer(Value value) { return only(value instanceof Value.Int || (value instanceof Value.Float(double real) && real % 1 == 0), value); }
+    private static Value integer(Value value) {
+        return only(value instanceof Value.Int || (value instanceof Value.Float(double real) && real % 1 == 0), value);
+    }
 
-    private static Value only(boolean fits, Value value) { return fits ? value : Value.MISSING; }
+    private static Value only(boolean fits, Value value) {
+        return fits ? value : Value.MISSING;
+    }
 }

@@ -1,30 +1,30 @@
 package io.ibid.core.store;
 
-import java.util.ArrayList;
-import java.util.Collections;
-import io.ibid.core.query.schema.DeclaredSchema;
-import io.ibid.core.query.data.IndexShape;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
-import java.util.function.Predicate;
-import io.ibid.core.store.read.Published;
-import java.util.Random;
-import io.ibid.core.store.read.ReadSettings;
-import io.ibid.core.store.read.RecordScan;
-import io.ibid.core.query.Schemas;
-import io.ibid.core.query.plan.StatementOptions;
-import io.ibid.core.query.data.Target;
-import org.junit.jupiter.api.Test;
-import io.ibid.core.store.decision.Transaction;
-import io.ibid.core.threshold.Tuning;
-import io.ibid.core.value.Value;
-import io.ibid.core.store.decision.WriteSettings;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Timeout;
-import java.util.concurrent.TimeUnit;
+import io.ibid.core.query.Schemas;
+import io.ibid.core.query.data.IndexShape;
+import io.ibid.core.query.data.Target;
+import io.ibid.core.query.plan.StatementOptions;
+import io.ibid.core.query.schema.DeclaredSchema;
+import io.ibid.core.store.decision.Transaction;
+import io.ibid.core.store.decision.WriteSettings;
+import io.ibid.core.store.read.Published;
+import io.ibid.core.store.read.ReadSettings;
+import io.ibid.core.store.read.RecordScan;
 import io.ibid.core.store.record.Record;
+import io.ibid.core.threshold.Tuning;
+import io.ibid.core.value.Value;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /**
  * Peers without a schema write random values and CRDT types. Under a schema, every access path must give the results of
@@ -35,10 +35,32 @@ public final class SchemaOracleTest {
     private static final int SEEDS = Integer.getInteger("ibid.seeds", Boolean.getBoolean("ibid.long") ? 300 : 4);
     private static final DeclaredSchema SCHEMA = Schemas.parse(SchemaModel.TEXT);
     private static final List<String> FIELDS = List.of("r s i n b t x m q d o tags os l p extra".split(" "));
-    private static final List<String> KEYS = List.of("r s i n b t x m m.a m.t q q.s d d.a o o.s tags os l p.len _id.k".split(" "));
-    private static final List<String> SCALARS = List.of("0", "1", "3", "2.0", "1.5", "'tea'", "'green tea'", "'toast'", "true", "null", "'" + "long ".repeat(120) + "'");
+    private static final List<String> KEYS =
+            List.of("r s i n b t x m m.a m.t q q.s d d.a o o.s tags os l p.len _id.k".split(" "));
+    private static final List<String> SCALARS = List.of(
+            "0",
+            "1",
+            "3",
+            "2.0",
+            "1.5",
+            "'tea'",
+            "'green tea'",
+            "'toast'",
+            "true",
+            "null",
+            "'" + "long ".repeat(120) + "'");
     private static final String TOKEN = "{'id': '" + "A".repeat(43) + "', 'len': 1, 'metadata': {}}";
-private static final List<String> TESTS = List.of("= ?", "!= ?", "> ?", "<= ?", "IN (?, 1, 'tea')", "NOT IN (?, 1)", "IS MISSING", "IS NOT MISSING", "IS NULL", "IS NOT NULL");
+    private static final List<String> TESTS = List.of(
+            "= ?",
+            "!= ?",
+            "> ?",
+            "<= ?",
+            "IN (?, 1, 'tea')",
+            "NOT IN (?, 1)",
+            "IS MISSING",
+            "IS NOT MISSING",
+            "IS NULL",
+            "IS NOT NULL");
     private static final List<String> QUERIES = List.of(
             "SELECT * FROM c $ WHERE @ ORDER BY _id",
             "SELECT _id, %1 AS v FROM c $ WHERE @ ORDER BY _id",
@@ -75,7 +97,8 @@ private static final List<String> TESTS = List.of("= ?", "!= ?", "> ?", "<= ?", 
 
     /** Returns the number of rows that were compared. */
     public static int run(int seed) {
-        try (SearchedStore own = new SearchedStore(1); SearchedStore remote = new SearchedStore(2)) {
+        try (SearchedStore own = new SearchedStore(1);
+                SearchedStore remote = new SearchedStore(2)) {
             return new Run(seed, own, remote).rounds();
         } catch (RuntimeException | AssertionError failure) {
             throw new AssertionError("seed " + seed + ": " + failure.getMessage(), failure);
@@ -151,8 +174,12 @@ private static final List<String> TESTS = List.of("= ?", "!= ?", "> ?", "<= ?", 
                 for (int i = 0; i < queries.size(); i++) {
                     String text = queries.get(i);
                     List<String> expected = model.run(text.replace("$", "USE INDEX ''"), Value.NULL);
-                    assertThat(query(target, text.replace("$", "USE INDEX ''"))).as("scan: %s", text).isEqualTo(expected);
-                    assertThat(query(target, text.replace("$", ""))).as("index: %s", text).isEqualTo(expected);
+                    assertThat(query(target, text.replace("$", "USE INDEX ''")))
+                            .as("scan: %s", text)
+                            .isEqualTo(expected);
+                    assertThat(query(target, text.replace("$", "")))
+                            .as("index: %s", text)
+                            .isEqualTo(expected);
                     if (early != null) {
                         assertThat(early.get(i)).as("transaction: %s", text).isEqualTo(expected);
                     }
@@ -166,7 +193,9 @@ private static final List<String> TESTS = List.of("= ?", "!= ?", "> ?", "<= ?", 
             String text = filled(pick(List.of("DELETE FROM c", "EVICT FROM c", "UPDATE c SET s = 'tea'")) + " WHERE @");
             try (SearchedStore model = model(state, document -> true)) {
                 Transaction abandoned = own.store.store.head().transaction(own.store.settings);
-                assertThat(query(abandoned, text)).as("%s", text).containsExactlyInAnyOrderElementsOf(model.run(text, Value.NULL));
+                assertThat(query(abandoned, text))
+                        .as("%s", text)
+                        .containsExactlyInAnyOrderElementsOf(model.run(text, Value.NULL));
             }
         }
 
@@ -174,7 +203,8 @@ private static final List<String> TESTS = List.of("= ?", "!= ?", "> ?", "<= ?", 
             List<Value> documents = new ArrayList<>();
             try (RecordScan records = state.records("c")) {
                 for (Record record = records.next(); record != null; record = records.next()) {
-                    Value.Struct seen = SchemaModel.seen(record.id().value(), record.document().reading().root());
+                    Value.Struct seen = SchemaModel.seen(
+                            record.id().value(), record.document().reading().root());
                     if (record.isVisible(own.store.settings.reading().hideHusks()) && kept.test(seen)) {
                         documents.add(seen);
                     }
@@ -196,11 +226,16 @@ private static final List<String> TESTS = List.of("= ?", "!= ?", "> ?", "<= ?", 
 
         private String filled(String template) {
             int index = random.nextInt(3);
-            return template.replace("@", "%1 " + pick(TESTS)).replace("?", value(random.nextInt(2))).replace("%1", keys.get(index)).replace("%2", keys.get(index + 1));
+            return template.replace("@", "%1 " + pick(TESTS))
+                    .replace("?", value(random.nextInt(2)))
+                    .replace("%1", keys.get(index))
+                    .replace("%2", keys.get(index + 1));
         }
 
         private void write(SearchedStore writer, Transaction transaction) {
-            String id = random.nextInt(12) == 0 ? pick(List.of("'text'", "{'k': 'a'}", "{'k': 1, 'more': 1}")) : "{'k': " + random.nextInt(12) + "}";
+            String id = random.nextInt(12) == 0
+                    ? pick(List.of("'text'", "{'k': 'a'}", "{'k': 1, 'more': 1}"))
+                    : "{'k': " + random.nextInt(12) + "}";
             String where = " WHERE _id = " + id;
             String field = pick(FIELDS);
             String text = switch (random.nextInt(14)) {
@@ -209,10 +244,12 @@ private static final List<String> TESTS = List.of("= ?", "!= ?", "> ?", "<= ?", 
                 case 2 -> "UPDATE c UNSET " + field + where;
                 case 3 -> "UPDATE c APPLY " + pick(List.of(field, "t", "m.t", "m.a")) + " INCREMENT BY 1" + where;
                 case 4 -> "UPDATE c APPLY " + field + " PN_INCREMENT BY 1.5" + where;
-case 7 -> "UPDATE c SET " + pick(List.of("p", "p", field)) + " = " + TOKEN + where;
+                case 7 -> "UPDATE c SET " + pick(List.of("p", "p", field)) + " = " + TOKEN + where;
                 case 5 -> "UPDATE COLLECTION c (" + field + " REGISTER) SET " + field + " = " + value(2) + where;
                 case 6 -> "UPDATE c SET " + field + " = " + value(2) + where;
-                default -> "INSERT INTO COLLECTION c (o REGISTER, x REGISTER) DOCUMENTS (" + document(id) + ") ON ID CONFLICT DO UPDATE";
+                default ->
+                    "INSERT INTO COLLECTION c (o REGISTER, x REGISTER) DOCUMENTS (" + document(id)
+                            + ") ON ID CONFLICT DO UPDATE";
             };
             writer.options = StatementOptions.FLEXIBLE;
             writer.run(transaction, text, Value.NULL);
@@ -249,7 +286,8 @@ case 7 -> "UPDATE c SET " + pick(List.of("p", "p", field)) + " = " + TOKEN + whe
         private String value(int depth) {
             return switch (depth == 0 ? 0 : random.nextInt(4)) {
                 case 1 -> "[" + value(depth - 1) + ", " + value(depth - 1) + "]";
-                case 2 -> "{'a': " + value(depth - 1) + pick(List.of("", ", 's': " + value(0), ", 'more': 'tea'")) + "}";
+                case 2 ->
+                    "{'a': " + value(depth - 1) + pick(List.of("", ", 's': " + value(0), ", 'more': 'tea'")) + "}";
                 default -> pick(SCALARS);
             };
         }

@@ -1,46 +1,49 @@
 package io.ibid.core.store;
 
-import java.util.ArrayList;
-import io.ibid.core.query.schema.DeclaredSchema;
-import io.ibid.core.value.DocumentId;
-import io.ibid.core.store.record.DocumentKey;
-import io.ibid.core.value.FieldType;
-import io.ibid.core.query.data.IndexRows;
-import io.ibid.core.query.data.IndexShape;
-import io.ibid.core.value.Json;
-import java.util.List;
-import java.util.Objects;
-import io.ibid.core.store.record.Overwrite;
-import io.ibid.core.value.Path;
-import io.ibid.core.store.read.Published;
-import io.ibid.core.threshold.QueryThreshold;
-import io.ibid.core.store.read.ReadSettings;
-import io.ibid.core.store.decision.Reaper;
-import io.ibid.core.store.record.Record;
-import io.ibid.core.query.data.ResultRow;
-import io.ibid.core.query.data.Source;
-import io.ibid.core.query.Schemas;
-import io.ibid.core.query.data.Span;
-import io.ibid.core.query.plan.StatementOptions;
-import org.junit.jupiter.api.Test;
-import java.util.TreeMap;
-import io.ibid.core.threshold.Tuning;
-import io.ibid.core.store.record.TypedFields;
-import io.ibid.core.query.data.Typing;
-import io.ibid.core.value.Value;
-import io.ibid.core.query.data.Warning;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.core.query.Schemas;
+import io.ibid.core.query.data.IndexRows;
+import io.ibid.core.query.data.IndexShape;
+import io.ibid.core.query.data.ResultRow;
+import io.ibid.core.query.data.Source;
+import io.ibid.core.query.data.Span;
+import io.ibid.core.query.data.Typing;
+import io.ibid.core.query.data.Warning;
 import io.ibid.core.query.execution.Result;
 import io.ibid.core.query.expression.Limits;
-import org.junit.jupiter.api.AfterEach;
+import io.ibid.core.query.plan.StatementOptions;
+import io.ibid.core.query.schema.DeclaredSchema;
+import io.ibid.core.store.decision.Reaper;
+import io.ibid.core.store.read.Published;
+import io.ibid.core.store.read.ReadSettings;
+import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.DocumentRow;
+import io.ibid.core.store.record.Overwrite;
+import io.ibid.core.store.record.Record;
+import io.ibid.core.store.record.TypedFields;
+import io.ibid.core.threshold.QueryThreshold;
+import io.ibid.core.threshold.Tuning;
+import io.ibid.core.value.DocumentId;
+import io.ibid.core.value.FieldType;
+import io.ibid.core.value.Json;
+import io.ibid.core.value.Path;
+import io.ibid.core.value.Value;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 
 /** The warnings and the costs of reading under a schema, and saving what was read. */
 class SchemaReadTest {
-    private static final DeclaredSchema SCHEMA = Schemas.parse("COLLECTION c (r STRING REQUIRED, n INTEGER, t COUNTER, m (a INTEGER), o REGISTER (a INTEGER), os ARRAY (a INTEGER))");
-    private static final Typing TYPING = new Typing(new TreeMap<>(), false, FieldType.MAP, SCHEMA.collections().get("c"));
-    private static final IndexShape BY_N = new IndexShape("c", "by_n", List.of(new IndexShape.Key(Path.of("n"), false)), true);
+    private static final DeclaredSchema SCHEMA = Schemas.parse(
+            "COLLECTION c (r STRING REQUIRED, n INTEGER, t COUNTER, m (a INTEGER), o REGISTER (a INTEGER), os ARRAY (a INTEGER))");
+    private static final Typing TYPING = new Typing(
+            new TreeMap<>(), false, FieldType.MAP, SCHEMA.collections().get("c"));
+    private static final IndexShape BY_N =
+            new IndexShape("c", "by_n", List.of(new IndexShape.Key(Path.of("n"), false)), true);
     private static final String LEFT_OUT = "Document `_id = 2` of c is left out: r is REQUIRED, but has no value";
 
     private final SearchedStore store = new SearchedStore(1);
@@ -61,27 +64,39 @@ class SchemaReadTest {
         store.store.transact(transaction -> {
             try (Result result = store.execute(transaction, text, Value.NULL)) {
                 for (ResultRow row : result.rest()) {
-                    lines.add((row.document() == null ? Json.write(row.value()) : TestStore.json(row.document())).replace('"', '\''));
+                    lines.add((row.document() == null ? Json.write(row.value()) : TestStore.json(row.document()))
+                            .replace('"', '\''));
                 }
-                result.warnings().stream().map(Warning::description).filter(line -> !line.contains(":q")).forEach(lines::add);
+                result.warnings().stream()
+                        .map(Warning::description)
+                        .filter(line -> !line.contains(":q"))
+                        .forEach(lines::add);
             }
         });
         return lines;
     }
 
-    private List<String> declared(String text) { return run(StatementOptions.FLEXIBLE.withSchema(SCHEMA), text); }
+    private List<String> declared(String text) {
+        return run(StatementOptions.FLEXIBLE.withSchema(SCHEMA), text);
+    }
 
-    private List<String> stored(String text) { return run(StatementOptions.FLEXIBLE, text); }
+    private List<String> stored(String text) {
+        return run(StatementOptions.FLEXIBLE, text);
+    }
 
     @Test
     void a_value_of_another_type_is_missing_with_one_warning_on_every_path() {
         stored("INSERT INTO c DOCUMENTS ({'_id': 1, 'r': 'a', 'n': 'x', 't': 3, 'os': [{'a': 'y'}, 4], 'more': 1})");
         String warning = "Document `_id = 1` of c: n is declared as INTEGER, but holds a string, so it is MISSING";
-        assertThat(declared("SELECT * FROM c WHERE _id = 1")).containsExactly("{'_id':1,'os':[{}],'r':'a'}", warning,
-                "Document `_id = 1` of c: os[0].a is declared as INTEGER, but holds a string, so it is MISSING",
-                "Document `_id = 1` of c: os[1] is declared as an object, but holds an integer, so it is MISSING",
-                "Document `_id = 1` of c: t is declared as COUNTER, but holds a REGISTER, so it is MISSING");
-        assertThat(declared("SELECT n FROM c USE INDEX '' WHERE n IS MISSING ORDER BY n")).containsExactly("{}", warning);
+        assertThat(declared("SELECT * FROM c WHERE _id = 1"))
+                .containsExactly(
+                        "{'_id':1,'os':[{}],'r':'a'}",
+                        warning,
+                        "Document `_id = 1` of c: os[0].a is declared as INTEGER, but holds a string, so it is MISSING",
+                        "Document `_id = 1` of c: os[1] is declared as an object, but holds an integer, so it is MISSING",
+                        "Document `_id = 1` of c: t is declared as COUNTER, but holds a REGISTER, so it is MISSING");
+        assertThat(declared("SELECT n FROM c USE INDEX '' WHERE n IS MISSING ORDER BY n"))
+                .containsExactly("{}", warning);
         assertThat(declared("SELECT _id FROM c WHERE n IS MISSING")).containsExactly("{'_id':1}", warning);
         assertThat(declared("SELECT _id FROM c USE INDEX '' WHERE n > 0")).containsExactly(warning);
         assertThat(declared("SELECT r FROM c")).containsExactly("{'r':'a'}");
@@ -95,7 +110,8 @@ class SchemaReadTest {
         assertThat(declared("SELECT COUNT(*) AS k FROM c")).hasSize(2).startsWith("{'k':0}");
         assertThat(declared("UPDATE c SET n = 2 WHERE n = 1 RETURNING *")).containsExactly(LEFT_OUT);
         assertThat(declared("UPDATE c SET n = 3 WHERE n = 2 RETURNING _id, n")).containsExactly("{'_id':2,'n':3}");
-        assertThat(declared("UPDATE c SET r = 'a' WHERE r IS MISSING RETURNING *")).containsExactly("{'_id':2,'n':3,'r':'a'}");
+        assertThat(declared("UPDATE c SET r = 'a' WHERE r IS MISSING RETURNING *"))
+                .containsExactly("{'_id':2,'n':3,'r':'a'}");
         assertThat(declared("SELECT COUNT(*) AS k FROM c")).containsExactly("{'k':1}");
     }
 
@@ -125,28 +141,33 @@ class SchemaReadTest {
     void plain_writes_keep_their_fast_paths_and_their_declared_types() {
         String plain = "{\"_id\":1,\"m\":{\"a\":1},\"n\":1,\"o\":{\"a\":1},\"r\":\"a\"}";
         assertThat(new TypedFields(TYPING).arePlain(TestStore.struct(plain))).isTrue();
-        assertThat(new TypedFields(TYPING).arePlain(TestStore.struct("{\"t\":1}"))).isFalse();
+        assertThat(new TypedFields(TYPING).arePlain(TestStore.struct("{\"t\":1}")))
+                .isFalse();
         run(StatementOptions.STRICT.withSchema(SCHEMA), "INSERT INTO c DOCUMENTS (" + plain + ")");
-        assertThat(stored("SELECT field_types(c) AS v FROM c")).containsExactly("{'v':[{'path':['o'],'type':'REGISTER'}]}");
+        assertThat(stored("SELECT field_types(c) AS v FROM c"))
+                .containsExactly("{'v':[{'path':['o'],'type':'REGISTER'}]}");
 
         stored("UPDATE c SET t = 1 WHERE _id = 1");
-        Record record = Objects.requireNonNull(store.store.store.head().record(new DocumentKey("c", DocumentId.of(Value.of(1)))));
-        assertThat(Overwrite.of(record, List.of(TestStore.set("n", "2")), TYPING)).isNotNull();
-        assertThat(Overwrite.of(record, List.of(TestStore.set("t", "2")), TYPING)).isNull();
+        Record record = Objects.requireNonNull(
+                store.store.store.head().record(new DocumentKey("c", DocumentId.of(Value.of(1)))));
+        assertThat(Overwrite.of(record, List.of(TestStore.set("n", "2")), TYPING))
+                .isNotNull();
+        assertThat(Overwrite.of(record, List.of(TestStore.set("t", "2")), TYPING))
+                .isNull();
     }
 
     @Test
-void a_clean_census_spares_the_tests_of_only_the_documents_that_it_has_seen() {
-stored("INSERT INTO c DOCUMENTS ({'_id': 1, 'r': 'a'}), ({'_id': 2, 'r': 'a'})");
-assertThat(declared("SELECT COUNT(*) AS k FROM c")).containsExactly("{'k':2}");
-stored("UPDATE c SET n = 1 UNSET r WHERE _id = 2");
-Source source = store.store.store.written().source(ReadSettings.SHOWN);
-assertThat(source.find("c", DocumentId.of(Value.of(1)), TYPING)).isExactlyInstanceOf(DocumentRow.class);
-assertThat(declared("SELECT * FROM c WHERE _id = 2")).containsExactly(LEFT_OUT);
-assertThat(declared("SELECT * FROM c")).containsExactly("{'_id':1,'r':'a'}", LEFT_OUT);
-}
+    void a_clean_census_spares_the_tests_of_only_the_documents_that_it_has_seen() {
+        stored("INSERT INTO c DOCUMENTS ({'_id': 1, 'r': 'a'}), ({'_id': 2, 'r': 'a'})");
+        assertThat(declared("SELECT COUNT(*) AS k FROM c")).containsExactly("{'k':2}");
+        stored("UPDATE c SET n = 1 UNSET r WHERE _id = 2");
+        Source source = store.store.store.written().source(ReadSettings.SHOWN);
+        assertThat(source.find("c", DocumentId.of(Value.of(1)), TYPING)).isExactlyInstanceOf(DocumentRow.class);
+        assertThat(declared("SELECT * FROM c WHERE _id = 2")).containsExactly(LEFT_OUT);
+        assertThat(declared("SELECT * FROM c")).containsExactly("{'_id':1,'r':'a'}", LEFT_OUT);
+    }
 
-private void fill(int documents) {
+    private void fill(int documents) {
         List<Value> all = new ArrayList<>();
         for (int i = 0; i < documents; i++) {
             all.add(TestStore.struct("{\"_id\":" + i + ",\"n\":1,\"r\":\"a\",\"more\":1}"));
@@ -157,7 +178,8 @@ private void fill(int documents) {
     /** Returns the number of documents that a covering scan must read. */
     private static int fetched(Published state) {
         int fetched = 0;
-        try (IndexRows rows = state.source(ReadSettings.SHOWN).scanIndex(BY_N, Span.of(Value.of(1)), false, TYPING, Limits.of(0, 1 << 20))) {
+        try (IndexRows rows = state.source(ReadSettings.SHOWN)
+                .scanIndex(BY_N, Span.of(Value.of(1)), false, TYPING, Limits.of(0, 1 << 20))) {
             while (rows.next()) {
                 fetched += rows.isExact() ? 0 : 1;
             }
@@ -165,12 +187,15 @@ private void fill(int documents) {
         return fetched;
     }
 
-    private int fetched() { return fetched(store.store.store.written()); }
+    private int fetched() {
+        return fetched(store.store.store.written());
+    }
 
     @Test
     void an_index_without_the_required_field_covers_all_but_the_documents_that_lack_it() {
         fill(600);
-        assertThat(declared("EXPLAIN SELECT n FROM c WHERE n = 1")).isEqualTo(stored("EXPLAIN SELECT n FROM c WHERE n = 1"));
+        assertThat(declared("EXPLAIN SELECT n FROM c WHERE n = 1"))
+                .isEqualTo(stored("EXPLAIN SELECT n FROM c WHERE n = 1"));
         assertThat(fetched()).isEqualTo(600);
         assertThat(fetched()).isZero();
         stored("UPDATE c UNSET r WHERE _id = 0");
@@ -183,7 +208,9 @@ private void fill(int documents) {
 
     @Test
     void an_index_covers_again_after_too_many_incomplete_documents_are_repaired() {
-        try (Tuning.Scope scope = Tuning.production().with(QueryThreshold.CENSUS_LISTED_DOCUMENTS, 3).install()) {
+        try (Tuning.Scope scope = Tuning.production()
+                .with(QueryThreshold.CENSUS_LISTED_DOCUMENTS, 3)
+                .install()) {
             fill(20);
             stored("UPDATE c UNSET r WHERE _id < 3");
             assertThat(fetched()).isEqualTo(3);

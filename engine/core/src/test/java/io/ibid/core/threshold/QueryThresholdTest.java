@@ -70,7 +70,9 @@ class QueryThresholdTest {
         CacheHistory.run(seed, 300);
         IndexModelTest.run(seed);
         IndexSortTest.compareWithScan(seed);
-if (seed % 8 == 0) { SchemaOracleTest.run(seed); }
+        if (seed % 8 == 0) {
+            SchemaOracleTest.run(seed);
+        }
         for (int run = 0; run < 4; run++) {
             LiveOracleTest.check(4L * seed + run);
         }

@@ -71,7 +71,10 @@ public final class FeedsHandler {
         return new FeedDefinition(
                 name,
                 new FeedDefinition.Source(
-                        request.optionalText("collection"), request.optionalText("condition"), hideHusks, exchange.database().open().parameters().get(Catalogue.SCHEMA)),
+                        request.optionalText("collection"),
+                        request.optionalText("condition"),
+                        hideHusks,
+                        exchange.database().open().parameters().get(Catalogue.SCHEMA)),
                 request.number("retentionBytes", RETENTION_BYTES_MIN, RETENTION_BYTES_MAX, RETENTION_BYTES_DEFAULT),
                 clock.millis(),
                 configure(exchange, Value.Struct.EMPTY, request.object("sink")));

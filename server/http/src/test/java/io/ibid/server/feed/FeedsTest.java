@@ -149,32 +149,35 @@ class FeedsTest {
     }
 
     @Test
-void a_feed_keeps_the_schema_under_which_it_was_created() throws InterruptedException {
-create("stored", "", "");
-execute("INSERT INTO cars DOCUMENTS ({'_id':1,'n':1,'more':1}), ({'_id':2,'n':'x'})");
-execute("ALTER SYSTEM SET schema = 'COLLECTION cars (n INTEGER REQUIRED, tags LIST OF STRING)'");
-create("typed", "'backfill':true,'condition':'n > 0',", "");
-String misspelt = "{'name':'bad','collection':'cars','condition':'tasg = 1','sink':{'type':'webhook','url':'" + url("bad") + "'}}";
-assertThat(server.call("POST", "/api/v5/feeds", misspelt).body()).contains("the condition is invalid", "tags");
-awaitIdle("typed");
-execute("ALTER SYSTEM RESET schema");
-server.close();
-server = new RealServer(folder);
+    void a_feed_keeps_the_schema_under_which_it_was_created() throws InterruptedException {
+        create("stored", "", "");
+        execute("INSERT INTO cars DOCUMENTS ({'_id':1,'n':1,'more':1}), ({'_id':2,'n':'x'})");
+        execute("ALTER SYSTEM SET schema = 'COLLECTION cars (n INTEGER REQUIRED, tags LIST OF STRING)'");
+        create("typed", "'backfill':true,'condition':'n > 0',", "");
+        String misspelt = "{'name':'bad','collection':'cars','condition':'tasg = 1','sink':{'type':'webhook','url':'"
+                + url("bad") + "'}}";
+        assertThat(server.call("POST", "/api/v5/feeds", misspelt).body()).contains("the condition is invalid", "tags");
+        awaitIdle("typed");
+        execute("ALTER SYSTEM RESET schema");
+        server.close();
+        server = new RealServer(folder);
 
-execute("UPDATE cars SET more = 2 WHERE _id = 1");
-execute("UPDATE cars SET n = 2, tags = {'k':{'at':[0,1],'value':'a'}} WHERE _id = 2");
-execute("UPDATE cars UNSET n WHERE _id = 1");
-awaitIdle("typed");
-awaitIdle("stored");
-assertThat(events("typed")).map(event -> event.substring(event.indexOf("'method'"))).containsExactlyInAnyOrder(
-"'method':'upsert','oldValue':null,'newValue':{'_id':1,'n':1}}}",
-"'method':'upsert','oldValue':null,'newValue':{'_id':2,'n':2,'tags':['a']}}}",
-"'method':'remove','value':{'_id':1,'n':1}}}");
-assertThat(events("stored")).hasSize(5).anyMatch(event -> event.contains("'more':2"));
-assertThat(get("/api/v5/feeds/typed")).doesNotContain("COLLECTION");
-}
+        execute("UPDATE cars SET more = 2 WHERE _id = 1");
+        execute("UPDATE cars SET n = 2, tags = {'k':{'at':[0,1],'value':'a'}} WHERE _id = 2");
+        execute("UPDATE cars UNSET n WHERE _id = 1");
+        awaitIdle("typed");
+        awaitIdle("stored");
+        assertThat(events("typed"))
+                .map(event -> event.substring(event.indexOf("'method'")))
+                .containsExactlyInAnyOrder(
+                        "'method':'upsert','oldValue':null,'newValue':{'_id':1,'n':1}}}",
+                        "'method':'upsert','oldValue':null,'newValue':{'_id':2,'n':2,'tags':['a']}}}",
+                        "'method':'remove','value':{'_id':1,'n':1}}}");
+        assertThat(events("stored")).hasSize(5).anyMatch(event -> event.contains("'more':2"));
+        assertThat(get("/api/v5/feeds/typed")).doesNotContain("COLLECTION");
+    }
 
-@Test
+    @Test
     void a_webhook_gets_signed_events_of_statements_and_of_devices() throws Exception {
         String secret =
                 ((Value.Text) create("fast", "'condition':'kw > 50',", "").get("secret")).value();

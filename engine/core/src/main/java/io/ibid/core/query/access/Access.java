@@ -1,6 +1,5 @@
 package io.ibid.core.query.access;
 
-import io.ibid.core.query.schema.FieldShape;
 import io.ibid.core.query.data.IndexCatalogue;
 import io.ibid.core.query.data.IndexShape;
 import io.ibid.core.query.expression.Compiled;
@@ -10,6 +9,7 @@ import io.ibid.core.query.plan.Directives;
 import io.ibid.core.query.plan.Plan;
 import io.ibid.core.query.plan.Restriction;
 import io.ibid.core.query.plan.Term;
+import io.ibid.core.query.schema.FieldShape;
 import io.ibid.core.query.syntax.Expression;
 import java.util.ArrayList;
 import java.util.List;
@@ -126,19 +126,22 @@ public final class Access {
             List<IndexShape> all = new ArrayList<>(catalogue.of(term.collection()));
             all.addAll(catalogue.inverted(term.collection()));
             all.removeIf(this::lacksSeenElements);
-known = Candidates.of(catalogue, all, directives);
+            known = Candidates.of(catalogue, all, directives);
             candidates = known;
         }
         return known;
     }
 
     /** Returns whether an array index has other elements than the statement sees, because parts of them are hidden. */
-private boolean lacksSeenElements(IndexShape candidate) {
-FieldShape array = candidate.kind() == IndexShape.Kind.ARRAY ? term.typing().shapeAt(candidate.keys().getFirst().path()) : null;
-FieldShape element = array == null ? null : array.element();
-return element != null && (element.isObject() || element.element() != null); }
+    private boolean lacksSeenElements(IndexShape candidate) {
+        FieldShape array = candidate.kind() == IndexShape.Kind.ARRAY
+                ? term.typing().shapeAt(candidate.keys().getFirst().path())
+                : null;
+        FieldShape element = array == null ? null : array.element();
+        return element != null && (element.isObject() || element.element() != null);
+    }
 
-/**
+    /**
      * The indexes of a catalogue that may be used.
      *
      * @param indexes the ordered indexes

@@ -6,7 +6,6 @@ import io.ibid.core.query.data.IndexShape;
 import io.ibid.core.query.data.Row;
 import io.ibid.core.query.data.Source;
 import io.ibid.core.query.data.Span;
-import io.ibid.core.query.data.Typing;
 import io.ibid.core.query.expression.Compiled;
 import io.ibid.core.query.expression.Scope;
 import io.ibid.core.query.function.Arithmetic;

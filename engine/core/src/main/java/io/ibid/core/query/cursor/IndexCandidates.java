@@ -42,8 +42,8 @@ final class IndexCandidates implements AutoCloseable {
     /** Whether the current candidate is one of them. */
     private boolean isLoose;
 
-/** Whether a schema may hide the current candidate, or some of its words. */
-private boolean isSuspect;
+    /** Whether a schema may hide the current candidate, or some of its words. */
+    private boolean isSuspect;
 
     /** @param reader is closed together with this object */
     IndexCandidates(InvertedReader reader, Plan.SearchScan scan, Lookups lookups, Scope scope, Profiler.Meter meter) {
@@ -80,7 +80,7 @@ private boolean isSuspect;
                 continue;
             }
             isLoose = Arrays.equals(nextLoose, id);
-isSuspect = !reader.vouchesFor(id);
+            isSuspect = !reader.vouchesFor(id);
             if (isLoose || holds(lookups.root(), id)) {
                 return id;
             }

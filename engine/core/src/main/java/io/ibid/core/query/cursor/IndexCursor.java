@@ -1,8 +1,8 @@
 package io.ibid.core.query.cursor;
 
 import io.ibid.core.query.access.FieldUse;
-import io.ibid.core.query.data.IndexShape;
 import io.ibid.core.query.data.IndexRows;
+import io.ibid.core.query.data.IndexShape;
 import io.ibid.core.query.data.Row;
 import io.ibid.core.query.data.Source;
 import io.ibid.core.query.data.Span;
@@ -73,24 +73,32 @@ final class IndexCursor implements Cursor {
     private @Nullable Row row(IndexRows entries) {
         Plan.Covering covering = scan.covering();
         boolean isSuspect = scan.term().typing().shape() != null && !entries.isExact();
-if (covering != null && !isSuspect) {
+        if (covering != null && !isSuspect) {
             return idFilter == null || idFilter.accepts(entries.id())
                     ? CoveredRow.of(entries, covering, scan.shape())
                     : null;
         }
         boolean isCertain = flexible || (scan.term().typing().shape() != null && !isSuspect);
-if (idFilter != null && isCertain && !idFilter.accepts(entries.id())) {
+        if (idFilter != null && isCertain && !idFilter.accepts(entries.id())) {
             return null;
         }
         meter.start();
         Row row = entries.row();
         meter.document(row != null);
-        if (isSuspect && row != null) { reportMisfitKeys(row); }
-return idFilter == null || isCertain || row == null || idFilter.accepts(entries.id()) ? row : null; }
+        if (isSuspect && row != null) {
+            reportMisfitKeys(row);
+        }
+        return idFilter == null || isCertain || row == null || idFilter.accepts(entries.id()) ? row : null;
+    }
 
-/** Reads the keys for their warnings, because the conditions that the spans cover are not evaluated. */
-private void reportMisfitKeys(Row row) {
-for (IndexShape.Key key : scan.shape().keys()) { if (!FieldUse.isOfId(key.path())) { row.field(key.path(), scope); } } }
+    /** Reads the keys for their warnings, because the conditions that the spans cover are not evaluated. */
+    private void reportMisfitKeys(Row row) {
+        for (IndexShape.Key key : scan.shape().keys()) {
+            if (!FieldUse.isOfId(key.path())) {
+                row.field(key.path(), scope);
+            }
+        }
+    }
 
     /** Returns the id of the next entry without reading its document, or null after the last entry. */
     @Nullable

@@ -92,7 +92,10 @@ final class MergedEntries implements IndexRows {
         return current().id();
     }
 
-@Override public boolean isExact() { return current().isExact(); }
+    @Override
+    public boolean isExact() {
+        return current().isExact();
+    }
 
     @Override
     public @Nullable Row row() {

@@ -33,7 +33,7 @@ final class StableEntries implements IndexRows {
     private boolean started;
     private Value[] keys = {};
     private @Nullable DocumentId id;
-private boolean isExact;
+    private boolean isExact;
     /** The forward cursor over the current group of equal keys, if the group has several entries. */
     private @Nullable IndexRows same;
 
@@ -61,7 +61,7 @@ private boolean isExact;
             scope.memory().shrink(next.bytes);
             keys = next.keys;
             id = next.id;
-isExact = false;
+            isExact = false;
             return true;
         }
         if (same != null) {
@@ -101,7 +101,7 @@ isExact = false;
         }
         DocumentId taken = backwards.id();
         id = taken;
-isExact = backwards.isExact();
+        isExact = backwards.isExact();
         ahead = backwards.next();
         return taken;
     }
@@ -137,7 +137,10 @@ isExact = backwards.isExact();
         return same == null ? keys[i] : same.key(i);
     }
 
-@Override public boolean isExact() { return same == null ? isExact : same.isExact(); }
+    @Override
+    public boolean isExact() {
+        return same == null ? isExact : same.isExact();
+    }
 
     @Override
     public DocumentId id() {

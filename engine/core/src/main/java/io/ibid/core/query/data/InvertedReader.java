@@ -20,8 +20,8 @@ public interface InvertedReader extends AutoCloseable {
     /** Returns false if the typing may hide an indexed field, so that a posting does not prove a match. */
     boolean isExact();
 
-/** Returns false if a schema may hide this document, or a part of its indexed fields, so that it must be tested. */
-boolean vouchesFor(byte[] id);
+    /** Returns false if a schema may hide this document, or a part of its indexed fields, so that it must be tested. */
+    boolean vouchesFor(byte[] id);
 
     /** Reads the document of a posting. Returns null if it is not visible. */
     @Nullable

@@ -60,10 +60,14 @@ public record RestrictedSource(Source source, DocumentAccess access, WorkLimits 
         return count;
     }
 
-    @Override public long countIncomplete(String collection, Typing typing, WorkLimits limits) {
-return access.mayReadAll(collection) ? source.countIncomplete(collection, typing, limits) : Source.super.countIncomplete(collection, typing, limits); }
+    @Override
+    public long countIncomplete(String collection, Typing typing, WorkLimits limits) {
+        return access.mayReadAll(collection)
+                ? source.countIncomplete(collection, typing, limits)
+                : Source.super.countIncomplete(collection, typing, limits);
+    }
 
-@Override
+    @Override
     public IndexCatalogue indexes() {
         return source.indexes();
     }
@@ -194,7 +198,10 @@ return access.mayReadAll(collection) ? source.countIncomplete(collection, typing
             return reader.isExact();
         }
 
-@Override public boolean vouchesFor(byte[] id) { return reader.vouchesFor(id); }
+        @Override
+        public boolean vouchesFor(byte[] id) {
+            return reader.vouchesFor(id);
+        }
 
         @Override
         public @Nullable Row row(byte[] id) {
@@ -270,7 +277,10 @@ return access.mayReadAll(collection) ? source.countIncomplete(collection, typing
             return entries.id();
         }
 
-@Override public boolean isExact() { return entries.isExact(); }
+        @Override
+        public boolean isExact() {
+            return entries.isExact();
+        }
 
         @Override
         public @Nullable Row row() {

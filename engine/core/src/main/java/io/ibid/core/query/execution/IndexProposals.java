@@ -4,7 +4,6 @@ import io.ibid.core.query.access.Access;
 import io.ibid.core.query.access.FieldUse;
 import io.ibid.core.query.access.RowRequirements;
 import io.ibid.core.query.data.IndexShape;
-import io.ibid.core.query.data.Typing;
 import io.ibid.core.query.plan.FieldTest;
 import io.ibid.core.query.plan.Restriction;
 import io.ibid.core.query.plan.Term;

@@ -57,9 +57,15 @@ public final class Warnings {
     }
 
     /** Removes the warnings that are not counted by text, and returns those that were kept. */
-public List<Warning> take() { List<Warning> taken = kept.isEmpty() ? List.of() : List.copyOf(kept); kept.clear(); total = 0; last = null; return taken; }
+    public List<Warning> take() {
+        List<Warning> taken = kept.isEmpty() ? List.of() : List.copyOf(kept);
+        kept.clear();
+        total = 0;
+        last = null;
+        return taken;
+    }
 
-public boolean isEmpty() {
+    public boolean isEmpty() {
         return total == 0 && countsByText.isEmpty();
     }
 

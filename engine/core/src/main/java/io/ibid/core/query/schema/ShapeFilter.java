@@ -49,9 +49,10 @@ public final class ShapeFilter {
      * because without one of its parts it would name another document.
      */
     public static @Nullable Misfit violation(String name, FieldShape shape, Value value) {
-        if (value instanceof Value.Text && shape.kind() == ShapeKind.STRING) { return null; // the usual id
-}
-List<Misfit> found = new ArrayList<>(0);
+        if (value instanceof Value.Text && shape.kind() == ShapeKind.STRING) {
+            return null; // the usual id
+        }
+        List<Misfit> found = new ArrayList<>(0);
         ShapeFilter filter = new ShapeFilter(found::add);
         Value seen = filter.under(name, () -> filter.value(shape, value));
         boolean isId = name.equals(FieldShape.ID);
@@ -137,8 +138,7 @@ List<Misfit> found = new ArrayList<>(0);
      */
     public Value reject(FieldShape shape, String found) {
         ShapeKind kind = shape.kind();
-        return report("is declared as " + (kind == ShapeKind.OBJECT ? "an object" : kind) + ", but holds "
-                + found);
+        return report("is declared as " + (kind == ShapeKind.OBJECT ? "an object" : kind) + ", but holds " + found);
     }
 
     private Value report(String reason) {

@@ -32,7 +32,7 @@ final class DocumentEvents {
 
     private final @Nullable Record old;
     private final Record now;
-private final Typing typing;
+    private final Typing typing;
     private final long commit;
     private final long timeMs;
     private final Map<Kind, Stored> built = new EnumMap<>(Kind.class);
@@ -40,7 +40,7 @@ private final Typing typing;
     private @Nullable String newValue;
 
     DocumentEvents(@Nullable Record old, Record now, Typing typing, long commit, long timeMs) {
-this.typing = typing;
+        this.typing = typing;
         this.old = old;
         this.now = now;
         this.commit = commit;

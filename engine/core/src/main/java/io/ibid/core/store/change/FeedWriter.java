@@ -1,8 +1,7 @@
 package io.ibid.core.store.change;
 
-import java.util.LinkedHashMap;
-import io.ibid.core.query.data.Typing;
 import io.ibid.core.crdt.HybridClock;
+import io.ibid.core.query.data.Typing;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.Cursor;
 import io.ibid.core.storage.Snapshot;
@@ -21,6 +20,7 @@ import io.ibid.core.store.record.Record;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.threshold.StoreThreshold;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -108,8 +108,9 @@ final class FeedWriter {
                 }
                 continue;
             }
-            DocumentEvents events = byTyping.computeIfAbsent(source.typing(key.collection()), typing -> new DocumentEvents(old, now, typing, commit, timeMs));
-boolean wasSelected = old != null && source.selects(old);
+            DocumentEvents events = byTyping.computeIfAbsent(
+                    source.typing(key.collection()), typing -> new DocumentEvents(old, now, typing, commit, timeMs));
+            boolean wasSelected = old != null && source.selects(old);
             if (wasSelected && awaitsBackfill(feed, collection, Objects.requireNonNull(old))) {
                 record(feed, entry.getValue(), events.get(DocumentEvents.Kind.EXISTING));
             }

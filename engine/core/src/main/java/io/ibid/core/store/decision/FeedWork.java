@@ -118,7 +118,9 @@ public final class FeedWork {
                 boolean isDue = record.commit() <= backfill.commit()
                         && definition.source().covers(key.collection())
                         && definition.source().selects(record);
-                FeedEvent event = isDue ? FeedEvent.existing(record, definition.source().typing(key.collection()), head.wallMs()) : null;
+                FeedEvent event = isDue
+                        ? FeedEvent.existing(record, definition.source().typing(key.collection()), head.wallMs())
+                        : null;
                 if (FEED_BACKFILL_DOCUMENTS.isReachedBy(examined)
                         || (event != null && !outbox.hasCapacityFor(event, bytesMax))) {
                     Outbox.Backfill rest = new Outbox.Backfill(backfill.commit(), stored);

@@ -226,7 +226,10 @@ final class PendingEntries implements PendingTable.View {
             return stored.id();
         }
 
-@Override public boolean isExact() { return stored.isExact(); }
+        @Override
+        public boolean isExact() {
+            return stored.isExact();
+        }
 
         @Override
         public Row row() {

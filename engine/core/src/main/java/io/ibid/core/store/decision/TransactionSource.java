@@ -1,6 +1,5 @@
 package io.ibid.core.store.decision;
 
-import java.util.function.Predicate;
 import io.ibid.core.query.data.IndexCatalogue;
 import io.ibid.core.query.data.IndexRows;
 import io.ibid.core.query.data.IndexShape;
@@ -25,6 +24,7 @@ import io.ibid.core.value.Value;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -38,14 +38,14 @@ final class TransactionSource implements Source {
 
     private record TypedCollection(String collection, Typing typing) {}
 
-private final Image image;
+    private final Image image;
     private final ReadSettings settings;
     private final PendingTable pendings;
     private final SnapshotSource base;
     private final Map<TypedIndex, PendingEntries> entries = new LinkedHashMap<>();
     private final Map<IndexShape, PendingPostings> postings = new LinkedHashMap<>();
     private final Map<String, PendingCount> counts = new LinkedHashMap<>();
-private final Map<TypedCollection, PendingCount> incompleteCounts = new LinkedHashMap<>(0);
+    private final Map<TypedCollection, PendingCount> incompleteCounts = new LinkedHashMap<>(0);
 
     TransactionSource(Image image, ReadSettings settings, PendingTable pendings, SnapshotSource base) {
         this.image = image;
@@ -89,20 +89,28 @@ private final Map<TypedCollection, PendingCount> incompleteCounts = new LinkedHa
             return base.count(collection);
         }
         pendings.flush();
-        PendingCount written =
-                counts.computeIfAbsent(collection, name -> pendings.attach(new PendingCount(image, name, record -> record.isVisible(hideHusks()))));
+        PendingCount written = counts.computeIfAbsent(
+                collection,
+                name -> pendings.attach(new PendingCount(image, name, record -> record.isVisible(hideHusks()))));
         return base.count(collection) + written.difference();
     }
 
-    @Override public long countIncomplete(String collection, Typing typing, WorkLimits limits) {
-long stored = base.countIncomplete(collection, typing, limits);
-if (!pendings.touches(collection)) { return stored; }
-pendings.flush();
-Predicate<Record> incomplete = record -> record.isVisible(hideHusks()) && record.row(typing).violation() != null;
-PendingCount written = incompleteCounts.computeIfAbsent(new TypedCollection(collection, typing), unused -> pendings.attach(new PendingCount(image, collection, incomplete)));
-return stored + written.difference(); }
+    @Override
+    public long countIncomplete(String collection, Typing typing, WorkLimits limits) {
+        long stored = base.countIncomplete(collection, typing, limits);
+        if (!pendings.touches(collection)) {
+            return stored;
+        }
+        pendings.flush();
+        Predicate<Record> incomplete =
+                record -> record.isVisible(hideHusks()) && record.row(typing).violation() != null;
+        PendingCount written = incompleteCounts.computeIfAbsent(
+                new TypedCollection(collection, typing),
+                unused -> pendings.attach(new PendingCount(image, collection, incomplete)));
+        return stored + written.difference();
+    }
 
-@Override
+    @Override
     public IndexCatalogue indexes() {
         return base.indexes();
     }

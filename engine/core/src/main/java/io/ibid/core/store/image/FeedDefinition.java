@@ -1,18 +1,14 @@
 package io.ibid.core.store.image;
 
-import io.ibid.core.query.schema.DeclaredSchema;
-import io.ibid.core.value.FieldType;
-import java.util.LinkedHashMap;
-import java.util.Map;
-import io.ibid.core.query.data.Row;
-import io.ibid.core.query.Schemas;
-import io.ibid.core.query.Statement;
-import java.util.TreeMap;
-import io.ibid.core.query.data.Typing;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.query.Schemas;
+import io.ibid.core.query.Statement;
 import io.ibid.core.query.SubscriptionQuery;
+import io.ibid.core.query.data.Row;
+import io.ibid.core.query.data.Typing;
 import io.ibid.core.query.plan.StatementOptions;
+import io.ibid.core.query.schema.DeclaredSchema;
 import io.ibid.core.query.syntax.Notation;
 import io.ibid.core.query.syntax.Parser;
 import io.ibid.core.query.syntax.QueryException;
@@ -21,10 +17,14 @@ import io.ibid.core.store.record.Record;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.Cbor;
+import io.ibid.core.value.FieldType;
 import io.ibid.core.value.MalformedException;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,9 +36,9 @@ import org.jspecify.annotations.Nullable;
 public record FeedDefinition(String name, Source source, long retentionBytes, long createdMs, Value.Struct sink) {
 
     /** The schema is stored as this field of the sink, so that earlier releases can still decode the definition. */
-private static final String SCHEMA = "$schema";
+    private static final String SCHEMA = "$schema";
 
-/** The documents that a feed follows. */
+    /** The documents that a feed follows. */
     public static final class Source {
         private final @Nullable String collection;
         private final @Nullable String condition;
@@ -46,10 +46,10 @@ private static final String SCHEMA = "$schema";
         private final @Nullable SubscriptionQuery query;
         private final List<String> connected;
 
-/** The schema as it was when the feed was created. */
-private final DeclaredSchema schema;
+        /** The schema as it was when the feed was created. */
+        private final DeclaredSchema schema;
 
-private final Map<String, Typing> typings = new LinkedHashMap<>();
+        private final Map<String, Typing> typings = new LinkedHashMap<>();
 
         /** Creates the source of a connector, whose feed holds {@link ConnectorEvent}s of one or more collections. */
         public Source(List<String> connected) {
@@ -58,22 +58,26 @@ private final Map<String, Typing> typings = new LinkedHashMap<>();
             this.hideHusks = false;
             this.query = null;
             this.connected = connected;
-this.schema = DeclaredSchema.NONE;
+            this.schema = DeclaredSchema.NONE;
         }
 
         /** Creates a source that shows stored values. */
-public Source(@Nullable String collection, @Nullable String condition, boolean hideHusks) { this(collection, condition, hideHusks, DeclaredSchema.NONE); }
+        public Source(@Nullable String collection, @Nullable String condition, boolean hideHusks) {
+            this(collection, condition, hideHusks, DeclaredSchema.NONE);
+        }
 
-/**
+        /**
          * @param collection null for all collections of users
          * @param condition DQL, as in a subscription; null for all documents
          * @throws IbidException {@code validation/invalid} with the cause alone; the caller names the feed
          */
-        public Source(@Nullable String collection, @Nullable String condition, boolean hideHusks, DeclaredSchema schema) { this.collection = collection;
+        public Source(
+                @Nullable String collection, @Nullable String condition, boolean hideHusks, DeclaredSchema schema) {
+            this.collection = collection;
             this.condition = condition;
             this.hideHusks = hideHusks;
             this.connected = List.of();
-this.schema = schema;
+            this.schema = schema;
             if (collection == null && condition != null) {
                 throw new IbidException(ErrorCode.VALIDATION, "a condition needs a collection");
             }
@@ -81,8 +85,11 @@ this.schema = schema;
                 throw new IbidException(ErrorCode.VALIDATION, "\"" + collection + "\" is not a stored collection");
             }
             this.query = collection == null || condition == null ? null : compile(collection, condition, schema);
-schema.collections().forEach((name, shape) -> { if (collection == null || collection.equals(name)) {
- typings.put(name, new Typing(new TreeMap<>(), false, FieldType.MAP, shape)); } });
+            schema.collections().forEach((name, shape) -> {
+                if (collection == null || collection.equals(name)) {
+                    typings.put(name, new Typing(new TreeMap<>(), false, FieldType.MAP, shape));
+                }
+            });
         }
 
         private static SubscriptionQuery compile(String collection, String condition, DeclaredSchema schema) {
@@ -93,9 +100,10 @@ schema.collections().forEach((name, shape) -> { if (collection == null || collec
                         select + " WHERE " + condition, StatementOptions.FLEXIBLE, Value.Struct.EMPTY);
                 Parser.parseExpression(condition); // rejects further clauses, such as LIMIT
                 if (schema.collections().containsKey(collection)) {
-// A subscription ignores the schema, so only a statement rejects an undeclared name.
-Statement.prepare(select + " WHERE " + condition, StatementOptions.FLEXIBLE.withSchema(schema)); }
-return query;
+                    // A subscription ignores the schema, so only a statement rejects an undeclared name.
+                    Statement.prepare(select + " WHERE " + condition, StatementOptions.FLEXIBLE.withSchema(schema));
+                }
+                return query;
             } catch (QueryException e) {
                 throw new IbidException(ErrorCode.VALIDATION, "the condition is invalid: " + e.bareText(), e);
             }
@@ -122,12 +130,17 @@ return query;
 
         /** Whether a document of a covered collection is visible, has its REQUIRED fields, and meets the condition. */
         public boolean selects(Record record) {
-            if (!record.isVisible(hideHusks)) { return false; }
-Row row = record.row(typing(record.key().collection()));
-return row.violation() == null && (query == null || query.matches(row)); }
+            if (!record.isVisible(hideHusks)) {
+                return false;
+            }
+            Row row = record.row(typing(record.key().collection()));
+            return row.violation() == null && (query == null || query.matches(row));
+        }
 
-/** Returns how the events show the documents of a collection. */
-public Typing typing(String name) { return typings.getOrDefault(name, Typing.FLEXIBLE); }
+        /** Returns how the events show the documents of a collection. */
+        public Typing typing(String name) {
+            return typings.getOrDefault(name, Typing.FLEXIBLE);
+        }
     }
 
     public FeedDefinition withSink(Value.Struct other) {
@@ -144,7 +157,7 @@ public Typing typing(String name) { return typings.getOrDefault(name, Typing.FLE
             out.text(collection);
         }
         Value schema = source.typings.isEmpty() ? Value.MISSING : Value.of(source.schema.text());
-return out.varint(retentionBytes)
+        return out.varint(retentionBytes)
                 .varint(createdMs)
                 .bytes(Cbor.encode(sink.with(SCHEMA, schema)))
                 .toByteArray();
@@ -161,10 +174,19 @@ return out.varint(retentionBytes)
             throw new MalformedException("the sink of the feed " + name + " is not an object");
         }
         in.expectEnd();
-        return sink.get(SCHEMA) instanceof Value.Text(String schema) ? new FeedDefinition(name, withSchema(source, schema), retentionBytes, createdMs, sink.with(SCHEMA, Value.MISSING)) : new FeedDefinition(name, source, retentionBytes, createdMs, sink); }
+        return sink.get(SCHEMA) instanceof Value.Text(String schema)
+                ? new FeedDefinition(
+                        name, withSchema(source, schema), retentionBytes, createdMs, sink.with(SCHEMA, Value.MISSING))
+                : new FeedDefinition(name, source, retentionBytes, createdMs, sink);
+    }
 
-private static Source withSchema(Source source, String schema) {
-try { return new Source(source.collection, source.condition, source.hideHusks, Schemas.parse(schema)); } catch (IbidException e) { throw new MalformedException(String.valueOf(e.getMessage())); } }
+    private static Source withSchema(Source source, String schema) {
+        try {
+            return new Source(source.collection, source.condition, source.hideHusks, Schemas.parse(schema));
+        } catch (IbidException e) {
+            throw new MalformedException(String.valueOf(e.getMessage()));
+        }
+    }
 
     private static Source decodeSource(ByteReader in) {
         String collection = in.text();

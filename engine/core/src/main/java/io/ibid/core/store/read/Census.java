@@ -1,26 +1,26 @@
 package io.ibid.core.store.read;
 
-import java.util.ArrayList;
-import java.util.Arrays;
-import io.ibid.core.value.ByteReader;
+import io.ibid.core.query.data.Typing;
+import io.ibid.core.storage.Cursor;
 import io.ibid.core.store.image.ChangeEntry;
 import io.ibid.core.store.image.ChangeScan;
-import io.ibid.core.store.record.Deviations;
-import io.ibid.core.value.DocumentId;
-import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.image.Image;
+import io.ibid.core.store.record.Deviations;
+import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Keys;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
-import io.ibid.core.value.Path;
-import java.util.function.Predicate;
-import io.ibid.core.threshold.QueryThreshold;
 import io.ibid.core.store.record.Record;
+import io.ibid.core.threshold.QueryThreshold;
+import io.ibid.core.value.ByteReader;
+import io.ibid.core.value.DocumentId;
+import io.ibid.core.value.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import io.ibid.core.query.data.Typing;
-import io.ibid.core.storage.Cursor;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The documents of one collection that have {@link Deviations} from a shape. An index and the stored count are right
@@ -54,7 +54,7 @@ final class Census {
     private final TreeSet<Path> copied = new TreeSet<>();
 
     /** The documents that the last step has read. */
-private int examined;
+    private int examined;
 
     Census(Published snapshot, String collection, Typing typing, boolean hideHusks) {
         this.collection = collection;
@@ -82,10 +82,14 @@ private int examined;
     }
 
     /** Returns whether no document has deviated so far. */
-boolean isClean() { return listed.isEmpty() && overflowed.isEmpty(); }
+    boolean isClean() {
+        return listed.isEmpty() && overflowed.isEmpty();
+    }
 
-/** Returns whether all documents of its {@link #commit} were examined. */
-boolean isComplete() { return lastChange == null && scanFrom == null; }
+    /** Returns whether all documents of its {@link #commit} were examined. */
+    boolean isComplete() {
+        return lastChange == null && scanFrom == null;
+    }
 
     boolean isCompleteAt(Published snapshot) {
         return commit() == snapshot.commitId() && isComplete();
@@ -129,7 +133,9 @@ boolean isComplete() { return lastChange == null && scanFrom == null; }
     private void followChanges(Published snapshot) {
         ChangeEntry after = lastChange;
         SortedSet<String> own = new TreeSet<>(List.of(collection));
-        try (ChangeScan changes = after == null ? snapshot.changes(own, commit(), null) : snapshot.changes(own, after.commit(), after.key())) {
+        try (ChangeScan changes = after == null
+                ? snapshot.changes(own, commit(), null)
+                : snapshot.changes(own, after.commit(), after.key())) {
             for (ChangeEntry change = changes.next(); change != null; change = changes.next()) {
                 list(change.key().id().orderedKey(), deviations(snapshot.record(change.key())));
                 if (QueryThreshold.CENSUS_STEP_DOCUMENTS.isReachedBy(examined)) {

@@ -1,15 +1,12 @@
 package io.ibid.core.store.read;
 
-import io.ibid.core.threshold.QueryThreshold;
-import java.util.ArrayList;
-import java.util.concurrent.ConcurrentHashMap;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
 import io.ibid.core.query.data.Typing;
 import io.ibid.core.query.data.WorkLimits;
+import io.ibid.core.threshold.QueryThreshold;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the {@link Census} of one collection under one shape current. A statement that must do without it takes steps
@@ -42,10 +39,14 @@ final class CensusTaker {
         this.hideHusks = hideHusks;
     }
 
-    String collection() { return collection; }
+    String collection() {
+        return collection;
+    }
 
     boolean serves(Typing other, boolean hidesHusks) {
-        return hideHusks == hidesHusks && typing.strict() == other.strict() && Objects.equals(typing.shape(), other.shape());
+        return hideHusks == hidesHusks
+                && typing.strict() == other.strict()
+                && Objects.equals(typing.shape(), other.shape());
     }
 
     /** Records work that a complete census without an overflow would have spared, and takes a step if one is due. */

@@ -1,12 +1,13 @@
 package io.ibid.core.store.read;
 
+import io.ibid.core.query.data.Typing;
 import java.util.ArrayList;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
-import io.ibid.core.query.data.Typing;
+
 /**
  * The censuses that one state of a store can build on. No census goes back to an older commit, so a state remembers
  * those that were the newest when it was created. Any thread may call it; a race loses a step, which is then repeated.
@@ -20,7 +21,7 @@ final class Censuses {
         /** By collection, the newest taker first. */
         private final ConcurrentHashMap<String, List<CensusTaker>> takers = new ConcurrentHashMap<>(1);
 
-        private volatile Map<CensusTaker, Census> newest = Map.of();
+        private volatile Map<CensusTaker, Census> newest = new LinkedHashMap<>();
     }
 
     private final Shared shared;

@@ -1,7 +1,5 @@
 package io.ibid.core.store.read;
 
-import io.ibid.core.query.schema.FieldShape;
-import io.ibid.core.query.schema.ShapeKind;
 import io.ibid.core.index.Entry;
 import io.ibid.core.index.EntryFormat;
 import io.ibid.core.index.EntryWriter;
@@ -9,6 +7,8 @@ import io.ibid.core.index.Index;
 import io.ibid.core.query.data.IndexShape;
 import io.ibid.core.query.data.Typing;
 import io.ibid.core.query.data.WorkLimits;
+import io.ibid.core.query.schema.FieldShape;
+import io.ibid.core.query.schema.ShapeKind;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.record.Corruption;
 import io.ibid.core.store.record.DocumentEntries;
@@ -31,11 +31,11 @@ final class EntryReader {
     private final Typing typing;
     private final WorkLimits limits;
     private final Suspects suspects;
-private final boolean isAffected;
+    private final boolean isAffected;
     private final byte[] documents;
 
     EntryReader(Image image, Index index, ReadSettings settings, Typing typing, Suspects suspects, WorkLimits limits) {
-this.suspects = suspects;
+        this.suspects = suspects;
         this.limits = limits;
         this.image = image;
         this.index = index;
@@ -62,13 +62,20 @@ this.suspects = suspects;
         return typing;
     }
 
-    Suspects suspects() { return suspects; }
+    Suspects suspects() {
+        return suspects;
+    }
 
-static boolean affects(Typing typing, IndexShape index) {
-for (IndexShape.Key key : index.keys()) { if (affects(typing, key.path())) { return true; } }
-return false; }
+    static boolean affects(Typing typing, IndexShape index) {
+        for (IndexShape.Key key : index.keys()) {
+            if (affects(typing, key.path())) {
+                return true;
+            }
+        }
+        return false;
+    }
 
-/** Whether the typing may change how a field looks, compared with a statement that declares nothing. */
+    /** Whether the typing may change how a field looks, compared with a statement that declares nothing. */
     static boolean affects(Typing typing, Path path) {
         if (DocumentEntries.isOfId(path)) {
             return false;
@@ -76,8 +83,10 @@ return false; }
         if (typing.strict()) {
             return true;
         }
-FieldShape shape = typing.shape();
-if (shape != null) { return shape.closed() || shape.child(path.key(0)) != null; }
+        FieldShape shape = typing.shape();
+        if (shape != null) {
+            return shape.closed() || shape.child(path.key(0)) != null;
+        }
         for (Path declared : typing.declared().keySet()) {
             if (path.startsWith(declared) || declared.startsWith(path)) {
                 return true;
@@ -95,7 +104,8 @@ if (shape != null) { return shape.closed() || shape.child(path.key(0)) != null; 
     boolean isUnseen(Entry entry) {
         int flags = entry.flags();
         return flags != 0
-                && (((flags & Entry.HUSK) != 0 && settings.hideHusks()) || ((flags & Entry.OTHER) != 0 && !isAffected(entry)));
+                && (((flags & Entry.HUSK) != 0 && settings.hideHusks())
+                        || ((flags & Entry.OTHER) != 0 && !isAffected(entry)));
     }
 
     /** Whether the entry has exactly the values that the statement sees, so that the document need not be read. */
@@ -104,9 +114,12 @@ if (shape != null) { return shape.closed() || shape.child(path.key(0)) != null; 
         if ((flags & Entry.TRUNCATED) != 0) {
             return false;
         }
-        return !isAffected(entry) || ((flags & Entry.TYPED) == 0 && !typing.hasDeclarations()); }
+        return !isAffected(entry) || ((flags & Entry.TYPED) == 0 && !typing.hasDeclarations());
+    }
 
-private boolean isAffected(Entry entry) { return isAffected && (typing.shape() == null || suspects.mayDeviate(entry.key(), entry.idAt())); }
+    private boolean isAffected(Entry entry) {
+        return isAffected && (typing.shape() == null || suspects.mayDeviate(entry.key(), entry.idAt()));
+    }
 
     /** Returns the document of an entry. */
     Record record(Entry entry) {
@@ -167,8 +180,13 @@ private boolean isAffected(Entry entry) { return isAffected && (typing.shape() =
      * entry has.
      */
     static boolean looksInside(Typing typing, IndexShape.Key key) {
-FieldShape shape = typing.shapeAt(key.path());
-if (shape != null) { return shape.kind() == ShapeKind.LIST || shape.closed() || shape.element() != null || !shape.fields().isEmpty(); }
+        FieldShape shape = typing.shapeAt(key.path());
+        if (shape != null) {
+            return shape.kind() == ShapeKind.LIST
+                    || shape.closed()
+                    || shape.element() != null
+                    || !shape.fields().isEmpty();
+        }
         for (Path declared : typing.declared().keySet()) {
             if (declared.startsWith(key.path()) && declared.depth() > key.path().depth()) {
                 return true;

@@ -27,7 +27,7 @@ final class EntryRows implements FoundRows {
 
     private final Published snapshot;
     private final EntryReader reader;
-private final RowFactory rows;
+    private final RowFactory rows;
     private SpanRange range;
     private final boolean reverse;
     private Cursor cursor;
@@ -45,7 +45,7 @@ private final RowFactory rows;
     EntryRows(Published snapshot, EntryReader reader, RowFactory rows, SpanRange range, boolean reverse) {
         this.snapshot = snapshot.acquire();
         this.reader = reader;
-this.rows = rows;
+        this.rows = rows;
         this.range = range;
         this.reverse = reverse;
         this.cursor = reader.image().snapshot().scan(range.from(), range.to(), reverse);
@@ -201,13 +201,14 @@ this.rows = rows;
         return Corruption.read(current.key(), current::id);
     }
 
-@Override public boolean isExact() { return entry != null && !reader.suspects().mayViolate(entry.key(), entry.idAt()); }
+    @Override
+    public boolean isExact() {
+        return entry != null && !reader.suspects().mayViolate(entry.key(), entry.idAt());
+    }
 
     @Override
     public Row row() {
-        return group != null
-                ? group.row()
-                : found != null ? found.row() : rows.row(reader.record(entry()));
+        return group != null ? group.row() : found != null ? found.row() : rows.row(reader.record(entry()));
     }
 
     @Override

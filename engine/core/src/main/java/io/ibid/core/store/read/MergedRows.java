@@ -58,7 +58,10 @@ public final class MergedRows implements FoundRows {
         return current.id();
     }
 
-@Override public boolean isExact() { return current.isExact(); }
+    @Override
+    public boolean isExact() {
+        return current.isExact();
+    }
 
     @Override
     public Row row() {

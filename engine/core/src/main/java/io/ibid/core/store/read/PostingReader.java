@@ -79,8 +79,9 @@ public final class PostingReader implements InvertedReader {
     @Override
     public boolean isExact() {
         Typing typing = reader.typing();
-if (typing.shape() != null) { return true; // vouchesFor decides for each document
-}
+        if (typing.shape() != null) {
+            return true; // vouchesFor decides for each document
+        }
         Typing declared = new Typing(typing.declared(), false);
         for (IndexShape.Key key : reader.format().shape().keys()) {
             Path path = key.path();
@@ -91,11 +92,16 @@ if (typing.shape() != null) { return true; // vouchesFor decides for each docume
         return true;
     }
 
-    @Override public boolean vouchesFor(byte[] id) {
-Suspects suspects = reader.suspects();
-return reader.typing().shape() == null || !((writes != null && writes.contains(id)) || suspects.mayDeviate(id, 0) || suspects.mayViolate(id, 0)); }
+    @Override
+    public boolean vouchesFor(byte[] id) {
+        Suspects suspects = reader.suspects();
+        return reader.typing().shape() == null
+                || !((writes != null && writes.contains(id))
+                        || suspects.mayDeviate(id, 0)
+                        || suspects.mayViolate(id, 0));
+    }
 
-@Override
+    @Override
     public @Nullable Row row(byte[] id) {
         Record record = writes != null && writes.contains(id) ? writes.record(id) : reader.record(id, 0);
         return record == null || !record.isVisible(hideHusks) ? null : record.row(reader.typing());

@@ -47,7 +47,7 @@ public final class Published implements AutoCloseable {
     private final Image image;
     private final SystemRows systemRows;
     private final TombstoneIndex tombstones;
-private final Censuses censuses;
+    private final Censuses censuses;
     private final ConcurrentHashMap<String, Metadata.Count> counts = new ConcurrentHashMap<>(1);
     private final AtomicInteger holders = new AtomicInteger(1);
 
@@ -73,11 +73,13 @@ private final Censuses censuses;
                 image,
                 systemRows,
                 tombstones,
-                new Censuses(), new Position(new Object(), image.head().commit()));
+                new Censuses(),
+                new Position(new Object(), image.head().commit()));
     }
 
-    private Published(Image image, SystemRows systemRows, TombstoneIndex tombstones, Censuses censuses, Position purged) {
-this.censuses = censuses;
+    private Published(
+            Image image, SystemRows systemRows, TombstoneIndex tombstones, Censuses censuses, Position purged) {
+        this.censuses = censuses;
         this.purged = purged;
         this.image = image;
         this.systemRows = systemRows;
@@ -194,9 +196,11 @@ this.censuses = censuses;
         return true;
     }
 
-    Censuses censuses() { return censuses; }
+    Censuses censuses() {
+        return censuses;
+    }
 
-TombstoneIndex tombstones() {
+    TombstoneIndex tombstones() {
         return tombstones;
     }
 

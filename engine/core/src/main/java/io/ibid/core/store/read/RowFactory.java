@@ -1,9 +1,9 @@
 package io.ibid.core.store.read;
 
-import org.jspecify.annotations.Nullable;
 import io.ibid.core.query.data.Row;
 import io.ibid.core.query.data.Typing;
 import io.ibid.core.store.record.Record;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Creates the rows of a snapshot's visible records. A document that a clean {@link Census} has examined looks the same
@@ -12,7 +12,11 @@ import io.ibid.core.store.record.Record;
  * @param cleanCommit the newest commit of such documents, or -1
  * @param taker is charged for the other documents; null if a census would not spare their tests
  */
-record RowFactory(Published snapshot, Typing typing, long cleanCommit, @Nullable CensusTaker taker) {
+record RowFactory(
+        Published snapshot,
+        Typing typing,
+        long cleanCommit,
+        @Nullable CensusTaker taker) {
     static RowFactory of(Published snapshot, String collection, Typing typing, ReadSettings settings) {
         if (typing.shape() == null || snapshot.image().collection(collection) == 0) {
             return new RowFactory(snapshot, typing, -1, null);

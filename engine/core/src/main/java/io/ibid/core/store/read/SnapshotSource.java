@@ -1,7 +1,5 @@
 package io.ibid.core.store.read;
 
-import io.ibid.core.store.record.Deviations;
-import java.util.SortedSet;
 import io.ibid.core.index.Index;
 import io.ibid.core.index.SpanRange;
 import io.ibid.core.query.data.IndexCatalogue;
@@ -18,6 +16,7 @@ import io.ibid.core.storage.Cursor;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.LoginTable;
+import io.ibid.core.store.record.Deviations;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Keys;
 import io.ibid.core.store.record.Record;
@@ -25,6 +24,7 @@ import io.ibid.core.threshold.QueryThreshold;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
 import java.util.List;
+import java.util.SortedSet;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -56,8 +56,12 @@ public record SnapshotSource(Published snapshot, ReadSettings settings, SystemRo
     @Override
     public @Nullable Row find(String collection, DocumentId id, Typing typing) {
         Record record = snapshot.record(new DocumentKey(collection, id));
-        if (record == null || !record.isVisible(settings.hideHusks())) { return null; }
-return typing.shape() == null ? record.row(typing) : RowFactory.of(snapshot, collection, typing, settings).row(record);
+        if (record == null || !record.isVisible(settings.hideHusks())) {
+            return null;
+        }
+        return typing.shape() == null
+                ? record.row(typing)
+                : RowFactory.of(snapshot, collection, typing, settings).row(record);
     }
 
     @Override
@@ -65,16 +69,22 @@ return typing.shape() == null ? record.row(typing) : RowFactory.of(snapshot, col
         return snapshot.count(collection).visible(settings.hideHusks());
     }
 
-    @Override public long countIncomplete(String collection, Typing typing, WorkLimits limits) {
-if (count(collection) == 0) { return 0; }
-CensusTaker taker = snapshot.censuses().taker(collection, typing, settings);
-Census census = taker.at(snapshot, true, limits);
-List<SortedSet<byte[]>> listed = census == null ? null : census.at(Deviations.VIOLATION::equals);
-if (listed != null) { return listed.isEmpty() ? 0 : listed.getFirst().size(); }
-taker.spent(count(collection) * CensusTaker.SCANNED_DOCUMENT, snapshot);
-return Source.super.countIncomplete(collection, typing, limits); }
+    @Override
+    public long countIncomplete(String collection, Typing typing, WorkLimits limits) {
+        if (count(collection) == 0) {
+            return 0;
+        }
+        CensusTaker taker = snapshot.censuses().taker(collection, typing, settings);
+        Census census = taker.at(snapshot, true, limits);
+        List<SortedSet<byte[]>> listed = census == null ? null : census.at(Deviations.VIOLATION::equals);
+        if (listed != null) {
+            return listed.isEmpty() ? 0 : listed.getFirst().size();
+        }
+        taker.spent(count(collection) * CensusTaker.SCANNED_DOCUMENT, snapshot);
+        return Source.super.countIncomplete(collection, typing, limits);
+    }
 
-@Override
+    @Override
     public IndexCatalogue indexes() {
         return snapshot.image().indexes().catalogue();
     }
@@ -95,11 +105,11 @@ return Source.super.countIncomplete(collection, typing, limits); }
         Image image = snapshot.image();
         Index index = image.indexes().finished(shape);
         boolean mayStrayAnywhere = typing.shape() != null && Span.ALL.equals(StrayRows.candidates(typing, shape, span));
-Suspects suspects = Suspects.of(snapshot, shape, typing, settings, mayStrayAnywhere, limits);
-EntryReader reader = new EntryReader(image, index, settings, typing, suspects, limits);
+        Suspects suspects = Suspects.of(snapshot, shape, typing, settings, mayStrayAnywhere, limits);
+        EntryReader reader = new EntryReader(image, index, settings, typing, suspects, limits);
         SpanRange range = narrowing.apply(index.format().range(span));
         RowFactory rows = RowFactory.of(snapshot, shape.collection(), typing, settings);
-EntryRows entries = new EntryRows(snapshot, reader, rows, range, reverse);
+        EntryRows entries = new EntryRows(snapshot, reader, rows, range, reverse);
         return reader.isAffected()
                 ? new MergedRows(entries, StrayRows.open(reader, span, range, reverse), reverse)
                 : entries;
@@ -115,7 +125,8 @@ EntryRows entries = new EntryRows(snapshot, reader, rows, range, reverse);
             IndexShape shape, Typing typing, WorkLimits limits, PostingReader.@Nullable Writes writes) {
         Image image = snapshot.image();
         Suspects suspects = Suspects.of(snapshot, shape, typing, settings, false, limits);
-EntryReader reader = new EntryReader(image, image.indexes().finished(shape), settings, typing, suspects, limits);
+        EntryReader reader =
+                new EntryReader(image, image.indexes().finished(shape), settings, typing, suspects, limits);
         return new PostingReader(snapshot, reader, settings.hideHusks(), writes);
     }
 

@@ -1,17 +1,17 @@
 package io.ibid.core.store.read;
 
-import io.ibid.core.threshold.QueryThreshold;
-import java.util.Set;
-import java.util.SortedSet;
-import io.ibid.core.query.data.Typing;
 import io.ibid.core.index.Entry;
 import io.ibid.core.index.SpanRange;
 import io.ibid.core.query.data.IndexShape;
 import io.ibid.core.query.data.Span;
+import io.ibid.core.query.data.Typing;
 import io.ibid.core.storage.Cursor;
 import io.ibid.core.store.record.Keys;
+import io.ibid.core.threshold.QueryThreshold;
 import io.ibid.core.value.Value;
 import java.util.List;
+import java.util.Set;
+import java.util.SortedSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -33,9 +33,15 @@ final class StrayRows {
 
     static FoundRows open(EntryReader reader, Span span, SpanRange range, boolean reverse) {
         Span candidates = candidates(reader.typing(), reader.format().shape(), span);
-List<SortedSet<byte[]>> listed = reader.typing().shape() == null ? null : reader.suspects().deviating();
-if (candidates != null && listed != null && (candidates.equals(Span.ALL) || !QueryThreshold.STRAY_LOOKUP_DOCUMENTS.isExceededBy(listed.stream().mapToLong(Set::size).sum()))) {
-return new SortedRows(reader, reverse, sink -> listed.forEach(ids -> lookUp(reader, ids, range, sink))); }
+        List<SortedSet<byte[]>> listed =
+                reader.typing().shape() == null ? null : reader.suspects().deviating();
+        if (candidates != null
+                && listed != null
+                && (candidates.equals(Span.ALL)
+                        || !QueryThreshold.STRAY_LOOKUP_DOCUMENTS.isExceededBy(
+                                listed.stream().mapToLong(Set::size).sum()))) {
+            return new SortedRows(reader, reverse, sink -> listed.forEach(ids -> lookUp(reader, ids, range, sink)));
+        }
         return new SortedRows(reader, reverse, sink -> {
             if (candidates != null) {
                 SpanRange entries = reader.format().range(candidates);
@@ -47,10 +53,16 @@ return new SortedRows(reader, reverse, sink -> listed.forEach(ids -> lookUp(read
     }
 
     private static void lookUp(EntryReader reader, Set<byte[]> ids, SpanRange range, Consumer<Found> sink) {
-for (byte[] id : ids) { reader.limits().check(); Found found = reader.find(id);
-if (range.contains(found.wholeKey()) && reader.isStray(found)) { sink.accept(found); } } }
+        for (byte[] id : ids) {
+            reader.limits().check();
+            Found found = reader.find(id);
+            if (range.contains(found.wholeKey()) && reader.isStray(found)) {
+                sink.accept(found);
+            }
+        }
+    }
 
-private static void scan(
+    private static void scan(
             EntryReader reader, byte[] from, byte[] to, SpanRange range, boolean isLoose, Consumer<Found> sink) {
         try (Cursor cursor = reader.image().snapshot().scan(from, to, false)) {
             while (cursor.next()) {
@@ -67,7 +79,8 @@ private static void scan(
     }
 
     /** Returns the span with the entries of all possible strays that are not loose, or null if there can be none. */
-    static @Nullable Span candidates(Typing typing, IndexShape index, Span span) { List<IndexShape.Key> keys = index.keys();
+    static @Nullable Span candidates(Typing typing, IndexShape index, Span span) {
+        List<IndexShape.Key> keys = index.keys();
         int equal = span.equal().size();
         for (int i = 0; i < keys.size(); i++) {
             IndexShape.Key key = keys.get(i);

@@ -1,12 +1,13 @@
 package io.ibid.core.store.record;
 
+import io.ibid.core.query.data.Typing;
+import io.ibid.core.query.schema.ShapePattern;
+import io.ibid.core.value.Path;
+import io.ibid.core.value.View;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import io.ibid.core.value.Path;
-import io.ibid.core.query.schema.ShapePattern;
-import io.ibid.core.query.data.Typing;
-import io.ibid.core.value.View;
+
 /**
  * Finds where a statement with a {@link Typing#shape} may see a document differently from a statement without one. Each
  * such place is named by a path of declared fields, so the shape bounds their number. Stateless.
@@ -59,7 +60,9 @@ public final class Deviations {
     }
 
     private static boolean isSeenAsObject(View value, ShapePattern pattern) {
-        if (!pattern.shape().isObject() || !value.isStruct() || value.fieldType() != pattern.shape().kind().storedAs()) {
+        if (!pattern.shape().isObject()
+                || !value.isStruct()
+                || value.fieldType() != pattern.shape().kind().storedAs()) {
             return false;
         }
         for (ShapePattern required : pattern.required()) {

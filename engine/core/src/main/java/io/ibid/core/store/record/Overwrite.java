@@ -49,7 +49,7 @@ public final class Overwrite {
 
     /** Returns null if the fast path does not apply to these modifications or this document. */
     public static @Nullable Overwrite of(Record record, List<Modification> modifications, Typing typing) {
-        if (modifications.isEmpty() ) {
+        if (modifications.isEmpty()) {
             return null;
         }
         return record.guarded(() -> Optional.ofNullable(read(record, modifications, typing)))
@@ -64,8 +64,10 @@ public final class Overwrite {
                 return null;
             }
             FieldType declared = typing.typeAt(set.path());
-if (declared != null && declared != FieldType.REGISTER) { return null; }
-int field = fields.indexOf(set.path().key(0));
+            if (declared != null && declared != FieldType.REGISTER) {
+                return null;
+            }
+            int field = fields.indexOf(set.path().key(0));
             if (field < 0 || fields.child(field).fieldType() != FieldType.REGISTER) {
                 return null;
             }

@@ -8,7 +8,6 @@ import io.ibid.core.value.FieldType;
 import io.ibid.core.value.Tag;
 import io.ibid.core.value.Value;
 import io.ibid.core.value.View;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +25,9 @@ public record ShapeReader(ShapeFilter filter, boolean strict) {
             return strict && type != FieldType.REGISTER ? Value.MISSING : stored.toValue();
         }
         if (type != shape.kind().storedAs() && stored.tag() != Tag.NULL) {
-            return filter.reject(shape.kind() == ShapeKind.OBJECT ? FieldShape.of(ShapeKind.REGISTER) : shape, (type == FieldType.ATTACHMENT ? "an " : "a ") + type);
+            return filter.reject(
+                    shape.kind() == ShapeKind.OBJECT ? FieldShape.of(ShapeKind.REGISTER) : shape,
+                    (type == FieldType.ATTACHMENT ? "an " : "a ") + type);
         }
         if (type != FieldType.MAP) {
             return filter.value(shape, stored.toValue());
@@ -53,12 +54,16 @@ public record ShapeReader(ShapeFilter filter, boolean strict) {
         return filter.under(name, () -> read(stored, shape));
     }
 
-private Value list(View map, FieldShape shape) {
-List<StoredList.Element> elements = StoredList.of(map).elements();
-return filter.array(elements.size(), i -> element(elements.get(i).value(), shape.element())); }
+    private Value list(View map, FieldShape shape) {
+        List<StoredList.Element> elements = StoredList.of(map).elements();
+        return filter.array(elements.size(), i -> element(elements.get(i).value(), shape.element()));
+    }
 
-/** As {@link #read}, for an element of a list. Even strict mode shows an untyped element. */
-Value element(View stored, @Nullable FieldShape shape) {
-if (shape != null) { return read(stored, shape); }
-return strict && stored.tag() == Tag.MAP ? fields(stored, FieldShape.of(ShapeKind.MAP)) : stored.toValue(); }
+    /** As {@link #read}, for an element of a list. Even strict mode shows an untyped element. */
+    Value element(View stored, @Nullable FieldShape shape) {
+        if (shape != null) {
+            return read(stored, shape);
+        }
+        return strict && stored.tag() == Tag.MAP ? fields(stored, FieldShape.of(ShapeKind.MAP)) : stored.toValue();
+    }
 }

@@ -31,9 +31,7 @@ final class ShapedRow extends DocumentRow {
     private boolean hasMatched;
 
     ShapedRow(Record record, Typing typing, ShapePattern pattern) {
-        super(
-                record,
-                VariantChoice.apply(record, typing));
+        super(record, VariantChoice.apply(record, typing));
         this.typing = typing;
         this.pattern = pattern;
     }

@@ -1,19 +1,19 @@
 package io.ibid.core.store.record;
 
-import io.ibid.core.query.schema.FieldShape;
-import java.util.Map;
-import io.ibid.core.query.schema.ShapeKind;
-import io.ibid.core.list.StoredList;
-import java.util.TreeMap;
 import io.ibid.core.crdt.Field;
 import io.ibid.core.crdt.Node;
+import io.ibid.core.list.StoredList;
 import io.ibid.core.query.data.Typing;
+import io.ibid.core.query.schema.FieldShape;
+import io.ibid.core.query.schema.ShapeKind;
 import io.ibid.core.value.BinaryWriter;
 import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.FieldType;
 import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
 import io.ibid.core.value.View;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,11 +32,17 @@ final class VariantChoice {
     }
 
     /** Returns the record's value with the requested variants. That is the stored value, unless it hides some. */
-static View apply(Record record, Typing typing) {
-if (!RecordFlags.has(record.flags(), RecordFlags.HIDDEN)) { return record.view(); }
+    static View apply(Record record, Typing typing) {
+        if (!RecordFlags.has(record.flags(), RecordFlags.HIDDEN)) {
+            return record.view();
+        }
         VariantChoice choice = new VariantChoice(typing);
         Node.Branch root = record.document().reading().root();
-if (typing.shape() == null) { choice.branch(root, Path.ROOT); } else { choice.shaped(root, typing.shape()); }
+        if (typing.shape() == null) {
+            choice.branch(root, Path.ROOT);
+        } else {
+            choice.shaped(root, typing.shape());
+        }
         return new View(choice.bytes.toByteArray());
     }
 
@@ -54,7 +60,7 @@ if (typing.shape() == null) { choice.branch(root, Path.ROOT); } else { choice.sh
         int count = 0;
         for (int i = 0; i < seen.length; i++) {
             Node node = variant(branch.field(i), path.child(branch.name(i)), typing);
-            
+
             if (node != null) {
                 seen[i] = node;
                 count++;
@@ -71,28 +77,36 @@ if (typing.shape() == null) { choice.branch(root, Path.ROOT); } else { choice.sh
     }
 
     /** A field without the requested variant keeps its shown one, so that {@link ShapeReader} can report it. */
-private void shaped(Node.Branch branch, @Nullable FieldShape shape) {
-FieldShape entry = shape != null && shape.kind() == ShapeKind.LIST ? entryOf(shape) : null;
-out.beginMap(branch.size());
-for (int i = 0; i < branch.size(); i++) {
-Field field = branch.field(i);
-FieldShape child = shape == null || entry != null ? entry : shape.child(branch.name(i));
-Node requested = child != null ? field.variant(child.kind().storedAs()) : typing.strict() ? field.variant(FieldType.REGISTER) : null;
-out.key(branch.name(i));
-switch (requested == null ? field.shown() : requested) {
-case Node.Branch map -> shaped(map, child);
-case Node.Leaf leaf -> leaf(out, leaf); } }
-out.endMap(); }
+    private void shaped(Node.Branch branch, @Nullable FieldShape shape) {
+        FieldShape entry = shape != null && shape.kind() == ShapeKind.LIST ? entryOf(shape) : null;
+        out.beginMap(branch.size());
+        for (int i = 0; i < branch.size(); i++) {
+            Field field = branch.field(i);
+            FieldShape child = shape == null || entry != null ? entry : shape.child(branch.name(i));
+            Node requested = child != null
+                    ? field.variant(child.kind().storedAs())
+                    : typing.strict() ? field.variant(FieldType.REGISTER) : null;
+            out.key(branch.name(i));
+            switch (requested == null ? field.shown() : requested) {
+                case Node.Branch map -> shaped(map, child);
+                case Node.Leaf leaf -> leaf(out, leaf);
+            }
+        }
+        out.endMap();
+    }
 
-/** Returns the shape of an entry of the map that stores a list. */
-private static FieldShape entryOf(FieldShape list) {
-Map<String, FieldShape> fields = new TreeMap<>();
-fields.put(StoredList.AT, FieldShape.of(ShapeKind.REGISTER));
-fields.put(StoredList.MOVED, FieldShape.of(ShapeKind.REGISTER));
-if (list.element() != null) { fields.put(StoredList.VALUE, list.element()); }
-return FieldShape.withFields(ShapeKind.MAP, fields); }
+    /** Returns the shape of an entry of the map that stores a list. */
+    private static FieldShape entryOf(FieldShape list) {
+        Map<String, FieldShape> fields = new TreeMap<>();
+        fields.put(StoredList.AT, FieldShape.of(ShapeKind.REGISTER));
+        fields.put(StoredList.MOVED, FieldShape.of(ShapeKind.REGISTER));
+        if (list.element() != null) {
+            fields.put(StoredList.VALUE, list.element());
+        }
+        return FieldShape.withFields(ShapeKind.MAP, fields);
+    }
 
-private void node(Node node, Path path) {
+    private void node(Node node, Path path) {
         switch (node) {
             case Node.Branch map -> branch(map, path);
             case Node.Leaf leaf -> leaf(out, leaf);
