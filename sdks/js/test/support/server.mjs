@@ -64,7 +64,8 @@ function spawnIbid(args) {
   return child;
 }
 
-async function runIbid(args, input = '') {
+/** Runs a command that must succeed. */
+export async function runIbid(args, input = '') {
   const child = spawnIbid(args);
   child.stdin.end(input);
   const [code] = await once(child, 'exit');

@@ -31,6 +31,7 @@ import io.ibid.cli.data.ImportCommand;
 import io.ibid.cli.data.RestoreCommand;
 import io.ibid.cli.data.ShellCommand;
 import io.ibid.cli.demo.DemoCommand;
+import io.ibid.cli.schema.SchemaCommand;
 import io.ibid.cli.service.KafkaCommand;
 import io.ibid.cli.service.KeygenCommand;
 import io.ibid.cli.service.PeerCommand;
@@ -77,6 +78,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
             ShellCommand.class,
             ImportCommand.class,
             ExportCommand.class,
+            SchemaCommand.class,
             TypesCommand.class,
             StatusCommand.class,
             DoctorCommand.class,

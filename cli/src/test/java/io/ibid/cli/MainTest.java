@@ -65,6 +65,7 @@ class MainTest {
                         "providers",
                         "restore",
                         "revocations",
+                        "schema",
                         "serve",
                         "shell",
                         "simulate",

@@ -130,7 +130,7 @@ public final class ApiClient implements AutoCloseable {
         return object(response);
     }
 
-    private Value.Struct object(HttpResponse<InputStream> response) {
+    Value.Struct object(HttpResponse<InputStream> response) {
         if (response.statusCode() / 100 != 2) {
             throw rejection(response);
         }

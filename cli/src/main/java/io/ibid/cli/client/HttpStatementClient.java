@@ -1,6 +1,10 @@
 package io.ibid.cli.client;
 
+import io.ibid.cli.client.StatementClient.Watch;
+import io.ibid.cli.client.StatementClient.WatchListener;
 import io.ibid.core.auth.Permissions;
+import io.ibid.core.query.Schemas;
+import io.ibid.core.query.schema.DeclaredSchema;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.value.Cbor;
 import io.ibid.core.value.Json;
@@ -138,6 +142,12 @@ public final class HttpStatementClient implements StatementClient {
         PollingWatch watch = new PollingWatch(() -> execute(statement, arguments), POLL_MS, listener);
         watch.start();
         return watch;
+    }
+
+    @Override
+    public DeclaredSchema schema(Cancellation cancellation) {
+        Value.Struct response = api.object(api.send(api.request("schema"), cancellation));
+        return response.get("text") instanceof Value.Text(String text) ? Schemas.parse(text) : DeclaredSchema.NONE;
     }
 
     @Override

@@ -1,10 +1,15 @@
 package io.ibid.cli.client;
 
+import io.ibid.cli.client.StatementClient.Watch;
+import io.ibid.cli.client.StatementClient.WatchListener;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.query.schema.DeclaredSchema;
+import io.ibid.core.settings.Catalogue;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.runtime.observer.Observer;
 import io.ibid.runtime.statement.ExecuteOptions;
+import io.ibid.transfer.client.Cancellation;
 import io.ibid.transfer.client.LocalDatabaseClient;
 import io.ibid.transfer.client.LocalResult;
 
@@ -28,6 +33,11 @@ public final class LocalStatementClient extends LocalDatabaseClient implements S
             }
         });
         return observer::close;
+    }
+
+    @Override
+    public DeclaredSchema schema(Cancellation cancellation) {
+        return database.parameters().get(Catalogue.SCHEMA);
     }
 
     @Override

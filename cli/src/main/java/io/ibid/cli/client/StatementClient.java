@@ -1,6 +1,8 @@
 package io.ibid.cli.client;
 
+import io.ibid.core.query.schema.DeclaredSchema;
 import io.ibid.core.value.Value;
+import io.ibid.transfer.client.Cancellation;
 import io.ibid.transfer.client.DatabaseClient;
 import io.ibid.transfer.client.StatementResult;
 import java.util.ArrayList;
@@ -35,6 +37,9 @@ public interface StatementClient extends DatabaseClient, AutoCloseable {
         return !rows("SELECT _id FROM system:all_collections WHERE _id = 'system:" + name + "'")
                 .isEmpty();
     }
+
+    /** Returns the schema under which the statements run, as far as this client may read its collections. */
+    DeclaredSchema schema(Cancellation cancellation);
 
     /** A running watch. */
     interface Watch extends AutoCloseable {

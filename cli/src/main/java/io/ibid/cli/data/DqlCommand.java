@@ -3,6 +3,7 @@ package io.ibid.cli.data;
 import io.ibid.cli.client.StatementClient;
 import io.ibid.cli.options.DatabaseChoice;
 import io.ibid.cli.options.FormatOption;
+import io.ibid.cli.options.SchemaOption;
 import io.ibid.cli.results.ResultPrinter;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.MalformedException;
@@ -34,6 +35,9 @@ public final class DqlCommand implements Callable<Integer> {
     @Mixin
     private DatabaseChoice database = new DatabaseChoice();
 
+    @Mixin
+    private SchemaOption schema = new SchemaOption();
+
     @Option(
             names = "--args",
             paramLabel = "JSON",
@@ -54,7 +58,7 @@ public final class DqlCommand implements Callable<Integer> {
     public Integer call() {
         Value.Struct parsed = parseArguments(arguments);
         ResultPrinter printer = format.printer(spec.commandLine());
-        try (StatementClient client = database.open();
+        try (StatementClient client = schema.open(database);
                 StatementResult result = client.execute(statement, parsed)) {
             printer.print(statement, result, () -> "");
         }

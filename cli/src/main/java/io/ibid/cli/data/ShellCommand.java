@@ -3,6 +3,7 @@ package io.ibid.cli.data;
 import io.ibid.cli.client.StatementClient;
 import io.ibid.cli.options.DatabaseChoice;
 import io.ibid.cli.options.FormatOption;
+import io.ibid.cli.options.SchemaOption;
 import io.ibid.cli.shell.Shell;
 import io.ibid.cli.terminal.Console;
 import java.util.concurrent.Callable;
@@ -32,6 +33,9 @@ public final class ShellCommand implements Callable<Integer> {
     private DatabaseChoice database = new DatabaseChoice();
 
     @Mixin
+    private SchemaOption schema = new SchemaOption();
+
+    @Mixin
     private FormatOption format = new FormatOption();
 
     @Spec
@@ -39,7 +43,7 @@ public final class ShellCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        try (StatementClient client = database.open()) {
+        try (StatementClient client = schema.open(database)) {
             if (Console.isInteractive()) {
                 Shell.atTerminal(client, format.value());
                 return 0;

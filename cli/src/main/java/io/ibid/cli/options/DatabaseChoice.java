@@ -4,6 +4,7 @@ import io.ibid.cli.client.ApiClient;
 import io.ibid.cli.client.HttpStatementClient;
 import io.ibid.cli.client.LocalStatementClient;
 import io.ibid.cli.client.StatementClient;
+import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.transfer.message.CommandFailure;
 import java.io.IOException;
@@ -40,10 +41,16 @@ public final class DatabaseChoice {
      * Opens the database that the options name, and creates it if the folder has none. The caller closes the client.
      */
     public StatementClient open() {
+        return open(Value.Struct.EMPTY);
+    }
+
+    /** @param parameters the system parameters with which a folder is opened */
+    StatementClient open(Value.Struct parameters) {
         DataFolder.Found found = find();
         return found == null
                 ? http()
-                : new LocalStatementClient(OpenDatabase.open(encryption.forFolder(found.folder(), found.databaseId())));
+                : new LocalStatementClient(OpenDatabase.open(
+                        encryption.forFolder(found.folder(), found.databaseId()).withParameters(parameters)));
     }
 
     /** Checks the options now, and opens the database when it is first needed. */
@@ -103,7 +110,8 @@ public final class DatabaseChoice {
     }
 
     /** Returns the folder of the database, or null if the options name a URL. */
-    private @Nullable Path folder() {
+    @Nullable
+    Path folder() {
         DataFolder.Found found = find();
         return found == null ? null : found.folder();
     }

@@ -8,6 +8,7 @@ import io.ibid.core.value.Value;
 import io.ibid.transfer.message.CommandFailure;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.stream.Collectors;
 
 /** The shell's commands other than statements. Each begins with a dot. */
@@ -38,6 +39,7 @@ final class DotCommands {
                     "COLLECTION",
                     "list the fields and types found in a sample of its documents",
                     (session, rest) -> Overview.fields(session, one(".fields COLLECTION", rest))),
+            new Dot(".schema", "[COLLECTION]", "show the declared collections", Overview::schema),
             new Dot(".explain", "STATEMENT", "show how a statement would be run", DotCommands::explain),
             new Dot(
                     ".watch",
@@ -83,7 +85,7 @@ final class DotCommands {
     /** Finds the command with this name, or the only one with this prefix. */
     private Dot find(String name) {
         String wanted = name.toLowerCase(Locale.ROOT);
-        String synonym = wanted.equals(".exit") ? ".quit" : wanted;
+        String synonym = Map.of(".exit", ".quit", ".s", ".set").getOrDefault(wanted, wanted);
         List<Dot> found =
                 dots.stream().filter(dot -> dot.name().startsWith(synonym)).toList();
         List<Dot> exact =

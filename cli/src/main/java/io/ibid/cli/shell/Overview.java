@@ -2,8 +2,11 @@ package io.ibid.cli.shell;
 
 import static io.ibid.core.query.schema.DeclaredSchema.UNDECLARED;
 
+import io.ibid.cli.config.SchemaFile;
 import io.ibid.cli.results.OutputFormat;
 import io.ibid.cli.results.Table;
+import io.ibid.core.query.schema.DeclaredSchema;
+import io.ibid.core.query.syntax.SchemaPrinter;
 import io.ibid.core.value.Value;
 import io.ibid.transfer.client.Names;
 import io.ibid.transfer.client.StatementResult;
@@ -17,7 +20,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** {@code .collections} and {@code .fields}: list the collections, and the fields in a sample of their documents. */
+/** {@code .collections}, {@code .schema} and {@code .fields}: describe the collections. */
 final class Overview {
     private static final int SAMPLE = 200;
 
@@ -35,6 +38,18 @@ final class Overview {
             }
         }
         print(session, List.of("collection", "documents"), rows, "collection");
+    }
+
+    /** @param collection empty for all */
+    static void schema(Session session, String collection) {
+        DeclaredSchema schema = session.client().schema(session.cancellation());
+        String text = schema.text();
+        if (schema.collections().isEmpty()) {
+            text = "there is no schema; .fields COLLECTION lists the fields of the documents";
+        } else if (!collection.isEmpty()) {
+            text = SchemaPrinter.print(SchemaFile.select(schema, List.of(collection)));
+        }
+        session.screen().out().println(Printable.lines(text).stripTrailing());
     }
 
     static void fields(Session session, String collection) {

@@ -14,17 +14,19 @@ final class Prompt {
 
     private final Terminal terminal;
     private final Session session;
+    private final Vocabulary vocabulary;
     private final LineReader reader;
     private boolean isWarned;
 
     Prompt(Terminal terminal, Session session, TerminalScreen screen, HistoryFile history) {
         this.terminal = terminal;
         this.session = session;
+        this.vocabulary = new Vocabulary(session.client());
         LineReaderBuilder builder = LineReaderBuilder.builder()
                 .terminal(terminal)
                 .appName("ibid")
                 .parser(new ShellParser())
-                .completer(new ShellCompleter(session, new Vocabulary(session.client())))
+                .completer(new ShellCompleter(session, vocabulary))
                 .variable(LineReader.SECONDARY_PROMPT_PATTERN, NEXT)
                 .variable(LineReader.LIST_MAX, 200)
                 .option(LineReader.Option.DISABLE_EVENT_EXPANSION, true)
@@ -55,6 +57,7 @@ final class Prompt {
                     break;
                 }
             }
+            vocabulary.clear();
             terminal.flush();
         }
         reader.getHistory().save();

@@ -76,7 +76,7 @@ final class ShellCompleter implements Completer {
                     addAll(candidates, vocabulary.collections(), "collections");
                 }
             }
-            case ".fields" -> addAll(candidates, vocabulary.collections(), "collections");
+            case ".fields", ".schema" -> addAll(candidates, vocabulary.collections(), "collections");
             case ".format" -> addAll(candidates, List.of("table", "json"), "formats");
             case ".unset" -> addAll(candidates, session.parameters().keySet(), "parameters");
             default -> {} // the command has no arguments that can be completed

@@ -3,6 +3,8 @@ package io.ibid.cli.shell;
 import io.ibid.cli.client.StatementClient;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.function.Functions;
+import io.ibid.core.query.schema.DeclaredSchema;
+import io.ibid.core.query.schema.FieldShape;
 import io.ibid.core.query.syntax.TokenKind;
 import io.ibid.core.value.Value;
 import io.ibid.transfer.client.Cancellation;
@@ -12,17 +14,21 @@ import io.ibid.transfer.message.CommandFailure;
 import io.ibid.transfer.message.Printable;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /**
- * The words that can be completed: those of the language, the collections, and the fields in a sample of a collection's
- * documents. Results are cached for a few seconds. A database that does not respond quickly offers no completions.
+ * The words that can be completed: those of the language, the collections, and their fields. The fields come from the
+ * schema, and from a sample of documents. Results are cached for a few seconds, or until the next entry. A
+ * database that does not respond quickly offers no completions.
  */
 final class Vocabulary {
     private static final int SAMPLE = 50;
@@ -64,23 +70,49 @@ final class Vocabulary {
     /** Returns all collections as they are written in a statement, with the system collections last. */
     List<String> collections() {
         return kept("collections", () -> {
-            List<String> names = new ArrayList<>();
+            Set<String> names = new LinkedHashSet<>();
+            schema().collections().keySet().forEach(name -> names.add(written(name)));
             rows("SELECT name FROM system:collections").forEach(row -> names.add(written(text(row, "name"))));
             rows("SELECT name FROM system:all_collections").stream()
                     .map(row -> text(row, "name"))
                     .filter(name -> !name.startsWith("__") && !names.contains(written(name)))
                     .forEach(name -> names.add("system:" + name));
-            return names;
+            return List.copyOf(names);
         });
     }
 
-    /** Returns the field paths in a sample of a collection, as they are written in a statement. */
+    /** Returns a collection's declared paths and those in a sample, as they are written in a statement. */
     List<String> paths(String collection) {
         return kept("fields " + collection, () -> {
             TreeSet<String> paths = new TreeSet<>();
             String from = collection.startsWith("system:") ? collection : Names.quoted(collection);
             rows("SELECT * FROM " + from + " LIMIT " + SAMPLE).forEach(row -> addPaths(paths, "", row, 1));
+            FieldShape declared = schema().collections().get(collection);
+            if (declared != null) {
+                paths.add(FieldShape.ID);
+                addDeclaredPaths(paths, "", declared);
+            }
             return List.copyOf(paths);
+        });
+    }
+
+    /** Clears the cache, since an entry may have changed the schema or the documents. */
+    void clear() {
+        keptByQuery.clear();
+    }
+
+    private DeclaredSchema schema() {
+        try {
+            return withinPatience(client::schema);
+        } catch (IbidException | CommandFailure unavailable) {
+            return DeclaredSchema.NONE; // a server of an earlier release still offers the names in its documents
+        }
+    }
+
+    private static void addDeclaredPaths(SortedSet<String> paths, String prefix, FieldShape object) {
+        object.fields().forEach((name, field) -> {
+            paths.add(prefix + written(name));
+            addDeclaredPaths(paths, prefix + written(name) + ".", field);
         });
     }
 
@@ -128,6 +160,19 @@ final class Vocabulary {
     }
 
     private List<Value.Struct> rows(String statement) {
+        return withinPatience(cancellation -> {
+            List<Value.Struct> rows = new ArrayList<>();
+            try (StatementResult result = client.execute(statement, Value.Struct.EMPTY, cancellation)) {
+                Value.Struct row;
+                while ((row = result.next()) != null) {
+                    rows.add(row);
+                }
+            }
+            return rows;
+        });
+    }
+
+    private static <T> T withinPatience(Function<Cancellation, T> request) {
         Cancellation cancellation = new Cancellation();
         Thread patience = Thread.ofVirtual().start(() -> {
             try {
@@ -137,15 +182,10 @@ final class Vocabulary {
                 Thread.currentThread().interrupt();
             }
         });
-        List<Value.Struct> rows = new ArrayList<>();
-        try (StatementResult result = client.execute(statement, Value.Struct.EMPTY, cancellation)) {
-            Value.Struct row;
-            while ((row = result.next()) != null) {
-                rows.add(row);
-            }
+        try {
+            return request.apply(cancellation);
         } finally {
             patience.interrupt();
         }
-        return rows;
     }
 }

@@ -84,7 +84,8 @@ final class NamedTypes {
     /** Returns what the type of a field does not say about it, or null. */
     static @Nullable String remark(FieldShape field) {
         if (field.check() != null) {
-            return "Writes must meet CHECK (" + field.check().replaceAll("\\s*\\n\\s*", " ") + "). Reads may not.";
+            return "Writes must meet CHECK (" + field.check().replaceAll("\\s*\\n\\s*", " ")
+                    + "). A value that is read may fail it.";
         }
         return switch (field.kind()) {
             case COUNTER, PN_COUNTER, LIST -> "A " + field.kind() + ".";

@@ -144,6 +144,20 @@ class PromptTest {
     }
 
     @Test
+    void tab_completes_the_names_of_a_new_schema_before_there_are_documents() throws Exception {
+        try (Typist typist = sit("xterm-256color", 120)) {
+            typist.type("SELECT * FROM ca\t", "FROM cars");
+            typist.enter("");
+            typist.enter("ALTER SYSTEM SET schema = 'COLLECTION work (status STRING, site (city STRING))';");
+            typist.enter(".schema work");
+            assertThat(typist.shown()).contains("site MAP (");
+            typist.type("SELECT * FROM wo\t", "FROM work");
+            typist.type("w WHERE w.sta\t", "WHERE w.status");
+            typist.type("= site.c\t", "= site.city");
+        }
+    }
+
+    @Test
     void ctrl_c_throws_away_what_was_typed() throws Exception {
         try (Typist typist = sit("xterm-256color", 80)) {
             // A terminal turns Ctrl-C into a signal, which overtakes keys that the shell has not read yet.

@@ -22,6 +22,7 @@ import io.ibid.server.admin.LimitsHandler;
 import io.ibid.server.admin.ProvidersHandler;
 import io.ibid.server.admin.Readiness;
 import io.ibid.server.admin.RevocationsHandler;
+import io.ibid.server.admin.SchemaHandler;
 import io.ibid.server.admin.SettingsHandler;
 import io.ibid.server.admission.Admission;
 import io.ibid.server.api.AttachmentHandler;
@@ -330,6 +331,7 @@ final class Features {
         routes.add(Route.database(GET, "/ready", new Readiness(databases, drain, cluster != null)::send));
         routes.add(Route.database(GET, "/metrics", metrics::send));
         routes.add(Route.database(GET, "/api/v5/settings", SettingsHandler::list));
+        routes.add(Route.database(GET, "/api/v5/schema", SchemaHandler::describe));
         LimitsHandler limits = new LimitsHandler(admission, audit);
         routes.add(Route.database(GET, "/api/v5/limits", limits::show));
         routes.add(Route.database(POST, "/api/v5/limits", limits::change));

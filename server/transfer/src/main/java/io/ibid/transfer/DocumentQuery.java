@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Reads the documents of a collection that meet a condition. Servers limit the size of a response, so a result that is
  * too large is read in pages, in the order of the ids. Each page comes from a snapshot of its own.
  */
-final class DocumentQuery implements AutoCloseable {
+public final class DocumentQuery implements AutoCloseable {
     private static final Pattern TOO_LARGE =
             Pattern.compile("query result is too large: its first (\\d{1,9}) documents .*");
 
@@ -43,7 +43,7 @@ final class DocumentQuery implements AutoCloseable {
      * @param collection the collection as it is written in a statement
      * @param where blank for all documents
      */
-    DocumentQuery(DatabaseClient client, String collection, String where, Cancellation cancellation) {
+    public DocumentQuery(DatabaseClient client, String collection, String where, Cancellation cancellation) {
         this.client = client;
         this.collection = collection;
         this.where = where;
@@ -54,13 +54,12 @@ final class DocumentQuery implements AutoCloseable {
     }
 
     /** Returns false if the server runs a release without {@code field_types}. */
-    boolean hasTypes() {
+    public boolean hasTypes() {
         return !projection.equals("*");
     }
 
     /** Returns the next document, or null after the last one. */
-    @Nullable
-    TypedDocument next() {
+    public @Nullable TypedDocument next() {
         Value.Struct row = result.next();
         if (row == null && size > 0 && read == size) {
             result.close();

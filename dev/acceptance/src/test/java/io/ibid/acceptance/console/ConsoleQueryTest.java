@@ -100,6 +100,27 @@ class ConsoleQueryTest {
     }
 
     @Test
+    void completes_the_names_of_the_schema_before_there_are_documents(ConsoleBrowser browser, Site site) {
+        site.execute("ALTER SYSTEM SET schema = :text", "{\"text\": " + Site.json("""
+                COLLECTION jobs (title STRING); -- a comment (with; symbols
+                COLLECTION work (
+                  status STRING REQUIRED CHECK (status IN ('open', ');')), steps LIST (text STRING), stock COUNTER,
+                  rooms MAP OF (`floor area` NUMBER))""") + "}");
+        browser.open(site, "/query");
+        browser.click(".cm-content");
+
+        complete(browser, "SELECT * FROM wo", "work");
+        complete(browser, " WHERE roo", "rooms");
+        complete(browser, ".hall.flo", "floor area");
+        browser.type(" > 1 AND st");
+        browser.await(
+                "the declared types",
+                () -> texts(browser, ".cm-completionDetail").containsAll(List.of("string", "list", "counter")));
+        browser.screenshot("query-schema");
+        site.execute("ALTER SYSTEM RESET schema");
+    }
+
+    @Test
     @Tag("long")
     void a_draft_outlasts_a_visit_to_another_view_and_a_reload(ConsoleBrowser browser, Site site) {
         browser.open(site, "/query");

@@ -51,6 +51,7 @@ public final class AccessRules {
         route(NONE, "GET /api/v2/swagger.json");
         route(NONE, "GET /api/v4|v5/swagger.json");
         route(READ, "GET /api/v5/whoami");
+        route(READ, "GET /api/v5/schema");
         route(READ, "POST /api/v4|v5/store/execute");
         route(READ, "POST /execute");
         route(READ, "POST /api/v4|v5/store/observe");

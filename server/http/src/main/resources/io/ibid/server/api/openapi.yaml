@@ -1081,6 +1081,16 @@ paths:
         '409': {description: '`http/conflict`: there is no archive, another undo is running, or `apply` meets an `obstacle`.', content: *failure}
         <<: *bodyErrors
 
+  /api/v5/schema:
+    get:
+      operationId: describeSchema
+      tags: [operations]
+      summary: Describe the declared collections that the credential may read
+      x-role: read
+      responses:
+        '200': {description: Both fields are empty without a schema., content: {application/json: {schema: {$ref: '#/components/schemas/DeclaredSchema'}}}}
+        <<: *errors
+
   /api/v5/settings:
     get:
       operationId: listSettings
@@ -1599,6 +1609,15 @@ components:
         warnings: *warnings
         totalWarningsCount: *int64
         elapsedMilliseconds: *int64
+    DeclaredSchema:
+      type: object
+      required: [text, collections]
+      properties:
+        text: {type: string, description: The definitions.}
+        collections:
+          type: object
+          description: The outline of each collection. An outline has a `type`, and may have the outlines of its `fields` or of its `element`.
+          additionalProperties: true
     Identity:
       type: object
       required: [name, role, isRestricted, database, isDatabaseInPath, kind, peerKey, version]
