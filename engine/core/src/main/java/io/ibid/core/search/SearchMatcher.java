@@ -4,7 +4,6 @@ import io.ibid.core.search.SearchQuery.Node;
 import io.ibid.core.search.SearchQuery.Term;
 import io.ibid.core.value.Value;
 import java.util.List;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,7 +19,6 @@ public final class SearchMatcher {
     private final Runnable check;
     private final TermMatcher[] matchers;
     private final WordForms forms = new WordForms(this::readForm);
-    private final Consumer<String> stringReader = this::readString;
 
     /** For the low six bits of a form's first byte, a mask of the terms that the form may advance. */
     private final int[] termsByFirstByte = new int[64];
@@ -98,7 +96,7 @@ public final class SearchMatcher {
     public boolean matches(List<Value> fields) {
         reset();
         for (int i = 0; i < fields.size(); i++) {
-            SearchedField.forEachString(fields.get(i), check, stringReader);
+            readField(fields.get(i));
         }
         return holds(root);
     }
@@ -108,7 +106,7 @@ public final class SearchMatcher {
         double rank = 0;
         for (int i = 0; i < fields.size(); i++) {
             reset();
-            SearchedField.forEachString(fields.get(i), check, stringReader);
+            readField(fields.get(i));
             int occurrences = 0;
             for (Term term : terms) {
                 occurrences += term.ranked() ? matchers[term.index()].occurrences() : 0;
@@ -125,17 +123,31 @@ public final class SearchMatcher {
         }
     }
 
+    private void readField(Value field) {
+        if (field instanceof Value.Text text) { // the usual case, without an indirect call
+            check.run();
+            readString(text.value());
+        } else {
+            SearchedField.forEachString(field, check, this::readString);
+        }
+    }
+
     private void readString(String text) {
-        if (terms.length > 0) {
-            origin += 1L << Integer.SIZE;
-            forms.split(text);
+        if (terms.length == 0) {
+            return;
+        }
+        origin += 1L << Integer.SIZE;
+        for (forms.reset(text); forms.nextWord(); forms.emitOthers()) {
+            if (++words % WORDS_PER_CHECK == 0) {
+                check.run();
+            }
+            if (termsByFirstByte[forms.firstByte() & 63] != 0) {
+                forms.emitWritten();
+            }
         }
     }
 
     private void readForm(byte[] bytes, int offset, int length, int from, int to, boolean written) {
-        if (written && ++words % WORDS_PER_CHECK == 0) {
-            check.run();
-        }
         for (int rest = termsByFirstByte[bytes[offset] & 63]; rest != 0; rest &= rest - 1) {
             matchers[Integer.numberOfTrailingZeros(rest)].advance(
                     bytes, offset, length, origin + from, origin + to, written);

@@ -68,6 +68,17 @@ public final class WordForms {
     private boolean hasDigraphs;
     private int runWords;
 
+    /** How many words the compound has that ends the run. */
+    private int compoundWords;
+
+    /** The offset in the string after the run. */
+    private int runEnd;
+
+    private String text = "";
+
+    /** The position at which the current word begins. */
+    private int position;
+
     public WordForms(Sink sink) {
         this.sink = sink;
     }
@@ -79,41 +90,84 @@ public final class WordForms {
 
     /** Passes the forms of a string to the sink. */
     public void split(String text) {
-        int words = 0;
-        int compoundWords = 0;
-        int previousEnd = 0;
-        runWords = 0;
-        for (tokenizer.reset(text); tokenizer.next(); words++) {
-            int from = words * WORD_POSITIONS;
-            sink.form(tokenizer.bytes(), 0, tokenizer.length(), from, from + WORD_POSITIONS, true);
-            if (tokenizer.isUnspaced()) {
-                runWords = 0;
-                continue;
-            }
-            Link link = runWords > 0 && tokenizer.start() == previousEnd + 1
-                    ? link(text.charAt(previousEnd), compoundWords)
-                    : Link.NONE;
-            previousEnd = tokenizer.end();
-            compoundWords = link == Link.JOINER ? compoundWords + 1 : 1;
-            addToRun(link);
-            emitOtherForms(from, compoundWords);
+        for (reset(text); nextWord(); ) {
+            emitWritten();
+            emitOthers();
         }
     }
 
-    private Link link(char gap, int compoundWords) {
+    /** Starts before the first word. The steps of {@link #split} let a scan skip the words that it does not need. */
+    void reset(String text) {
+        this.text = text;
+        tokenizer.reset(text);
+        position = -WORD_POSITIONS;
+        runWords = 0;
+    }
+
+    boolean nextWord() {
+        position += WORD_POSITIONS;
+        return tokenizer.next();
+    }
+
+    byte firstByte() {
+        return tokenizer.bytes()[0];
+    }
+
+    void emitWritten() {
+        sink.form(tokenizer.bytes(), 0, tokenizer.length(), position, position + WORD_POSITIONS, true);
+    }
+
+    /** Emits the other forms that end in the current word. It must be called for every word. */
+    void emitOthers() {
+        if (runWords > 0 || tokenizer.hasDigit() || tokenizer.hasDigraph() || isArabic() || mayLinkLetters()) {
+            extendRun();
+        }
+    }
+
+    /** Returns whether the word begins with a character from U+0600 to U+067F. */
+    private boolean isArabic() {
+        return (firstByte() & 0xfe) == 0xd8;
+    }
+
+    /** Returns false if the next word is certainly not linked to the current one, given that this has no digit. */
+    private boolean mayLinkLetters() {
+        int gap = tokenizer.end();
+        if (gap + 1 >= text.length()) {
+            return false;
+        }
+        char next = text.charAt(gap + 1);
+        return next >= '0' && (next <= '9' || next >= 0x80 || text.charAt(gap) != ' ');
+    }
+
+    private void extendRun() {
+        if (tokenizer.isUnspaced()) {
+            runWords = 0;
+            return;
+        }
+        Link link = runWords > 0 && tokenizer.start() == runEnd + 1 ? link(text.charAt(runEnd)) : Link.NONE;
+        runEnd = tokenizer.end();
+        compoundWords = link == Link.JOINER ? compoundWords + 1 : 1;
+        addToRun(link);
+        emitFromRun(position);
+        if (!tokenizer.hasDigit() && !mayLinkLetters()) {
+            runWords = 0;
+        }
+    }
+
+    private Link link(char gap) {
         boolean afterDigit = isDigit(run[offsets[runWords] - 1]);
         boolean beforeDigit = isDigit(tokenizer.bytes()[0]);
         if (afterDigit != beforeDigit && SPACES.indexOf(gap) >= 0) {
             return Link.SPACE;
         }
-        if (afterDigit && beforeDigit && HYPHENS.indexOf(gap) < 0 && !isGrouped(compoundWords)) {
+        if (afterDigit && beforeDigit && HYPHENS.indexOf(gap) < 0 && !isGrouped()) {
             return Link.NONE;
         }
         return isJoiner(gap) ? Link.JOINER : Link.NONE;
     }
 
     /** Returns whether the last two words are groups of one number, as in 702.611.50, unlike 1.5, 1/5 and 129.99. */
-    private boolean isGrouped(int compoundWords) {
+    private boolean isGrouped() {
         return offsets[runWords] - offsets[runWords - 1] >= GROUP_DIGITS_MIN
                 && (compoundWords > 1 || tokenizer.length() >= GROUP_DIGITS_MIN);
     }
@@ -148,14 +202,14 @@ public final class WordForms {
     }
 
     /** Emits the forms that end in the current word, which begins at the position {@code from}. */
-    private void emitOtherForms(int from, int compoundWords) {
+    private void emitFromRun(int from) {
         int start = offsets[runWords - 1];
         int end = offsets[runWords];
         int to = from + WORD_POSITIONS;
         if (tokenizer.hasDigraph()) {
             emitDigraphs(start, end, from, to);
         }
-        if ((run[start] & 0xfe) == 0xd8) { // the first byte of U+0600 to U+067F
+        if (isArabic()) {
             emitWithoutArticle(start, end, from);
         }
         if (tokenizer.hasDigit()) {

@@ -42,7 +42,7 @@ final class IndexCandidates implements AutoCloseable {
     /** Whether the current candidate is one of them. */
     private boolean isLoose;
 
-    /** Whether a schema may hide the current candidate, or some of its words. */
+    /** Whether the types may hide the current candidate, or some of its words. */
     private boolean isSuspect;
 
     /** @param reader is closed together with this object */
