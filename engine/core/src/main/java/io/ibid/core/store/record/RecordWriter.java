@@ -68,7 +68,7 @@ public final class RecordWriter {
      *
      * @param document a document that has only EXIST so far
      * @param fields must be {@link TypedFields#arePlain plain}; the {@code _id} is left out
-     * @param objects the type that objects get
+     * @param typing decides which objects become maps
      */
     public Encoded inserted(Document document, Value.Struct fields, Typing typing) {
         document.stamp(Arrivals.PENDING);
