@@ -18,6 +18,8 @@ import java.util.List;
 import java.util.concurrent.FutureTask;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The plans, costs and limits of subqueries, and where they are rejected. The corpus has their results. */
 class SubqueryTest {
@@ -80,6 +82,20 @@ class SubqueryTest {
         assertThat(dql.run("PROFILE " + COUNTS))
                 .startsWith("{\"n\":4000}")
                 .contains("\"runs\":200", "\"temporaryIndex\":true");
+        assertThat(scansOf("photos")).isEqualTo(3);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            p._id.job IN (SELECT k._id FROM jobs k WHERE k.n = j.n)   | 4000
+            p._id.job IN (0, j.n, j.n * 1.0, NULL)                    | 7980
+            p._id.job IN CASE WHEN j.n < 100 THEN [j.n, j.n + 1] END  | 4000
+            p._id.n IN [j.n, j.n + 1, j.n + 200] AND p._id.job = j.n  | 400
+            p._id.n IN [j.n, j.n + 1] AND p._id.job IN [j.n]          | 200
+            """)
+    void the_temporary_index_serves_in(String condition, int count) {
+        assertThat(dql.run("SELECT SUM((SELECT COUNT(*) FROM photos p WHERE " + condition + ")) AS n FROM jobs j"))
+                .isEqualTo("{\"n\":" + count + "}");
         assertThat(scansOf("photos")).isEqualTo(3);
     }
 
@@ -185,12 +201,14 @@ class SubqueryTest {
                 () -> SubscriptionQuery.prepare("SELECT * FROM jobs LIMIT (SELECT 1)", options, Value.Struct.EMPTY),
                 () -> new ColumnQuery("SELECT _id FROM jobs WHERE " + condition, Value.Struct.EMPTY),
                 () -> new FeedDefinition.Source("jobs", condition, false),
-                () -> Schemas.parse("COLLECTION jobs (n INTEGER CHECK (n IN (SELECT n FROM shares)))"),
                 () -> RemoteQuery.prepare("SYNC CONTEXT (PEERS WHERE " + condition + ") SELECT 1", options),
                 () -> dql.run("ALTER SYSTEM SET dql_strict_mode = (SELECT true)"),
                 () -> dql.run("CREATE INDEX i ON jobs ((SELECT 1))"));
         uses.forEach(use -> assertThatThrownBy(use)
                 .isInstanceOf(IbidException.class)
                 .hasMessageContainingAll("A subquery", "is not supported"));
+        assertThatThrownBy(() -> Schemas.parse("COLLECTION jobs (n INTEGER CHECK (n IN (SELECT n FROM shares)))"))
+                .isInstanceOf(IbidException.class)
+                .hasMessageContaining("the CHECK of n depends on a subquery");
     }
 }

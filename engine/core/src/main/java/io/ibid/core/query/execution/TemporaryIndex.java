@@ -22,14 +22,16 @@ import io.ibid.core.value.Value;
 import io.ibid.core.value.ValueOrder;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
-import java.util.function.Function;
+import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A hash index in memory, on the fields that a correlated subquery compares with its outer row by {@code =}. It is built
- * once the runs have rejected more documents than the collection has, so it at most doubles their cost. Confined to one
- * execution.
+ * A hash index in memory, on the fields that a correlated subquery compares with its outer row by {@code =} or IN. It is
+ * built once the runs have rejected more documents than the collection has, so it at most doubles their cost. Confined to
+ * one execution.
  */
 final class TemporaryIndex {
     /** The index is built after at most this many scans, because unreadable documents are skipped without a count. */
@@ -41,6 +43,8 @@ final class TemporaryIndex {
     private final Term term;
     private final Source source;
     private final Scope statement;
+
+    /** At most one of them is an IN, so that the lookups of a run do not multiply. */
     private final List<FieldTest> keys = new ArrayList<>();
 
     private long rejected;
@@ -73,11 +77,16 @@ final class TemporaryIndex {
         this.statement = statement;
         for (Access.Condition condition : access.conditions()) {
             if (condition.restriction() instanceof Restriction.Test(FieldTest test)
-                    && test.kind() == FieldTest.Kind.EQUAL
-                    && Trees.hasOuterValue(test.operands().getFirst().expression())) {
+                    && (test.kind() == FieldTest.Kind.EQUAL
+                            || (isIn(test) && keys.stream().noneMatch(TemporaryIndex::isIn)))
+                    && test.operands().stream().anyMatch(operand -> Trees.hasOuterValue(operand.expression()))) {
                 keys.add(test);
             }
         }
+    }
+
+    private static boolean isIn(FieldTest test) {
+        return test.kind() == FieldTest.Kind.LISTED || test.kind() == FieldTest.Kind.ELEMENT;
     }
 
     boolean isBuilt() {
@@ -104,23 +113,45 @@ final class TemporaryIndex {
         if (built == null) {
             return null;
         }
-        long hash;
+        Set<Long> hashes;
         try {
-            hash = hash(key -> key.operands().getFirst().evaluate(run));
+            hashes = wantedHashes(run);
         } catch (IbidException failure) { // the filter reports it, if a document gets that far
             return null;
         }
-        int from = built.ceiling(hash);
-        int to = built.ceiling(hash | Integer.MAX_VALUE);
-        if (to - from > readMax) {
-            return null;
-        }
-        List<Value> ids = new ArrayList<>(to - from);
-        for (int i = from; i < to; i++) {
-            ids.add(Cbor.decode(built.ids.get((int) built.entries[i])));
+        List<Value> ids = new ArrayList<>();
+        for (long hash : hashes) {
+            int from = built.ceiling(hash);
+            int to = built.ceiling(hash | Integer.MAX_VALUE);
+            if (to - from > readMax - ids.size()) {
+                return null;
+            }
+            for (int i = from; i < to; i++) {
+                ids.add(Cbor.decode(built.ids.get((int) built.entries[i])));
+            }
         }
         Expression shown = new Expression.Names(term.at(), List.of("$temporaryIndex"));
         return new Plan.Ids.Elements(new Compiled(shown, new Evaluator.Constant(new Value.Array(ids))));
+    }
+
+    /** Returns the hashes of the documents that can match the scope's outer values. */
+    private Set<Long> wantedHashes(Scope run) {
+        Set<Long> hashes = Collections.singleton(0L);
+        for (FieldTest key : keys) {
+            Set<Long> extended = new TreeSet<>();
+            for (Value value : wantedValues(key, run)) {
+                hashes.forEach(hash -> extended.add(extend(hash, value)));
+            }
+            hashes = extended;
+        }
+        return hashes;
+    }
+
+    private static List<Value> wantedValues(FieldTest key, Scope run) {
+        if (key.kind() != FieldTest.Kind.ELEMENT) {
+            return key.operands().stream().map(operand -> operand.evaluate(run)).toList();
+        }
+        return key.operands().getFirst().evaluate(run) instanceof Value.Array(List<Value> values) ? values : List.of();
     }
 
     /** Returns null if the index would take more than half of the statement's free memory. */
@@ -156,16 +187,17 @@ final class TemporaryIndex {
     }
 
     private long hashOf(Row row) {
-        return hash(key ->
-                FieldUse.isOfId(key.path()) ? Navigation.follow(row.id(), key.path(), 1) : row.field(key.path()));
+        long hash = 0;
+        for (FieldTest key : keys) {
+            hash = extend(
+                    hash,
+                    FieldUse.isOfId(key.path()) ? Navigation.follow(row.id(), key.path(), 1) : row.field(key.path()));
+        }
+        return hash;
     }
 
-    /** Returns the hash of the keys' values, as the upper half of an entry. */
-    private long hash(Function<FieldTest, Value> values) {
-        int hash = 0;
-        for (FieldTest key : keys) {
-            hash = hash * 0x9e3779b1 + ValueOrder.hash(values.apply(key));
-        }
-        return (long) hash << 32;
+    /** Adds the value of one more key to a hash, which is the upper half of an entry. */
+    private static long extend(long hash, Value value) {
+        return hash * 0x9e3779b1L + ((long) ValueOrder.hash(value) << 32);
     }
 }
