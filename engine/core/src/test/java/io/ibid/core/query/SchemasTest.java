@@ -68,6 +68,12 @@ class SchemasTest {
             a STRING REFERENCES d                       | a foreign key cannot hold
             a STRING, FOREIGN KEY (a) REFERENCES d      | a foreign key cannot hold
             a STRING NOT NULL                           | write REQUIRED
+            _id STRING PRIMARY KEY                      | _id is always the unique key
+            a INTEGER DEFAULT 0                         | a field has no DEFAULT
+            a STRING[]                                  | ARRAY OF STRING
+            a ARRAY<STRING>                             | ARRAY OF STRING
+            a LIST (STRING)                             | LIST OF STRING
+            a DATETIME                                  | did you mean STRING?
             a ARRAY OF COUNTER                          | written as a whole
             _id COUNTER                                 | written as a whole
             a LIST (_id INTEGER)                        | must be a STRING

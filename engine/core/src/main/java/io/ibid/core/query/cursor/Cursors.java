@@ -120,7 +120,7 @@ public final class Cursors {
             }
             case Plan.Join join -> new JoinCursor(join, open(join.input()), this, scope);
             case Plan.IntersectScan intersect -> new IntersectCursor(intersect, this, scope);
-            case Plan.CountScan(Term term, int aggregates) -> new CountCursor(term, aggregates, source, scope);
+            case Plan.CountScan(Term term, int aggregates) -> new CountCursor(term, aggregates);
             case Plan.Given given -> throw new AssertionError("a mutation feeds its RETURNING itself");
             // The filter is fused with the scan, unless the profiler must time them separately.
             case Plan.Filter(Plan.Scan scan, Compiled condition, double share)
@@ -273,18 +273,14 @@ public final class Cursors {
         public void close() {}
     }
 
-    private static final class CountCursor implements Cursor {
+    private final class CountCursor implements Cursor {
         private final Term term;
         private final int aggregates;
-        private final Source source;
-        private final Scope scope;
         private boolean done;
 
-        CountCursor(Term term, int aggregates, Source source, Scope scope) {
+        CountCursor(Term term, int aggregates) {
             this.term = term;
             this.aggregates = aggregates;
-            this.source = source;
-            this.scope = scope;
         }
 
         @Override
@@ -293,7 +289,7 @@ public final class Cursors {
                 return false;
             }
             done = true;
-            long incomplete = term.typing().hasRequirements()
+            long incomplete = !keepsIncomplete && term.typing().hasRequirements()
                     ? source.countIncomplete(term.collection(), term.typing(), scope.limits)
                     : 0;
             if (incomplete > 0) {

@@ -380,6 +380,8 @@ public final class Execution {
     }
 
     public Result remove(Program.Remove remove, Target target) {
+        // A document that the schema hides still exists, so those that refer to it are no orphans.
+        subqueries.runners().forEach(SubqueryRunner::keepIncomplete);
         Written removed = new Written(remove, remove.returning(), target);
         String collection = remove.target().collection();
         Source source = target.source();

@@ -45,6 +45,7 @@ final class SubqueryRunner {
     /** The newest run; null before the first, and unless the statement is profiled. */
     private @Nullable Run last;
 
+    private boolean keepsIncomplete;
     private long runs;
     private long rows;
 
@@ -71,6 +72,11 @@ final class SubqueryRunner {
         return subquery;
     }
 
+    /** See {@link Cursors#keepIncomplete}. */
+    void keepIncomplete() {
+        keepsIncomplete = true;
+    }
+
     Value run(List<Value> arguments) {
         scope.limits.check();
         scope.outerValues = arguments;
@@ -91,7 +97,11 @@ final class SubqueryRunner {
 
     private Value read(Plan plan, Profiler profiler) {
         last = timed ? new Run(scope.outerValues, plan, profiler.stats()) : null;
-        try (Cursor cursor = new Cursors(source, scope, text, profiler, systemRows).open(selection, plan)) {
+        Cursors cursors = new Cursors(source, scope, text, profiler, systemRows);
+        if (keepsIncomplete) {
+            cursors.keepIncomplete();
+        }
+        try (Cursor cursor = cursors.open(selection, plan)) {
             return switch (subquery.kind()) {
                 case EXISTS -> Value.of(next(cursor));
                 case SCALAR -> onlyValue(cursor);

@@ -159,6 +159,11 @@ public final class Binder {
                 warnAboutComparison(operation);
                 yield Trees.mapChildren(operation, this::bind);
             }
+            case Expression.IsNull test
+            when test.operand() instanceof Expression.Subquery -> {
+                warnings.add("a subquery without a value is MISSING, not NULL; test it with IS MISSING or EXISTS");
+                yield Trees.mapChildren(test, this::bind);
+            }
             case Expression.InList in -> {
                 if (in.elements().size() == 1 && in.elements().getFirst() instanceof Expression.Parameter parameter) {
                     arrayWarnings.put(
@@ -231,7 +236,29 @@ public final class Binder {
                         + Path.of(names.toArray(new String[0])) + " is read as a field of that alias");
             }
         }
+        Term owner = outer == null ? null : ownerOf(head);
+        if (owner != null && owner.typing().hasSchema() && !terms.contains(owner)) {
+            throw error(
+                    QUERY_EVALUATION,
+                    head + " is not declared in the subquery's collection, did you mean " + Path.of(owner.alias(), head)
+                            + "?",
+                    at);
+        }
         return terms.size() == 1 ? new Expression.Field(at, 0, new Path(names)) : unqualified(at, names);
+    }
+
+    /** Returns the innermost term, of this statement or of an enclosing one, in which the schema allows the field. */
+    @Nullable
+    Term ownerOf(String field) {
+        Path path = Path.of(field);
+        for (Term term : terms) {
+            if (!term.typing().hasSchema()
+                    || path.equals(Term.ID)
+                    || term.typing().shapeAt(path) != null) {
+                return term;
+            }
+        }
+        return outer == null ? null : outer.ownerOf(field);
     }
 
     /** Binds a field without an alias in a join. An unqualified {@code _id} is the composite id of the joined row. */

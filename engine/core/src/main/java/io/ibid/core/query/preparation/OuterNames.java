@@ -1,5 +1,6 @@
 package io.ibid.core.query.preparation;
 
+import io.ibid.core.query.plan.Term;
 import io.ibid.core.query.syntax.Expression;
 import io.ibid.core.value.Path;
 import java.util.ArrayList;
@@ -24,6 +25,12 @@ final class OuterNames {
     /** See {@link Binder#declares}. */
     boolean declares(String head, boolean qualifies) {
         return enclosing.declares(head, qualifies);
+    }
+
+    /** See {@link Binder#ownerOf}. */
+    @Nullable
+    Term ownerOf(String field) {
+        return enclosing.ownerOf(field);
     }
 
     /** Binds a path whose head the subquery does not declare. Returns null if it is a field of the subquery. */

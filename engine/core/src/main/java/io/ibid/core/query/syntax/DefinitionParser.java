@@ -27,6 +27,9 @@ final class DefinitionParser {
             "PN_COUNTER",
             "ATTACHMENT");
 
+    private static final String TYPE_OF_ELEMENTS =
+            "the type of elements follows OF, as in ARRAY OF STRING, LIST OF STRING or MAP OF STRING";
+
     private final TokenReader in;
     private final ExpressionParser expressions;
 
@@ -64,6 +67,9 @@ final class DefinitionParser {
         Map<String, FieldShape> fields = new LinkedHashMap<>();
         do {
             rejectConstraintOnSeveralFields();
+            if (parent.depth > 0 && fields.isEmpty() && isType(0) && in.kind(1) == TokenKind.CLOSE) {
+                throw in.error(TYPE_OF_ELEMENTS);
+            }
             int at = in.at();
             String name = in.freeName();
             Site site = parent.field(name);
@@ -117,9 +123,10 @@ final class DefinitionParser {
         String written = in.name();
         String upper = written.toUpperCase(Locale.ROOT);
         String meant = switch (upper) {
-            case "TEXT", "VARCHAR", "DATE", "TIMESTAMP", "UUID" -> "STRING";
+            case "TEXT", "VARCHAR", "DATE", "DATETIME", "TIMESTAMP", "UUID" -> "STRING";
             case "INT", "BIGINT" -> "INTEGER";
-            case "FLOAT", "DOUBLE", "REAL" -> "NUMBER";
+            case "FLOAT", "DOUBLE", "REAL", "DECIMAL", "NUMERIC" -> "NUMBER";
+            case "BLOB", "BYTEA" -> "BINARY";
             case "BOOL" -> "BOOLEAN";
             case "OBJECT" -> "MAP";
             default -> NearestName.resembling(upper, TYPES);
@@ -173,6 +180,15 @@ final class DefinitionParser {
             } else {
                 throw in.error(name + " has a CHECK already; join the conditions with AND");
             }
+        }
+        if (name.equals(FieldShape.ID) && (isWord("PRIMARY") || isWord("UNIQUE"))) {
+            throw in.error("_id is always the unique key; remove this constraint");
+        }
+        if (isWord("DEFAULT")) {
+            throw in.error("a field has no DEFAULT; write the value in the INSERT, or read the field with coalesce");
+        }
+        if (in.is(TokenKind.OPEN_BRACKET) || in.is(TokenKind.LESS)) {
+            throw in.error(TYPE_OF_ELEMENTS);
         }
         rejectConstraintOfSql();
         return type.constrained(required, check);

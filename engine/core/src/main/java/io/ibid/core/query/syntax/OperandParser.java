@@ -53,6 +53,9 @@ final class OperandParser {
                 }
                 in.skip();
                 Expression inner = expressions.parse();
+                if (in.is(TokenKind.COMMA) && isRowBeforeSubquery()) {
+                    throw in.error("compare several values as an array: [a, b] IN (SELECT [c, d] ...)");
+                }
                 in.expect(TokenKind.CLOSE);
                 return inner;
             }
@@ -68,13 +71,35 @@ final class OperandParser {
             case CAST -> {
                 return cast(at);
             }
+            case ALL -> {
+                rejectQuantifiedSubquery();
+                return named(at);
+            }
             case ANY, EVERY -> {
+                rejectQuantifiedSubquery();
                 return quantified(at);
             }
             case SELECT -> throw in.error("a subquery needs its own parentheses: (SELECT ...)");
             default -> {
                 return named(at);
             }
+        }
+    }
+
+    /** Returns whether {@code [NOT] IN (SELECT} follows the next closing parenthesis. */
+    private boolean isRowBeforeSubquery() {
+        int ahead = 0;
+        while (in.kind(ahead) != TokenKind.CLOSE && in.kind(ahead) != TokenKind.END_OF_TEXT) {
+            ahead++;
+        }
+        ahead += in.kind(ahead + 1) == TokenKind.NOT ? 2 : 1;
+        return in.kind(ahead) == TokenKind.IN && in.kind(ahead + 2) == TokenKind.SELECT;
+    }
+
+    private void rejectQuantifiedSubquery() {
+        if (in.kind(1) == TokenKind.OPEN && in.kind(2) == TokenKind.SELECT) {
+            throw in.error(
+                    in.kind().text() + " cannot precede a subquery; use IN or EXISTS, or compare with its MIN or MAX");
         }
     }
 
@@ -338,7 +363,11 @@ final class OperandParser {
         in.skip();
         Expression element = expressions.parse();
         int highest = expressions.height();
-        in.expect(TokenKind.FOR, "to refer to a field named array, quote it in backticks");
+        in.expect(
+                TokenKind.FOR,
+                element instanceof Expression.Subquery
+                        ? "to collect the values of a subquery, write (SELECT ARRAY_AGG(x) ...)"
+                        : "to refer to a field named array, quote it in backticks");
         Expression.Loop loop = loop();
         highest = Math.max(highest, expressions.height());
         Expression condition = comprehensionEnd(highest);
