@@ -1,4 +1,5 @@
 import { useDitto, useQuery } from '@ibid/sdk/react';
+import { Checklist } from './Checklist';
 import { Dispatch } from './Dispatch';
 import type { Job } from './database';
 import { Field, Form } from './Form';
@@ -17,8 +18,11 @@ export function Jobs({ user }: { user: string }) {
   const assignees = [...new Set(staff.flatMap((member) => [member.team, member.user]))].sort();
 
   function add(company: string, title: string, assignee: string) {
-    const job = { _id: { company, id: crypto.randomUUID() }, title, assignee };
-    return store.execute('INSERT INTO jobs DOCUMENTS (:job)', { job });
+    const job: Job = { _id: { company, id: crypto.randomUUID() }, title, assignee };
+    return store.transaction(async (transaction) => {
+      await transaction.execute('INSERT INTO jobs DOCUMENTS (:job)', { job });
+      await transaction.execute("INSERT INTO checklists DOCUMENTS ({'_id': :id, 'items': []})", { id: job._id });
+    });
   }
 
   return (
@@ -44,6 +48,7 @@ export function Jobs({ user }: { user: string }) {
         <article key={job._id.id}>
           <h2>{job.title}</h2>
           <p className="hint">Assigned to {job.assignee}</p>
+          <Checklist job={job._id} />
           <Notes collection="notes" job={job._id} />
           <Notes collection="inbox" job={job._id} />
           {job.mayNote && <NewNote job={job._id} author={user} />}

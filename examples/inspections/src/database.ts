@@ -1,35 +1,25 @@
-import { type AttachmentToken, Ditto, DittoConfig } from '@ibid/sdk';
+import { Ditto, DittoConfig } from '@ibid/sdk';
+import schema from '../schema.dql?raw';
+import type { Jobs, Notes } from './schema.generated';
 
 const SERVER = import.meta.env.VITE_SERVER ?? 'http://127.0.0.1:4080';
 
-/** The id contains the company, so a dispatcher cannot name another company's job in a share. */
-export type JobId = { company: string; id: string };
-
-export interface Job {
-  _id: JobId;
-  title: string;
-  /** A user or a team. */
-  assignee: string;
-}
-
-export interface Note {
-  _id: { job: JobId; id: string };
-  author: string;
-  text: string;
-  photo?: AttachmentToken;
-}
+export type Job = Jobs;
+export type JobId = Job['_id'];
+export type Note = Notes;
 
 /** Every user subscribes to everything, and receives what permissions.json allows. */
 export async function openDatabase(): Promise<Ditto> {
   const ditto = await Ditto.open(new DittoConfig('notes', { mode: 'server', url: SERVER }));
   await ditto.store.execute("ALTER SYSTEM SET forbidden_writes = 'FAIL'");
+  await ditto.store.execute('ALTER SYSTEM SET schema = :schema', { schema });
   await ditto.auth.setExpirationHandler(async () => {
     const user = signedInUser();
     if (user) {
       await logIn(ditto, user);
     }
   });
-  for (const collection of ['staff', 'jobs', 'shares', 'notes', 'inbox']) {
+  for (const collection of ['staff', 'jobs', 'checklists', 'shares', 'notes', 'inbox']) {
     ditto.sync.registerSubscription(`SELECT * FROM ${collection}`);
   }
   if (signedInUser()) {

@@ -31,6 +31,12 @@ async function changeUser(tab, user) {
   await awaitTexts(tab, 'h1, [role=status]', `Jobs of ${user}`, 'Online');
 }
 
+async function pressAtItem({ page }, position, label) {
+  const form = await page.waitForSelector(`li:nth-child(${position}) form[aria-label="${label}"]`);
+  await form.evaluate((element) => element.requestSubmit());
+}
+
+const awaitItems = (tab, ...texts) => awaitTexts(tab, 'li bdi', ...texts);
 const toggleSync = (tab) => tab.page.click('[type=checkbox]');
 const awaitPhoto = (tab, within) =>
   until(() => tab.page.$$eval(`${within} img`, (images) => images.some((image) => image.naturalWidth > 0)));
@@ -55,7 +61,29 @@ test('examples/inspections follows its README in two browsers', { skip: browsers
 
   await t.test("a team's job reaches its member", async () => {
     await fill(office, 'Add job', 'Boiler', 'acme/north');
-    await awaitTexts(tablet, 'h2, article button', 'Boiler', 'Add note');
+    await awaitTexts(tablet, 'h2, article button', 'Boiler', 'Add item', 'Add note');
+  });
+
+  await t.test('two people extend and reorder a checklist, one of them offline', async () => {
+    for (const text of ['valve', 'pipe', 'flue']) {
+      await fill(office, 'Add item', text);
+    }
+    await awaitItems(tablet, 'valve', 'pipe', 'flue');
+    await toggleSync(tablet);
+    await awaitTexts(tablet, '[role=status]', 'Offline');
+
+    await pressAtItem(tablet, 2, 'Up');
+    await fill(tablet, 'Add item', 'meter');
+    await awaitItems(tablet, 'pipe', 'valve', 'flue', 'meter');
+    await pressAtItem(office, 2, 'Tick');
+    await fill(office, 'Add item', 'pump');
+    await pressAtItem(office, 4, 'Up');
+    await awaitItems(office, 'valve', '✓ pipe', 'pump', 'flue');
+
+    await toggleSync(tablet);
+    for (const tab of [office, tablet]) {
+      await awaitItems(tab, '✓ pipe', 'valve', 'pump', 'flue', 'meter');
+    }
   });
 
   await t.test('the offline work of the former assignee arrives', async () => {
