@@ -60,6 +60,13 @@ final class TypesCommandTest {
     private Path folder;
 
     @Test
+    void the_types_of_the_example_are_those_of_its_schema() {
+        Path example = Path.of("../examples/inspections");
+        assertThat(example.resolve("src/schema.generated.ts"))
+                .hasContent(Invocation.of("types", example.resolve("schema.dql"), "--typescript").output());
+    }
+
+    @Test
     void the_records_compile_for_java_17_and_lose_nothing_in_the_sdk() throws Exception {
         String schema = Files.readString(SHAPES) + wide("widest_record", 124) + wide("wide", 300);
         try (URLClassLoader app = compile(schema);

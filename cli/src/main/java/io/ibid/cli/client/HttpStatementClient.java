@@ -1,5 +1,6 @@
 package io.ibid.cli.client;
 
+import io.ibid.core.query.schema.FieldShape;
 import io.ibid.cli.client.StatementClient.Watch;
 import io.ibid.cli.client.StatementClient.WatchListener;
 import io.ibid.core.auth.Permissions;
@@ -79,6 +80,16 @@ public final class HttpStatementClient implements StatementClient {
     }
 
     @Override
+    public @Nullable FieldShape definitionOf(String collection) {
+HttpResponse<InputStream> response = api.send(api.request("schema"), new Cancellation());
+        if (response.statusCode() == 404) { // a release before 0.5.0
+            ApiClient.abort(response);
+            return null;
+        }
+        return schemaOf(api.object(response)).collections().get(collection);
+    }
+
+    @Override
     public @Nullable Content openAttachment(AttachmentId id) {
         HttpResponse<InputStream> response = api.send(api.request("attachments/" + id), new Cancellation());
         if (response.statusCode() == 404) {
@@ -146,7 +157,10 @@ public final class HttpStatementClient implements StatementClient {
 
     @Override
     public DeclaredSchema schema(Cancellation cancellation) {
-        Value.Struct response = api.object(api.send(api.request("schema"), cancellation));
+        return schemaOf(api.object(api.send(api.request("schema"), cancellation)));
+    }
+
+    private static DeclaredSchema schemaOf(Value.Struct response) {
         return response.get("text") instanceof Value.Text(String text) ? Schemas.parse(text) : DeclaredSchema.NONE;
     }
 

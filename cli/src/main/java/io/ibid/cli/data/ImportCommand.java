@@ -1,5 +1,6 @@
 package io.ibid.cli.data;
 
+import io.ibid.cli.options.SchemaOption;
 import io.ibid.cli.options.DatabaseChoice;
 import io.ibid.cli.terminal.Console;
 import io.ibid.cli.terminal.TerminalFeedback;
@@ -43,6 +44,9 @@ public final class ImportCommand implements Callable<Integer> {
     private DatabaseChoice database = new DatabaseChoice();
 
     @Mixin
+    private SchemaOption schema = new SchemaOption();
+
+    @Mixin
     private ImportChoice choice = new ImportChoice();
 
     @Option(
@@ -68,7 +72,7 @@ public final class ImportCommand implements Callable<Integer> {
         if (choice.isDryRun()) {
             importer.dryRun().forEach(out::println);
         } else {
-            try (DatabaseChoice.Deferred client = database.openLater()) {
+            try (DatabaseChoice.Deferred client = schema.openLater(database)) {
                 out.println(importer.run(client));
             }
         }

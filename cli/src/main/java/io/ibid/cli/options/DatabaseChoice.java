@@ -54,19 +54,24 @@ public final class DatabaseChoice {
     }
 
     /** Checks the options now, and opens the database when it is first needed. */
-    public Deferred openLater() {
+    Deferred openLater(Value.Struct parameters) {
         folder();
-        return new Deferred();
+        return new Deferred(parameters);
     }
 
     /** A database that is not opened, and so not created, unless it is needed. */
     public final class Deferred implements Supplier<StatementClient>, AutoCloseable {
+        private final Value.Struct parameters;
         private @Nullable StatementClient client;
+
+        private Deferred(Value.Struct parameters) {
+ this.parameters = parameters;
+ }
 
         @Override
         public StatementClient get() {
             if (client == null) {
-                client = open();
+                client = open(parameters);
             }
             return client;
         }

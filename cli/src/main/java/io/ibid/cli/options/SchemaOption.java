@@ -15,19 +15,28 @@ public final class SchemaOption {
     @Option(
             names = "--schema",
             paramLabel = "FILE",
-            description = "With --data: the schema under which the statements run. It is not stored.")
+            description = "With --data: the schema under which this command runs. It is not stored.")
     private @Nullable Path file;
 
     /** Opens the database, under the schema if there is one. The caller closes the client. */
     public StatementClient open(DatabaseChoice database) {
+        return database.open(parameters(database));
+    }
+
+    /** Checks the options now, and opens the database when it is first needed. */
+    public DatabaseChoice.Deferred openLater(DatabaseChoice database) {
+        return database.openLater(parameters(database));
+    }
+
+    private Value.Struct parameters(DatabaseChoice database) {
         if (file == null) {
-            return database.open();
+            return Value.Struct.EMPTY;
         }
         if (database.folder() == null) {
             throw CommandFailure.usage(
                     "--schema can only be used with --data; a server gets its schema from: schema set FILE");
         }
-        return database.open(Value.Struct.of(
-                Map.of(Catalogue.SCHEMA.name(), Value.of(SchemaFile.read(file).text()))));
+        return Value.Struct.of(
+                Map.of(Catalogue.SCHEMA.name(), Value.of(SchemaFile.read(file).text())));
     }
 }

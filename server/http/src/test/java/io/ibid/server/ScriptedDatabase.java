@@ -1,5 +1,6 @@
 package io.ibid.server;
 
+import io.ibid.core.query.schema.DeclaredSchema;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
@@ -47,6 +48,11 @@ public final class ScriptedDatabase implements ServedDatabase {
 
     public ScriptedDatabase(Path directory) {
         this.directory = directory;
+    }
+
+    @Override
+    public DeclaredSchema schema() {
+        return DeclaredSchema.NONE;
     }
 
     @Override

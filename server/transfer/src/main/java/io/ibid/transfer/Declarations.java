@@ -95,7 +95,7 @@ public final class Declarations {
         return List.copyOf(path);
     }
 
-    private static List<Step> elementsOf(List<Step> list) {
+    static List<Step> elementsOf(List<Step> list) {
         List<Step> path = new ArrayList<>(list);
         path.addAll(List.of(new Step("*", true), new Step(StoredList.VALUE, false)));
         return path;

@@ -1,5 +1,6 @@
 package io.ibid.transfer;
 
+import io.ibid.core.query.schema.FieldShape;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Value;
 import io.ibid.peer.encryption.SealedFile;
@@ -74,7 +75,7 @@ public final class Importer {
     public String run(Supplier<? extends DatabaseClient> database) {
         long startedNs = System.nanoTime();
         try (InputFile file = InputFile.open(content, isEncrypted, name, options.encoding(), warnings)) {
-            EntrySource source = validate(file, new Validation(file, warnings, () -> Optional.of(database.get())));
+            EntrySource source = validateFor(database, file);
             BatchWriter writer = new BatchWriter(database.get(), file, options.conflict());
             try (writer;
                     Progress progress = watch(file, "importing", writer::processed)) {
@@ -94,7 +95,7 @@ public final class Importer {
     public List<String> dryRun() {
         try (InputFile file = InputFile.open(content, isEncrypted, name, options.encoding(), warnings)) {
             Validation validation = new Validation(file, warnings, Optional::empty);
-            EntrySource source = validate(file, validation);
+            EntrySource source = validate(file, () -> detect(file), validation, warnings);
             List<String> lines = new ArrayList<>();
             lines.add("format: " + source.describe());
             lines.add("encoding: " + file.describeEncoding());
@@ -104,12 +105,30 @@ public final class Importer {
         }
     }
 
-    private EntrySource validate(InputFile file, Validation validation) {
+    /** A bad file must not create a database, so the schema is read only after a first validation. */
+    private EntrySource validateFor(Supplier<? extends DatabaseClient> database, InputFile file) {
+        Supplier<Validation> validation = () -> new Validation(file, warnings, () -> Optional.of(database.get()));
+        EntrySource source = validate(file, () -> detect(file), validation.get(), warnings);
+        String collection = options.collection();
+        if (!(source instanceof TypedSource plain) || collection == null) {
+            return source;
+        }
+        FieldShape definition = database.get().definitionOf(collection);
+        if (definition == null) {
+            return source;
+        }
+        TypedSource typed = new TypedSource(plain, definition);
+        Warnings misfits = new Warnings();
+        validate(file, () -> new SchemaCheckedSource(typed, definition, file, misfits), validation.get(), misfits);
+        return typed;
+    }
+
+    private EntrySource validate(InputFile file, Supplier<EntrySource> analysis, Validation validation, Warnings reported) {
         file.chargeRecordsTo(feedback.newParseBudget());
         try {
             EntrySource source;
             try (Progress progress = watch(file, "analysing", () -> 0)) {
-                source = detect(file);
+                source = analysis.get();
             }
             try (Progress progress = watch(file, "checking", validation::documents)) {
                 validation.run(source, options.conflict() == ImportOptions.Conflict.FAIL, isEncrypted);
@@ -120,7 +139,7 @@ public final class Importer {
                     ? rejection
                     : CommandFailure.failure(rejection.getMessage() + ". Nothing was imported.");
         } finally {
-            warnings.reportTo(feedback::warn);
+            reported.reportTo(feedback::warn);
         }
     }
 

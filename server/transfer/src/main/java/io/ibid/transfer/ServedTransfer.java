@@ -1,5 +1,6 @@
 package io.ibid.transfer;
 
+import io.ibid.core.query.schema.FieldShape;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.value.ParseBudget;
 import io.ibid.core.value.Value;
@@ -36,6 +37,11 @@ public final class ServedTransfer implements DatabaseClient, Feedback {
     @Override
     public StatementResult execute(String statement, Value.Struct arguments, Cancellation unused) {
         return new ServedResult(transfer.execute(statement, arguments));
+    }
+
+    @Override
+    public @Nullable FieldShape definitionOf(String collection) {
+return transfer.definitionOf(collection);
     }
 
     @Override

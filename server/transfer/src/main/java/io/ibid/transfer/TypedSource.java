@@ -1,5 +1,6 @@
 package io.ibid.transfer;
 
+import io.ibid.core.query.schema.FieldShape;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.list.StoredList;
 import io.ibid.core.value.FieldType;
@@ -24,8 +25,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives the documents of a table or JSON file what these formats cannot hold: the field types of {@code --declare}, and
- * the blobs of {@code --attachments}. As in an archive, each blob precedes its document.
+ * Gives the documents of a table or JSON file what these formats cannot hold: the field types of {@code --declare} and
+ * of a schema, and the blobs of {@code --attachments}. As in an archive, each blob precedes its document.
  */
 final class TypedSource implements EntrySource {
     private final EntrySource source;
@@ -44,6 +45,16 @@ final class TypedSource implements EntrySource {
         this.file = file;
         this.warnings = warnings;
         this.unused = new LinkedHashSet<>(declarations);
+    }
+
+    /** Adds a schema's definition to a source that has been read once. */
+    TypedSource(TypedSource plain, FieldShape definition) {
+        this.source = plain.source;
+        this.declarations = SchemaDeclarations.complete(plain.declarations, definition);
+        this.attachments = plain.attachments;
+        this.file = plain.file;
+        this.warnings = plain.warnings;
+        this.unused = plain.unused;
     }
 
     @Override

@@ -116,6 +116,27 @@ class TypedImportTest {
     }
 
     @Test
+    void the_schema_declares_what_the_options_do_not() throws IOException {
+        db.run("ALTER SYSTEM SET schema = 'COLLECTION " + collection + " (n COUNTER, own COUNTER, absent COUNTER,"
+                + " at REGISTER (x INTEGER), votes MAP OF COUNTER, l LIST (n COUNTER), title STRING REQUIRED)'");
+        try {
+            String document = "{'_id':1,'at':{'x':1},'l':[{'_id':'a','n':2}],'n':30,'title':'t','votes':{'ann':1}";
+            importText(document + ",'own':1.5}", null, "--declare=own PN_COUNTER");
+            assertThat(db.warnings()).isEmpty();
+            assertThat(db.run("SELECT * FROM " + collection))
+                    .map(Json::write)
+                    .containsExactly(document.replace('\'', '"') + "}");
+
+            importText("[{'_id':2,'title':7},{'_id':3}]", null, "--declare=stok COUNTER");
+            assertThat(db.warnings()).contains("is not a STRING", "is REQUIRED").containsOnlyOnce("matches no field");
+            assertThatThrownBy(() -> importText("{'_id':4,'n':'x'}", null))
+                    .hasMessageContainingAll("COUNTER needs an integer", "Nothing was imported");
+        } finally {
+            db.run("ALTER SYSTEM RESET schema");
+        }
+    }
+
+    @Test
     void a_table_has_counters_too_and_a_declaration_without_a_field_warns() throws IOException {
         importText("_id,stock\na,4\nb,\n", null, "--types", "--declare=stock COUNTER", "--declare=stok COUNTER");
         assertThat(types()).isEqualTo("stock:COUNTER}");

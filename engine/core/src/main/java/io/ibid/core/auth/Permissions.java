@@ -152,6 +152,10 @@ public final class Permissions implements DocumentAccess {
         return read.coversSome(collection);
     }
 
+    public boolean mayWriteSome(String collection) {
+        return write.coversSome(collection);
+    }
+
     @Override
     public boolean readsEverything() {
         return read.coversEverything();

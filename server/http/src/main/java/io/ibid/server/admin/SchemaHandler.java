@@ -1,5 +1,6 @@
 package io.ibid.server.admin;
 
+import io.ibid.core.auth.Permissions;
 import io.ibid.core.query.schema.DeclaredSchema;
 import io.ibid.core.query.schema.FieldShape;
 import io.ibid.core.query.syntax.SchemaPrinter;
@@ -9,20 +10,21 @@ import io.ibid.server.routing.Exchange;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** {@code GET /api/v5/schema}: describes the declared collections of which the credential may read some documents. */
+/** {@code GET /api/v5/schema}: describes the declared collections in which the credential may read or write. */
 public final class SchemaHandler {
     private SchemaHandler() {}
 
     public static void describe(Exchange exchange) {
         DeclaredSchema schema = exchange.database().open().parameters().get(Catalogue.SCHEMA);
-        Map<String, FieldShape> readable = new LinkedHashMap<>(schema.collections());
-        boolean isPartial = readable.keySet()
-                .removeIf(name -> !exchange.principal().permissions().mayReadSome(name));
+        Map<String, FieldShape> permitted = new LinkedHashMap<>(schema.collections());
+        Permissions permissions = exchange.principal().permissions();
+        boolean isPartial = permitted.keySet()
+                .removeIf(name -> !permissions.mayReadSome(name) && !permissions.mayWriteSome(name));
         exchange.sendJson(
                 200,
                 Value.Struct.builder(2)
-                        .put("text", Value.of(isPartial ? SchemaPrinter.print(readable) : schema.text()))
-                        .put("collections", byName(readable))
+                        .put("text", Value.of(isPartial ? SchemaPrinter.print(permitted) : schema.text()))
+                        .put("collections", byName(permitted))
                         .build());
     }
 

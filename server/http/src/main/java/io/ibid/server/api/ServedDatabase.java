@@ -2,6 +2,7 @@ package io.ibid.server.api;
 
 import static io.ibid.server.threshold.ServerThreshold.HTTP_SPOOL_MEMORY_BYTES;
 
+import io.ibid.core.query.schema.DeclaredSchema;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.value.Value;
@@ -34,6 +35,8 @@ public interface ServedDatabase {
 
     /** Returns whether temporary files must be encrypted. */
     boolean isEncrypted();
+
+    DeclaredSchema schema();
 
     default Spool newSpool() {
         return new Spool(scratchDirectory(), HTTP_SPOOL_MEMORY_BYTES.intValue(), isEncrypted());

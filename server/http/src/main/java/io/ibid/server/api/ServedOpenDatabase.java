@@ -1,5 +1,7 @@
 package io.ibid.server.api;
 
+import io.ibid.core.query.schema.DeclaredSchema;
+import io.ibid.core.settings.Catalogue;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.Statement;
@@ -30,6 +32,11 @@ public final class ServedOpenDatabase implements ServedDatabase {
 
     public ServedOpenDatabase(OpenDatabase database) {
         this.database = database;
+    }
+
+    @Override
+    public DeclaredSchema schema() {
+        return database.parameters().get(Catalogue.SCHEMA);
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.ibid.server.transfer;
 
+import io.ibid.core.query.schema.FieldShape;
+import io.ibid.core.settings.Catalogue;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.value.ParseBudget;
@@ -58,6 +60,11 @@ public final class Transfer {
             databaseFailure = failure;
             throw e;
         }
+    }
+
+    /** Returns null unless the schema declares the collection, and the caller may write in it. */
+    public @Nullable FieldShape definitionOf(String collection) {
+        return principal.permissions().mayWriteSome(collection) ? database.schema().collections().get(collection) : null;
     }
 
     public Optional<HeldBlob> attachment(AttachmentId id) {

@@ -1,5 +1,6 @@
 package io.ibid.transfer.client;
 
+import io.ibid.core.query.schema.FieldShape;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.value.Value;
@@ -29,6 +30,10 @@ public interface DatabaseClient {
      */
     @Nullable
     Content openAttachment(AttachmentId id);
+
+    /** Returns what the database's schema declares for a collection, or null. */
+    @Nullable
+    FieldShape definitionOf(String collection);
 
     /** The bytes of an attachment. */
     record Content(long length, InputStream bytes) {}

@@ -1,5 +1,7 @@
 package io.ibid.transfer.client;
 
+import io.ibid.core.query.schema.FieldShape;
+import io.ibid.core.settings.Catalogue;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
@@ -21,6 +23,11 @@ public class LocalDatabaseClient implements DatabaseClient {
     public StatementResult execute(String statement, Value.Struct arguments, Cancellation cancellation) {
         ExecuteOptions options = new ExecuteOptions(null, 0, cancellation::isRequested, Caller.SDK);
         return new LocalResult(database.execute(statement, arguments, options));
+    }
+
+    @Override
+    public @Nullable FieldShape definitionOf(String collection) {
+return database.parameters().get(Catalogue.SCHEMA).collections().get(collection);
     }
 
     @Override

@@ -1,0 +1,43 @@
+package io.ibid.transfer;
+
+import io.ibid.core.query.schema.FieldShape;
+import io.ibid.core.value.Value;
+import io.ibid.transfer.file.Warnings;
+import io.ibid.transfer.file.InputFile;
+import io.ibid.core.value.FieldType;
+import io.ibid.transfer.file.Entry;
+import io.ibid.transfer.file.EntrySource;
+import java.util.function.Consumer;
+
+/** Passes documents on, and warns of top-level fields for which a schema would hide a value or the whole document. */
+record SchemaCheckedSource(EntrySource source, FieldShape definition, InputFile file, Warnings warnings) implements EntrySource {
+    @Override
+    public String describe() {
+        return source.describe();
+    }
+
+    @Override
+    public void read(Consumer<Entry> consumer) {
+        source.read(entry -> {
+            if (entry instanceof Entry.Document document) {
+                definition.fields().forEach((name, field) -> check(document, name, field));
+            }
+            consumer.accept(entry);
+        });
+    }
+
+    private void check(Entry.Document document, String name, FieldShape field) {
+        Value value = document.content().fields().get(name);
+        if (value.equals(Value.MISSING) || value.equals(Value.NULL)) {
+            if (field.required() && !name.equals(FieldShape.ID)) {
+                warn(document, name, "is REQUIRED by the schema, so queries will leave out a document without it");
+            }
+        } else if (field.kind().storedAs() == FieldType.REGISTER && !field.kind().accepts(value)) {
+            warn(document, name, "is not " + field.kind().description() + ", so the schema will hide it");
+        }
+    }
+
+    private void warn(Entry.Document document, String name, String problem) {
+        warnings.add(name + " " + problem, () -> file.at(document.line(), Warnings.quote(name) + " " + problem));
+    }
+}
