@@ -3,7 +3,7 @@
 /** A document of staff. */
 export interface Staff {
   _id: StaffId;
-  /** Writes must meet CHECK (role IN ('dispatcher', 'inspector')). Reads may not. */
+  /** Writes must meet CHECK (role IN ('dispatcher', 'inspector')). A value that is read may fail it. */
   role?: string | null;
 }
 

@@ -63,7 +63,8 @@ final class TypesCommandTest {
     void the_types_of_the_example_are_those_of_its_schema() {
         Path example = Path.of("../examples/inspections");
         assertThat(example.resolve("src/schema.generated.ts"))
-                .hasContent(Invocation.of("types", example.resolve("schema.dql"), "--typescript").output());
+                .hasContent(Invocation.of("types", example.resolve("schema.dql"), "--typescript")
+                        .output());
     }
 
     @Test

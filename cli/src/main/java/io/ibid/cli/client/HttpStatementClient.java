@@ -1,11 +1,11 @@
 package io.ibid.cli.client;
 
-import io.ibid.core.query.schema.FieldShape;
 import io.ibid.cli.client.StatementClient.Watch;
 import io.ibid.cli.client.StatementClient.WatchListener;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.query.Schemas;
 import io.ibid.core.query.schema.DeclaredSchema;
+import io.ibid.core.query.schema.FieldShape;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.value.Cbor;
 import io.ibid.core.value.Json;
@@ -81,7 +81,7 @@ public final class HttpStatementClient implements StatementClient {
 
     @Override
     public @Nullable FieldShape definitionOf(String collection) {
-HttpResponse<InputStream> response = api.send(api.request("schema"), new Cancellation());
+        HttpResponse<InputStream> response = api.send(api.request("schema"), new Cancellation());
         if (response.statusCode() == 404) { // a release before 0.5.0
             ApiClient.abort(response);
             return null;

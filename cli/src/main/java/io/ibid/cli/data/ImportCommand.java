@@ -1,7 +1,7 @@
 package io.ibid.cli.data;
 
-import io.ibid.cli.options.SchemaOption;
 import io.ibid.cli.options.DatabaseChoice;
+import io.ibid.cli.options.SchemaOption;
 import io.ibid.cli.terminal.Console;
 import io.ibid.cli.terminal.TerminalFeedback;
 import io.ibid.transfer.Feedback;

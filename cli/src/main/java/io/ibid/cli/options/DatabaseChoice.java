@@ -65,8 +65,8 @@ public final class DatabaseChoice {
         private @Nullable StatementClient client;
 
         private Deferred(Value.Struct parameters) {
- this.parameters = parameters;
- }
+            this.parameters = parameters;
+        }
 
         @Override
         public StatementClient get() {

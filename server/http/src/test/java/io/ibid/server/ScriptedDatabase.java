@@ -1,9 +1,9 @@
 package io.ibid.server;
 
-import io.ibid.core.query.schema.DeclaredSchema;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.query.schema.DeclaredSchema;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;

@@ -1,7 +1,7 @@
 package io.ibid.transfer;
 
-import io.ibid.core.query.schema.FieldShape;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.query.schema.FieldShape;
 import io.ibid.core.value.Value;
 import io.ibid.peer.encryption.SealedFile;
 import io.ibid.runtime.encryption.DataCipher;
@@ -123,7 +123,8 @@ public final class Importer {
         return typed;
     }
 
-    private EntrySource validate(InputFile file, Supplier<EntrySource> analysis, Validation validation, Warnings reported) {
+    private EntrySource validate(
+            InputFile file, Supplier<EntrySource> analysis, Validation validation, Warnings reported) {
         file.chargeRecordsTo(feedback.newParseBudget());
         try {
             EntrySource source;

@@ -1,16 +1,17 @@
 package io.ibid.transfer;
 
 import io.ibid.core.query.schema.FieldShape;
-import io.ibid.core.value.Value;
-import io.ibid.transfer.file.Warnings;
-import io.ibid.transfer.file.InputFile;
 import io.ibid.core.value.FieldType;
+import io.ibid.core.value.Value;
 import io.ibid.transfer.file.Entry;
 import io.ibid.transfer.file.EntrySource;
+import io.ibid.transfer.file.InputFile;
+import io.ibid.transfer.file.Warnings;
 import java.util.function.Consumer;
 
 /** Passes documents on, and warns of top-level fields for which a schema would hide a value or the whole document. */
-record SchemaCheckedSource(EntrySource source, FieldShape definition, InputFile file, Warnings warnings) implements EntrySource {
+record SchemaCheckedSource(EntrySource source, FieldShape definition, InputFile file, Warnings warnings)
+        implements EntrySource {
     @Override
     public String describe() {
         return source.describe();
@@ -32,7 +33,8 @@ record SchemaCheckedSource(EntrySource source, FieldShape definition, InputFile 
             if (field.required() && !name.equals(FieldShape.ID)) {
                 warn(document, name, "is REQUIRED by the schema, so queries will leave out a document without it");
             }
-        } else if (field.kind().storedAs() == FieldType.REGISTER && !field.kind().accepts(value)) {
+        } else if (field.kind().storedAs() == FieldType.REGISTER
+                && !field.kind().accepts(value)) {
             warn(document, name, "is not " + field.kind().description() + ", so the schema will hide it");
         }
     }

@@ -17,7 +17,8 @@ final class SchemaDeclarations {
         List<Declaration> all = new ArrayList<>(explicit);
         definition.fields().forEach((name, field) -> {
             if (!name.equals(FieldShape.ID)
-                    && explicit.stream().noneMatch(each -> each.path().getFirst().matches(name))) {
+                    && explicit.stream()
+                            .noneMatch(each -> each.path().getFirst().matches(name))) {
                 add(all, List.of(new Step(name, false)), field);
             }
         });

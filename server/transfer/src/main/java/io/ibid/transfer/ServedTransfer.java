@@ -41,7 +41,7 @@ public final class ServedTransfer implements DatabaseClient, Feedback {
 
     @Override
     public @Nullable FieldShape definitionOf(String collection) {
-return transfer.definitionOf(collection);
+        return transfer.definitionOf(collection);
     }
 
     @Override

@@ -1,8 +1,8 @@
 package io.ibid.transfer;
 
-import io.ibid.core.query.schema.FieldShape;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.list.StoredList;
+import io.ibid.core.query.schema.FieldShape;
 import io.ibid.core.value.FieldType;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Path;

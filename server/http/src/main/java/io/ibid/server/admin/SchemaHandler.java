@@ -18,8 +18,8 @@ public final class SchemaHandler {
         DeclaredSchema schema = exchange.database().open().parameters().get(Catalogue.SCHEMA);
         Map<String, FieldShape> permitted = new LinkedHashMap<>(schema.collections());
         Permissions permissions = exchange.principal().permissions();
-        boolean isPartial = permitted.keySet()
-                .removeIf(name -> !permissions.mayReadSome(name) && !permissions.mayWriteSome(name));
+        boolean isPartial =
+                permitted.keySet().removeIf(name -> !permissions.mayReadSome(name) && !permissions.mayWriteSome(name));
         exchange.sendJson(
                 200,
                 Value.Struct.builder(2)

@@ -2,8 +2,8 @@ package io.ibid.server.api;
 
 import static io.ibid.server.threshold.ServerThreshold.HTTP_SPOOL_MEMORY_BYTES;
 
-import io.ibid.core.query.schema.DeclaredSchema;
 import io.ibid.core.auth.Permissions;
+import io.ibid.core.query.schema.DeclaredSchema;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.attachment.HeldBlob;

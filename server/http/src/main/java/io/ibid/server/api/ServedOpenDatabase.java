@@ -1,12 +1,12 @@
 package io.ibid.server.api;
 
-import io.ibid.core.query.schema.DeclaredSchema;
-import io.ibid.core.settings.Catalogue;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.Statement;
 import io.ibid.core.query.data.ResultRow;
 import io.ibid.core.query.plan.StatementKind;
+import io.ibid.core.query.schema.DeclaredSchema;
+import io.ibid.core.settings.Catalogue;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;

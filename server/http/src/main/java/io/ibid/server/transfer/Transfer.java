@@ -1,8 +1,7 @@
 package io.ibid.server.transfer;
 
-import io.ibid.core.query.schema.FieldShape;
-import io.ibid.core.settings.Catalogue;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.query.schema.FieldShape;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.value.ParseBudget;
 import io.ibid.core.value.Value;
@@ -64,7 +63,9 @@ public final class Transfer {
 
     /** Returns null unless the schema declares the collection, and the caller may write in it. */
     public @Nullable FieldShape definitionOf(String collection) {
-        return principal.permissions().mayWriteSome(collection) ? database.schema().collections().get(collection) : null;
+        return principal.permissions().mayWriteSome(collection)
+                ? database.schema().collections().get(collection)
+                : null;
     }
 
     public Optional<HeldBlob> attachment(AttachmentId id) {

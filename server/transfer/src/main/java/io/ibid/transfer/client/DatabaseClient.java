@@ -1,7 +1,7 @@
 package io.ibid.transfer.client;
 
-import io.ibid.core.query.schema.FieldShape;
 import io.ibid.core.auth.Permissions;
+import io.ibid.core.query.schema.FieldShape;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.attachment.HeldBlob;

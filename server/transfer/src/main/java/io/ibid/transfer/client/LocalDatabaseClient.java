@@ -27,7 +27,7 @@ public class LocalDatabaseClient implements DatabaseClient {
 
     @Override
     public @Nullable FieldShape definitionOf(String collection) {
-return database.parameters().get(Catalogue.SCHEMA).collections().get(collection);
+        return database.parameters().get(Catalogue.SCHEMA).collections().get(collection);
     }
 
     @Override
