@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.query.Statement;
 import io.ibid.core.query.data.IndexShape;
 import io.ibid.core.query.plan.StatementOptions;
 import io.ibid.core.store.decision.IndexWork;
@@ -290,6 +291,14 @@ class ListTest {
         two.set("array_append(items, {'_id': 'y'})");
         one.syncWith(two);
         assertThat(one.ids()).isEqualTo("axby");
+    }
+
+    @Test
+    void an_index_on_a_list_warns_unless_it_is_for_text() {
+        Statement ordered = Statement.prepare("CREATE INDEX i ON c (items)", one.options);
+        Statement fulltext = Statement.prepare("CREATE FULLTEXT INDEX i ON c (items)", one.options);
+        assertThat(ordered.textWarnings().toString()).contains("items is a LIST");
+        assertThat(fulltext.textWarnings()).isEmpty();
     }
 
     @Test

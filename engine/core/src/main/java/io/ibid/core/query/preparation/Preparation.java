@@ -187,6 +187,11 @@ public final class Preparation {
         }
         Term term = term(new Command.FromTerm(create.at(), create.collection(), null, List.of()), create.directive());
         create.keys().forEach(key -> new DeclaredNames(text, List.of(term)).checkIndexKey(key, create.fulltext()));
+        for (IndexShape.Key key : keys) {
+            if (!create.fulltext() && term.typing().isList(key.path())) {
+                warnings().add(key.path() + " is a LIST, which only a FULLTEXT index can search");
+            }
+        }
         return new Program.CreateIndex(
                 create.at(), indexed(create.collection()), create.name(), keys, kind, create.ifNotExists());
     }
