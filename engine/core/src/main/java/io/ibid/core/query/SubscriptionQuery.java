@@ -108,7 +108,7 @@ public final class SubscriptionQuery implements RowFilter {
 
     private static SubscriptionQuery prepare(
             String text, StatementOptions options, Value.Struct arguments, int nestingMax) {
-        return new Builder(text, options.withSchema(DeclaredSchema.NONE), arguments, nestingMax).query();
+        return new Builder(text, options, arguments, nestingMax).query();
     }
 
     /** Rebuilds a query from its {@link #canonicalText} and {@link #arguments}, on this peer or another. */
@@ -128,7 +128,7 @@ public final class SubscriptionQuery implements RowFilter {
                 throw unsupported("non-SELECT statement", 0);
             }
             requireSubscribable(select);
-            Preparation preparation = new Preparation(text, options);
+            Preparation preparation = new Preparation(text, options.withSchema(DeclaredSchema.NONE));
             Term term = select.from() == null ? Term.dual() : preparation.term(select.from());
             preparation.directives(select.directive(), term);
             Expression where = select.where() == null
@@ -162,7 +162,7 @@ public final class SubscriptionQuery implements RowFilter {
                             ? Criteria.Alternatives.NONE
                             : Criteria.Alternatives.of(where, part -> ConditionFilter.constant(part, text, arguments)),
                     where == null ? FieldUse.NOTHING : FieldUse.of(0, List.of(where)),
-                    warnings(parsed, term, select.range()));
+                    warnings(parsed, term, select));
         }
 
         /** Keeps only the CRDT types of the definitions, because remote peers evaluate the condition with those. */
@@ -190,8 +190,10 @@ public final class SubscriptionQuery implements RowFilter {
             return node instanceof Expression.WholeDocument || (shape != null && !shape.hasOnlyCrdtTypes());
         }
 
-        private List<String> warnings(Parser.Parsed parsed, Term term, Command.Range range) {
+        private List<String> warnings(Parser.Parsed parsed, Term term, Command.Select select) {
+            Command.Range range = select.range();
             List<String> warnings = new ArrayList<>(parsed.warnings());
+            warnings.addAll(SubscriptionWarnings.of(text, options, select));
             if (term.system()) {
                 warnings.add("a subscription to system:" + term.collection() + " has no effect");
             }

@@ -45,7 +45,11 @@ record ListAssignments(Program.Update update, Source source, Scope scope) {
         };
     }
 
-    /** Evaluates the operand for a declared list. If the list is absent, the functions see an empty one. */
+    /**
+     * Evaluates the operand for a declared list. If the list is absent, the functions see an empty one. Returns null if
+     * they leave that empty, so that a NULL or a hidden array stays.
+     */
+    @Nullable
     Modification toList(Path path, Compiled operand, Row row) {
         Modification append = appendWithoutReading(path, operand);
         if (append != null) {
@@ -61,7 +65,7 @@ record ListAssignments(Program.Update update, Source source, Scope scope) {
             if (whole != null && isAbsent(whole.field(path))) {
                 value = evaluate(operand, withEmptyList(whole.document(), path), moved);
                 if (value.equals(Value.Array.EMPTY)) {
-                    return new Modification.Unset(path);
+                    return null;
                 }
             }
         }

@@ -5,6 +5,8 @@
  * {@link io.ibid.core.query.execution.Schema} or {@link io.ibid.core.query.execution.Settings}, which {@code database}
  * and {@code settings} implement.
  *
+ * <p>{@code Execution} leaves a mutation to {@code InsertRun}, {@code UpdateRun} or {@code RemoveRun}.
+ *
  * <p>{@code Subqueries} answers the subqueries of expressions. Each has a {@code SubqueryRunner} behind a
  * {@code SubqueryCache}, and {@code PendingWrites} keeps a mutation's writes out of their sight.
  *

@@ -98,7 +98,7 @@ final class SubqueryPlanner {
     /**
      * Looks for {@code j._id = job} in an uncorrelated subquery. SQL would find {@code job} in the enclosing statement,
      * but documents need no schema, so it is the subquery's field. NOT EXISTS would then select every document, so a
-     * mutation with EXISTS fails, and other statements warn.
+     * mutation fails if it has EXISTS, or an alias on only one side. Other statements warn.
      */
     private void checkForgottenAlias(Command.Select select, PlannedSubquery subquery) {
         List<String> aliases =
@@ -112,7 +112,9 @@ final class SubqueryPlanner {
                             && aliases.contains(right.names().getFirst()))) {
                 String message = "both " + new Path(left.names()) + " and " + new Path(right.names())
                         + " are fields of the subquery's own documents; begin each with the alias of its collection";
-                if (inMutation && subquery.kind() == Expression.SubqueryKind.EXISTS) {
+                boolean hasOneAlias = aliases.contains(left.names().getFirst())
+                        || aliases.contains(right.names().getFirst());
+                if (inMutation && (hasOneAlias || subquery.kind() == Expression.SubqueryKind.EXISTS)) {
                     throw preparation.error(ErrorCode.QUERY_INVALID, message, equal.at());
                 }
                 preparation.warnings().add(message);

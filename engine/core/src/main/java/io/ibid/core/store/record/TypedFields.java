@@ -293,12 +293,7 @@ public record TypedFields(
             when set.value() instanceof Value.Array && typing.isList(path) ->
                 new ListWriter(typing, closed, set.intent(), out).assign(path, set.value(), seen);
             case Modification.Set set -> assign(out, path, set.value());
-            case Modification.Unset unset -> {
-                out.unset(path, declared != null ? declared : typing.strict() ? FieldType.REGISTER : null);
-                if (isNullForOtherType(path, Value.NULL)) {
-                    out.unset(path, FieldType.REGISTER);
-                }
-            }
+            case Modification.Unset unset -> unset(out, path, declared);
             case Modification.Increment increment -> {
                 require(FieldType.COUNTER, applied(declared, FieldType.COUNTER), path);
                 out.increment(path, increment.amount());
@@ -312,6 +307,28 @@ public record TypedFields(
                 out.pnIncrement(path, increment.amount());
             }
             case Modification.Default standard -> standard(out, path, declared, seen);
+        }
+    }
+
+    private void unset(Edit out, Path path, @Nullable FieldType declared) {
+        boolean isRemoved = out.unset(path, declared != null ? declared : typing.strict() ? FieldType.REGISTER : null);
+        if (isNullForOtherType(path, Value.NULL)) {
+            isRemoved |= out.unset(path, FieldType.REGISTER);
+        }
+        if (isRemoved && typing.hasSchema()) {
+            keepRequiredParent(out, path);
+        }
+    }
+
+    /** Without a marker, a REQUIRED map would vanish with its last field, which another peer may be removing too. */
+    private void keepRequiredParent(Edit out, Path path) {
+        for (int depth = path.depth() - 1; depth > 0; depth--) {
+            Path parent = new Path(path.keys().subList(0, depth));
+            FieldShape shape = typing.shapeAt(parent);
+            if (shape != null && shape.required()) {
+                out.keepMap(parent);
+                return;
+            }
         }
     }
 

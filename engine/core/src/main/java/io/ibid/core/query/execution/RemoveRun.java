@@ -1,0 +1,97 @@
+package io.ibid.core.query.execution;
+
+import io.ibid.core.query.cursor.Cursor;
+import io.ibid.core.query.cursor.Identifiers;
+import io.ibid.core.query.data.Row;
+import io.ibid.core.query.data.SystemTarget;
+import io.ibid.core.query.data.Target;
+import io.ibid.core.query.expression.Scope;
+import io.ibid.core.query.plan.Plan;
+import io.ibid.core.query.preparation.Program;
+import io.ibid.core.value.DocumentId;
+import io.ibid.core.value.Value;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** One execution of a DELETE or an EVICT. */
+final class RemoveRun {
+    private final Execution execution;
+    private final Scope scope;
+    private final Program.Remove remove;
+    private final Target target;
+    private final MutationOutcome outcome;
+    private final String collection;
+
+    /** The ids that an EVICT names, which gives up their refused changes. Ids that a subquery finds do not count. */
+    private final Plan.@Nullable Ids named;
+
+    RemoveRun(Execution execution, Program.Remove remove, Target target) {
+        this.execution = execution;
+        this.scope = execution.scope;
+        this.remove = remove;
+        this.target = target;
+        this.outcome = new MutationOutcome(execution, remove, remove.returning(), target);
+        this.collection = remove.target().collection();
+        this.named = remove.evict() && !execution.hasSubqueries()
+                ? remove.rows().access().ids()
+                : null;
+    }
+
+    Result run() {
+        PendingWrites writes = execution.writesTo(remove.target());
+        try (Cursor rows = execution.open(remove, remove.rows(), target.source())) {
+            while (rows.next()) {
+                DocumentId id = execution.current().documentId();
+                Row row = remove.target().system() || remove.returning() != null ? execution.current() : null;
+                writes.submit(
+                        () -> write(id, row),
+                        () -> PendingWrites.bytesOf(id, List.of()) + (row == null ? 0 : row.memoryBytes()));
+            }
+        }
+        writes.flush();
+        // A refused deletion or a hidden copy is not a row, so only a statement that merely names ids can select one.
+        if (named != null
+                && remove.rows().access().conditions().isEmpty()
+                && remove.rows().bounds().areOpen()) {
+            for (DocumentId id : Identifiers.withoutWarnings(named, scope)) {
+                if (target.giveUpRefused(collection, id)) {
+                    outcome.add(id, () -> null);
+                }
+            }
+        }
+        return outcome.result();
+    }
+
+    /** @param row null unless RETURNING or a system collection needs it */
+    private void write(DocumentId id, @Nullable Row row) {
+        boolean isRemoved = execution.profiler.change(
+                () -> row != null && remove.target().system() ? removeSystemRow(row) : removeDocument(id));
+        if (isRemoved) {
+            outcome.add(id, () -> row);
+        }
+    }
+
+    private boolean removeDocument(DocumentId id) {
+        return (named != null && target.giveUpRefused(collection, id))
+                || (remove.evict() ? target.evict(collection, id) : target.delete(collection, id));
+    }
+
+    private boolean removeSystemRow(Row row) {
+        SystemTarget system = target.system();
+        if (collection.equals(SystemTarget.LOSSES)) {
+            return row.documentId().value() instanceof Value.Text(String id) && target.dismissLoss(id);
+        }
+        if (!collection.equals(SystemTarget.UNDELIVERED)) {
+            return system.delete(collection, row.documentId());
+        }
+        Value.Struct work = row.document();
+        if (!(work.get("collection") instanceof Value.Text(String name))) {
+            return false;
+        }
+        DocumentId id = DocumentId.of(work.get("document_id"));
+        String user = work.get("user_id") instanceof Value.Text(String text) ? text : null;
+        return work.get("attachment_id") instanceof Value.Text(String content)
+                ? target.giveUpContent(name, id, user, content)
+                : target.giveUp(name, id, user);
+    }
+}

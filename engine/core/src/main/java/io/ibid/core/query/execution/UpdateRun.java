@@ -1,0 +1,215 @@
+package io.ibid.core.query.execution;
+
+import static io.ibid.core.query.preparation.WriteCheck.shown;
+
+import io.ibid.core.error.IbidException;
+import io.ibid.core.query.cursor.Cursor;
+import io.ibid.core.query.data.Modification;
+import io.ibid.core.query.data.RefusedModification;
+import io.ibid.core.query.data.Row;
+import io.ibid.core.query.data.Source;
+import io.ibid.core.query.data.Target;
+import io.ibid.core.query.expression.Compiled;
+import io.ibid.core.query.expression.Scope;
+import io.ibid.core.query.function.Arithmetic;
+import io.ibid.core.query.preparation.AssignedPaths;
+import io.ibid.core.query.preparation.Program;
+import io.ibid.core.query.preparation.WriteCheck;
+import io.ibid.core.query.syntax.Expression;
+import io.ibid.core.value.DocumentId;
+import io.ibid.core.value.Path;
+import io.ibid.core.value.Value;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** One execution of an UPDATE. */
+final class UpdateRun {
+    private final Execution execution;
+    private final Scope scope;
+    private final Program.Update update;
+    private final Target target;
+    private final MutationOutcome outcome;
+    private final Source source;
+    private final ListAssignments lists;
+
+    UpdateRun(Execution execution, Program.Update update, Target target) {
+        this.execution = execution;
+        this.scope = execution.scope;
+        this.update = update;
+        this.target = target;
+        this.outcome = new MutationOutcome(execution, update, update.returning(), target);
+        this.source = target.source();
+        this.lists = new ListAssignments(update, source, scope);
+    }
+
+    /** The modifications of one document, and the change of the statement that has caused each. */
+    private record DocumentUpdate(DocumentId id, List<Modification> modifications, List<Program.Change> causes) {}
+
+    Result run() {
+        requireSeparatePaths();
+        PendingWrites writes = execution.writesTo(update.target());
+        try (Cursor rows = execution.open(update, update.rows(), source)) {
+            while (rows.next()) {
+                DocumentUpdate document = evaluate(execution.current());
+                if (document != null) {
+                    check(document);
+                    writes.submit(
+                            () -> write(document), () -> PendingWrites.bytesOf(document.id, document.modifications));
+                }
+            }
+        }
+        writes.flush();
+        return outcome.result();
+    }
+
+    /** Checks the paths again if arguments supply some of their keys. */
+    private void requireSeparatePaths() {
+        if (update.hasKeyParameters()) {
+            AssignedPaths paths = new AssignedPaths(execution.text);
+            update.changes().forEach(change -> paths.add(pathOf(change), change.at()));
+        }
+    }
+
+    private Path pathOf(Program.Change change) {
+        return change.path().resolve(execution.arguments, execution.text);
+    }
+
+    /** Returns null if the document must stay as it is, because it would lose an undeclared list. */
+    private @Nullable DocumentUpdate evaluate(Row row) {
+        int size = update.changes().size();
+        DocumentUpdate document = new DocumentUpdate(row.documentId(), new ArrayList<>(size), new ArrayList<>(size));
+        for (Program.Change change : update.changes()) {
+            Path path = pathOf(change);
+            Compiled operand = change.operand();
+            Modification modification;
+            if (operand == null
+                    || change.kind() != Program.ChangeKind.SET
+                    || !ListAssignments.isComputed(operand.expression())) {
+                modification = modification(change, path, operand == null ? Value.MISSING : operand.evaluate(scope));
+            } else if (update.typing().isList(path)) {
+                modification = computedList(path, operand, row);
+            } else {
+                Value value = operand.evaluate(scope);
+                if (ListAssignments.isAbsent(value) && lists.warnOfUndeclared(path, document.id)) {
+                    return null;
+                }
+                if (staysMissing(document.id, path, value)) {
+                    scope.warnings().count("SET " + path + " to MISSING changed nothing");
+                    continue;
+                }
+                modification = modification(change, path, value);
+            }
+            if (modification != null) {
+                document.modifications.add(modification);
+                document.causes.add(change);
+            }
+        }
+        return document;
+    }
+
+    private @Nullable Modification computedList(Path path, Compiled operand, Row row) {
+        try {
+            return lists.toList(path, operand, row);
+        } catch (IbidException failure) {
+            throw execution.placed(failure, operand.at());
+        }
+    }
+
+    /**
+     * Returns whether a declared field is MISSING before and after. Its declaration may hide a value, which
+     * {@code SET n = n + 1} must not remove.
+     */
+    private boolean staysMissing(DocumentId id, Path path, Value computed) {
+        if (!(computed instanceof Value.Missing) || update.typing().shapeAt(path) == null) {
+            return false;
+        }
+        Row whole = find(id);
+        return whole != null && whole.field(path) instanceof Value.Missing;
+    }
+
+    private Modification modification(Program.Change change, Path path, Value value) {
+        Compiled operand = change.operand();
+        int at = operand == null ? change.at() : operand.at();
+        return switch (change.kind()) {
+            case SET -> {
+                if (value instanceof Value.Missing) {
+                    scope.warnings().count("SET " + path + " to MISSING removed the field");
+                    yield new Modification.Unset(path);
+                }
+                try {
+                    boolean isArgument = operand != null && isArgument(operand.expression());
+                    yield new Modification.Set(path, Storable.of(value, path, scope.warnings()), isArgument);
+                } catch (IbidException failure) {
+                    throw execution.placed(failure, at);
+                }
+            }
+            case UNSET -> new Modification.Unset(path);
+            case DEFAULT -> new Modification.Default(path);
+            case INCREMENT -> new Modification.Increment(path, integer(value, at));
+            case RESTART -> new Modification.Restart(path, operand == null ? 0 : integer(value, at));
+            case PN_INCREMENT -> {
+                if (!isFiniteNumber(value)) {
+                    throw execution.error("Expected " + shown(value) + " to be a number", at);
+                }
+                yield new Modification.PnIncrement(path, value);
+            }
+        };
+    }
+
+    private static boolean isArgument(Expression operand) {
+        return switch (operand) {
+            case Expression.Member member -> isArgument(member.base());
+            case Expression.Keyed keyed -> isArgument(keyed.base());
+            default -> operand instanceof Expression.Parameter;
+        };
+    }
+
+    private static boolean isFiniteNumber(Value value) {
+        return value instanceof Value.Int || (value instanceof Value.Float number && Double.isFinite(number.value()));
+    }
+
+    private long integer(Value value, int at) {
+        if (Arithmetic.wholeAsInteger(value) instanceof Value.Int(long number)) {
+            return number;
+        }
+        throw execution.error("Expected " + shown(value) + " to be an integer value", at);
+    }
+
+    /** Replaces each modification by the one to write, and fails at the first violation of the schema. */
+    private void check(DocumentUpdate document) {
+        WriteCheck check = update.check();
+        if (check == null) {
+            return;
+        }
+        WriteCheck.Former former = new FormerDocument(target, update.target(), document.id.value());
+        List<Modification> all = document.modifications;
+        for (int i = 0; i < all.size(); i++) {
+            int at = document.causes.get(i).at();
+            all.set(i, check.modification(all.get(i), all, former, scope.limits, (path, message) -> {
+                throw execution.error(message, at);
+            }));
+        }
+    }
+
+    private void write(DocumentUpdate document) {
+        String collection = update.target().collection();
+        boolean changed;
+        try {
+            changed = execution.profiler.change(
+                    () -> target.update(collection, document.id, document.modifications, update.typing()));
+        } catch (IbidException failure) {
+            Program.Change cause = failure instanceof RefusedModification refused
+                    ? document.causes.get(refused.index())
+                    : update.changes().getFirst();
+            throw execution.placed(failure, cause.at());
+        }
+        if (changed) {
+            outcome.add(document.id, () -> find(document.id));
+        }
+    }
+
+    private @Nullable Row find(DocumentId id) {
+        return source.find(update.target().collection(), id, update.target().typing());
+    }
+}
