@@ -65,6 +65,26 @@ final class SchemaMistakesTest {
     }
 
     @Test
+    void an_element_stays_when_two_peers_remove_the_last_fields_of_its_required_map() {
+        String type = "LIST (votes MAP REQUIRED)";
+        ListPeer ann = new ListPeer(1, type).insert("[{'_id': 'a', 'votes': {'ann': 1, 'ben': 1}}]");
+        ListPeer ben = new ListPeer(2, type);
+        ann.syncWith(ben);
+        ann.set("array_update(items, 'a', {'votes': {'ben': 1}})");
+        ben.set("array_update(items, 'a', {'votes': {'ann': 1}})");
+        ann.syncWith(ben);
+        assertThat(ann.items()).isEqualTo(ben.items()).isEqualTo("[{'_id':'a','votes':{}}]");
+    }
+
+    @Test
+    void the_null_that_a_counter_in_an_element_has_replaced_does_not_return() {
+        ListPeer peer = new ListPeer(1, "LIST (n COUNTER)").insert("[{'_id': 'a', 'n': null}]");
+        peer.set("array_update(items, 'a', {'n': 2})");
+        peer.set("[{'_id': 'a'}]");
+        assertThat(peer.items()).isEqualTo("[{'_id':'a'}]");
+    }
+
+    @Test
     void a_count_with_a_forgotten_alias_deletes_nothing() {
         ListPeer peer = new ListPeer(1, "LIST").insert("[]");
         assertThatThrownBy(() -> peer.run("DELETE FROM c WHERE (SELECT COUNT(*) FROM jobs j WHERE j._id = note) = 0"))

@@ -196,16 +196,20 @@ final class ListWriter {
 
     private void fields(
             Path path, @Nullable FieldShape shape, Value.Struct given, Value.Struct seen, @Nullable View map) {
+        boolean hasRemoval = false;
         for (int i = 0; i < seen.size(); i++) {
             if (given.indexOf(seen.name(i)) < 0) {
                 field(path, shape, seen.name(i), Value.MISSING, seen.value(i), map);
+                hasRemoval = true;
             }
         }
         for (int i = 0; i < given.size(); i++) {
             String name = given.name(i);
             field(path, shape, name, given.value(i), seen.get(name), map);
         }
-        if (given.isEmpty()) {
+        // Another peer may remove the other fields. If a REQUIRED map vanished with them, its element would be hidden.
+        boolean mayVanish = hasRemoval && shape != null && shape.required() && given.indexOf(FieldShape.ID) < 0;
+        if (given.isEmpty() || mayVanish) {
             write(path, FieldType.MAP, Value.Struct.EMPTY);
         }
     }
@@ -224,6 +228,9 @@ final class ListWriter {
             long count = stored != null && stored.fieldType() == FieldType.COUNTER
                     ? TypedFields.integer(stored.toValue())
                     : 0;
+            if (seen instanceof Value.Null) {
+                unset(parent.child(name), FieldType.REGISTER);
+            }
             edit.increment(parent.child(name), TypedFields.integer(given) - count);
             differs = true;
         } else {
