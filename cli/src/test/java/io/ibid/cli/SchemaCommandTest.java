@@ -79,6 +79,15 @@ final class SchemaCommandTest {
     }
 
     @Test
+    void a_list_with_only_the_remains_of_removed_elements_is_still_a_list() {
+        execute("INSERT INTO COLLECTION work (items LIST) DOCUMENTS ({'items': [{'_id': 'a', 'ok': false}]})");
+        String remains = "({'items': {'a': {'value': {'ok': true}}}})";
+        execute("INSERT INTO work DOCUMENTS " + remains + ", " + remains);
+
+        assertThat(served("schema", "propose").output()).contains("items LIST").doesNotContain("mixed");
+    }
+
+    @Test
     void a_proposal_has_the_stored_types_and_fits_its_documents() throws IOException {
         execute("""
                 INSERT INTO COLLECTION work (minutes COUNTER, balance PN_COUNTER, spot REGISTER, items LIST (photo ATTACHMENT)) DOCUMENTS

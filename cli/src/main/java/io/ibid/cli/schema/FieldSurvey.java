@@ -11,6 +11,9 @@ final class FieldSurvey {
     private final Map<ShapeKind, ContentSurvey> contents = new EnumMap<>(ShapeKind.class);
     private boolean hasNull;
 
+    /** Whether one of the maps cannot be an empty list, which may still hold the remains of removed elements. */
+    private boolean hasPlainMap;
+
     void add(StoredValue value, SurveyBudget budget, int depth) {
         if (value.isNull()) {
             hasNull = true;
@@ -18,6 +21,8 @@ final class FieldSurvey {
         }
         ShapeKind kind = value.kind();
         counts.merge(kind, 1L, Long::sum);
+        hasPlainMap =
+                hasPlainMap || (kind == ShapeKind.MAP && !value.malformedKeys().isEmpty());
         switch (kind) {
             case MAP, OBJECT -> contents(kind).addFields(value.fields(), budget, depth + 1);
             case ARRAY, LIST -> contents(kind).addElements(value.elements(), budget, depth + 1);
@@ -28,6 +33,7 @@ final class FieldSurvey {
     /** Takes over the counts of another survey, which must not be used again. Returns this one. */
     FieldSurvey absorb(FieldSurvey other, SurveyBudget budget) {
         hasNull |= other.hasNull;
+        hasPlainMap |= other.hasPlainMap;
         other.counts.forEach((kind, count) -> counts.merge(kind, count, Long::sum));
         other.contents.forEach((kind, content) -> contents(kind).absorb(content, budget));
         budget.release();
@@ -46,7 +52,7 @@ final class FieldSurvey {
     Map<ShapeKind, Long> kinds() {
         Map<ShapeKind, Long> kinds = new EnumMap<>(counts);
         widen(kinds, ShapeKind.INTEGER, ShapeKind.NUMBER);
-        if (kinds.containsKey(ShapeKind.MAP) && contents(ShapeKind.MAP).isEmpty()) {
+        if (!hasPlainMap) {
             widen(kinds, ShapeKind.MAP, ShapeKind.LIST);
         }
         return kinds;
