@@ -81,8 +81,8 @@ final class SearchParser {
             return null;
         }
         truncated |= token.truncated;
-        List<Spelling> spellings =
-                Spelling.of(text.substring(token.start, token.end), token.words, token.prefix && !token.truncated);
+        List<Spelling> spellings = Spelling.of(
+                Tokenizer.excerpt(text, token.start, token.end), token.words, token.prefix && !token.truncated);
         Term term = new Term(terms.size(), token.words, spellings, ranked);
         terms.add(term);
         return term;

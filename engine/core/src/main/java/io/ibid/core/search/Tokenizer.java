@@ -168,6 +168,9 @@ public final class Tokenizer {
             lastPart = kind - WordTable.FOLDED;
             codePoint = WordTable.replacement(range, original, part);
             kind = codePoint < 0x80 ? WordTable.LETTER : WordTable.kind(WordTable.rangeOf(codePoint));
+        } else if (isTimes(text, position)) {
+            codePoint = 'x';
+            kind = WordTable.LETTER;
         }
         if (length == 0) {
             start = position;
@@ -189,6 +192,26 @@ public final class Tokenizer {
             position += Character.charCount(original);
         }
         return true;
+    }
+
+    /** Returns a part of a text that, on its own, has the words that it has within the text. */
+    static String excerpt(String text, int start, int end) {
+        StringBuilder part = new StringBuilder(end - start);
+        for (int at = start; at < end; at++) {
+            part.append(isTimes(text, at) ? 'x' : text.charAt(at));
+        }
+        return part.toString();
+    }
+
+    /** Returns whether the character is a × between digits, for which people type x. */
+    private static boolean isTimes(String text, int at) {
+        return text.charAt(at) == '×' && hasDigitBeside(text, at, -1) && hasDigitBeside(text, at, 1);
+    }
+
+    /** Returns whether a digit precedes (-1) or follows (1) the character, directly or beyond one space. */
+    private static boolean hasDigitBeside(String text, int at, int side) {
+        int next = at + (text.startsWith(" ", at + side) ? 2 * side : side);
+        return next >= 0 && next < text.length() && (char) (text.charAt(next) - '0') < 10;
     }
 
     private void append(int next) {

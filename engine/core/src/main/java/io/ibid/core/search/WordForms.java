@@ -160,10 +160,22 @@ public final class WordForms {
         if (afterDigit != beforeDigit && SPACES.indexOf(gap) >= 0) {
             return Link.SPACE;
         }
+        if (afterDigit && gap == ',' && beginsWithThreeDigits()) {
+            return Link.JOINER;
+        }
         if (afterDigit && beforeDigit && HYPHENS.indexOf(gap) < 0 && !isGrouped()) {
             return Link.NONE;
         }
         return isJoiner(gap) ? Link.JOINER : Link.NONE;
+    }
+
+    /** Returns whether the current word can follow a thousands separator, as in 10,000mAh. */
+    private boolean beginsWithThreeDigits() {
+        int digits = 0;
+        while (digits < tokenizer.length() && isDigit(tokenizer.bytes()[digits])) {
+            digits++;
+        }
+        return digits == 3;
     }
 
     /** Returns whether the last two words are groups of one number, as in 702.611.50, unlike 1.5, 1/5 and 129.99. */
@@ -215,9 +227,14 @@ public final class WordForms {
         if (tokenizer.hasDigit()) {
             emitParts(start, end, from);
         }
+        emitJoined(end, from, to);
+    }
+
+    /** Joins the words before the current one, which begins at the position {@code from}, with its bytes up to the end. */
+    private void emitJoined(int end, int from, int to) {
         for (int joined = 2; joined <= runWords; joined++) {
             if (joined <= JOINED_WORDS_MAX || joined == compoundWords) {
-                emit(offsets[runWords - joined], end, to - joined * WORD_POSITIONS, to);
+                emit(offsets[runWords - joined], end, from - (joined - 1) * WORD_POSITIONS, to);
             }
         }
     }
@@ -247,6 +264,8 @@ public final class WordForms {
             emit(start, partOffsets[part], from, from + part);
             if (part > 1) {
                 emit(partOffsets[part - 1], partOffsets[part], from + part - 1, from + part);
+            } else if (compoundWords > 1) {
+                emitJoined(partOffsets[part], from, from + part);
             }
             emit(partOffsets[part], end, from + part, from + WORD_POSITIONS);
         }

@@ -24,7 +24,7 @@ class WordTableTest {
             forms.split("a" + character + "字" + character + "b" + character + "1" + character + "2");
         }
         assertThat(Tokenizer.VERSION).isEqualTo(2);
-        assertThat(checksum.getValue()).isEqualTo(3_426_958_127L);
+        assertThat(checksum.getValue()).isEqualTo(2_052_913_913L);
     }
 
     @Test

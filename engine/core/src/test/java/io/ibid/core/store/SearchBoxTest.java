@@ -113,6 +113,19 @@ class SearchBoxTest {
     }
 
     @Test
+    void sizes_and_thousands_are_found_as_they_are_typed() {
+        for (String stored : List.of("M8×20 bolt", "M8 × 20 bolt", "M8x20 bolt")) {
+            List.of("m8x20", "m8 x 20", "m8×20", "m8 × 20", "m8× 20", "m8 ×20", "m8 20")
+                    .forEach(typed -> findsAtEachKey(stored, typed));
+        }
+        check(true, RAW, "Nike×Dior ×2 3×", "nike dior 2 3 NOT x");
+        List.of("10000mah", "10000 mah", "10,000 mah", "1000000")
+                .forEach(typed -> findsAtEachKey("10,000mAh 1,000,000", typed));
+        findsAtEachKey("WH-1000XM4", "wh1000 xm4");
+        check(false, RAW, "1,5 129,99 2023,2024", "15", "12999", "20232024");
+    }
+
+    @Test
     void a_phrase_may_mix_spellings() {
         String stored = "Müllers Herren-T-Shirt 2XL blau";
         check(true, RAW, stored, "\"muellers herren tshirt 2 xl bl\"*", "\"t shirt 2xl blau\"", "herrentshirt");
