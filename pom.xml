@@ -25,6 +25,7 @@
     <module>dev/backport</module>
     <module>engine/core</module>
     <module>engine/runtime</module>
+    <module>engine/calls</module>
     <module>hosts/jvm</module>
     <module>sdks/java</module>
     <module>sdks/java-rocksdb</module>
@@ -150,6 +151,7 @@
     <dependencies>
       <dependency><groupId>io.ibid</groupId><artifactId>ibid-core</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ibid</groupId><artifactId>ibid-runtime</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.ibid</groupId><artifactId>ibid-calls</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ibid</groupId><artifactId>ibid-jvm</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ibid</groupId><artifactId>ibid-native</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ibid</groupId><artifactId>ibid-lite</artifactId><version>${project.version}</version></dependency>

@@ -46,6 +46,7 @@ long_coverage='
 ^engine/core/.*/(store|storage|salvage)/            disk sweep kills processes
 ^engine/core/                                       core
 ^engine/runtime/                                    web native peer
+^engine/calls/                                      web native
 ^hosts/jvm/.*/(transport|discovery)/                links fuzz
 ^hosts/jvm/.*/(disk|folder|encryption|engine)/      disk sweep kills processes windows
 ^hosts/jvm/|^sdks/java/                             peer rocksdb
@@ -119,7 +120,7 @@ start_core_tests() {
 
 # The modules are divided so that the steps "devices" and "servers" take about the same time.
 start_devices_and_servers() {
-  start_tests devices default-test 0 < <(test_sources engine/runtime hosts sdks cli server/transfer server/postgres | grep -v '^hosts/wasm/')
+  start_tests devices default-test 0 < <(test_sources engine/runtime engine/calls hosts sdks cli server/transfer server/postgres | grep -v '^hosts/wasm/')
   start_tests servers default-test 0 < <(test_sources server dev examples hosts/wasm | grep -v -E '^(dev/simulation|server/transfer|server/postgres)/')
 }
 

@@ -20,6 +20,7 @@
   </properties>
 
   <dependencies>
+    <dependency><groupId>io.ibid</groupId><artifactId>ibid-calls</artifactId></dependency>
     <dependency><groupId>io.ibid</groupId><artifactId>ibid-jvm</artifactId></dependency>
     <dependency><groupId>io.ibid</groupId><artifactId>ibid-bluez</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.ibid</groupId><artifactId>ibid-simulation</artifactId><scope>test</scope></dependency>

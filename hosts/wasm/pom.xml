@@ -24,7 +24,7 @@
   </properties>
 
   <dependencies>
-    <dependency><groupId>io.ibid</groupId><artifactId>ibid-runtime</artifactId></dependency>
+    <dependency><groupId>io.ibid</groupId><artifactId>ibid-calls</artifactId></dependency>
     <!-- TeaVM's class files name these annotations, and the compiler warns when they are absent. -->
     <dependency><groupId>org.jetbrains</groupId><artifactId>annotations</artifactId></dependency>
     <dependency><groupId>org.teavm</groupId><artifactId>teavm-jso-apis</artifactId><version>${teavm}</version></dependency>

@@ -10,7 +10,7 @@ import { temporaryFolder, until } from './support/harness.mjs';
 const root = join(import.meta.dirname, '../../..');
 const compiled = join(root, 'hosts/wasm/target/wasm');
 const scenarios = JSON.parse(
-  readFileSync(join(root, 'engine/runtime/src/test/resources/call-scenarios.json'), 'utf8'),
+  readFileSync(join(root, 'engine/calls/src/test/resources/call-scenarios.json'), 'utf8'),
   (_, value) => value?.$repeat?.map((part, i, all) => (i % 2 ? '' : part.repeat(all[i + 1]))).join('') ?? value,
 );
 const wasm = new Uint8Array(readFileSync(join(compiled, 'ibid.wasm')));

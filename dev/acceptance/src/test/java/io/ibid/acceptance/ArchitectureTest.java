@@ -48,10 +48,11 @@ class ArchitectureTest {
     private static final List<Module> MODULES = List.of(
             new Module("engine/core", "core"),
             new Module("engine/runtime", "runtime", "engine/core"),
+            new Module("engine/calls", "runtime.calls", "engine/runtime"),
             new Module("hosts/jvm", "peer", "engine/runtime"),
-            new Module("hosts/wasm", "web", "engine/runtime"),
+            new Module("hosts/wasm", "web", "engine/calls"),
             new Module("hosts/bluez", "bluez", "sdks/java"), // its released driver implements the SDK's interface
-            new Module("hosts/native", "bridge", "hosts/bluez"),
+            new Module("hosts/native", "bridge", "hosts/bluez", "engine/calls"),
             new Module("sdks/java", "peer.sdk", "hosts/jvm"),
             new Module("sdks/java-rocksdb", "peer.rocksdb", "sdks/java"),
             new Module("sdks/kotlin", "kotlin", "sdks/java"),
@@ -290,6 +291,7 @@ class ArchitectureTest {
             strings = {
                 "engine/core",
                 "engine/runtime",
+                "engine/calls",
                 "hosts/jvm",
                 "hosts/bluez",
                 "hosts/native",

@@ -56,6 +56,7 @@ final class HotSpotLibrary {
             "io/ibid/Ditto.class",
             "META-INF/services/io.ibid.peer.radio.DriverFinder",
             "io/ibid/peer/runtime/OpenDatabase.class",
+            "io/ibid/runtime/calls/Calls.class",
             "io/ibid/runtime/Engine.class",
             "io/ibid/core/value/Value.class");
 

@@ -27,7 +27,7 @@ import io.ibid.runtime.login.LoginHost;
 import io.ibid.runtime.statement.Caller;
 import io.ibid.runtime.sync.ServerOnlySync;
 import io.ibid.runtime.sync.SyncState;
-import io.ibid.runtime.tabs.LastLogout;
+import io.ibid.runtime.calls.tabs.LastLogout;
 import io.ibid.web.calls.WebCalls;
 import io.ibid.web.device.EngineLog;
 import io.ibid.web.device.HostMachine;

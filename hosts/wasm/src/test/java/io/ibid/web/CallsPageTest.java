@@ -58,9 +58,9 @@ class CallsPageTest {
     void thePageNamesEveryFieldThatAHandlerReadsOrWrites() throws IOException {
         Set<String> fields = new TreeSet<>();
         for (String folder : List.of(
-                "engine/runtime/src/main/java/io/ibid/runtime/calls", "hosts/wasm/src/main/java/io/ibid/web/calls")) {
+                "engine/calls/src/main/java/io/ibid/runtime/calls", "hosts/wasm/src/main/java/io/ibid/web/calls")) {
             try (Stream<Path> sources = Files.list(Checkout.ROOT.resolve(folder))) {
-                for (Path source : sources.toList()) {
+                for (Path source : sources.filter(Files::isRegularFile).toList()) {
                     FIELD.matcher(Files.readString(source))
                             .results()
                             .forEach(field -> fields.add(field.group(field.group(1) == null ? 2 : 1)));

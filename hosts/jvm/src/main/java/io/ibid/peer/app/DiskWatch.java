@@ -3,7 +3,7 @@ package io.ibid.peer.app;
 import io.ibid.core.env.CoalescingTimer;
 import io.ibid.core.env.Logs;
 import io.ibid.peer.runtime.OpenDatabase;
-import io.ibid.runtime.calls.Offloaded;
+import io.ibid.runtime.Offloaded;
 import io.ibid.runtime.watch.Watched;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

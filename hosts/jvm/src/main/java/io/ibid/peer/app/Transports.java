@@ -14,7 +14,7 @@ import io.ibid.peer.runtime.Preloading;
 import io.ibid.peer.runtime.sync.LanMode;
 import io.ibid.peer.runtime.sync.SyncControl;
 import io.ibid.peer.transport.stream.Loopback;
-import io.ibid.runtime.calls.Offloaded;
+import io.ibid.runtime.Offloaded;
 import io.ibid.runtime.link.ServerAddress;
 import io.ibid.runtime.radio.Radio;
 import io.ibid.runtime.radio.RadioKind;

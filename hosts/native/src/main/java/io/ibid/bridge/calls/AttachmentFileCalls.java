@@ -7,7 +7,7 @@ import io.ibid.runtime.attachment.PinnedBlob;
 import io.ibid.runtime.calls.AttachmentHandles;
 import io.ibid.runtime.calls.Call;
 import io.ibid.runtime.calls.Calls;
-import io.ibid.runtime.calls.Offloaded;
+import io.ibid.runtime.Offloaded;
 import java.nio.file.Path;
 import java.util.function.Supplier;
 

@@ -7,7 +7,7 @@ import io.ibid.peer.logging.LogRouter;
 import io.ibid.runtime.calls.Call;
 import io.ibid.runtime.calls.Calls;
 import io.ibid.runtime.calls.LogEvents;
-import io.ibid.runtime.calls.Offloaded;
+import io.ibid.runtime.Offloaded;
 import java.nio.file.Path;
 import org.slf4j.event.Level;
 

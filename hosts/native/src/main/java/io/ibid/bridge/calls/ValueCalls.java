@@ -17,7 +17,7 @@ import io.ibid.peer.logging.ChangedValues;
 import io.ibid.runtime.calls.Call;
 import io.ibid.runtime.calls.Calls;
 import io.ibid.runtime.calls.Fields;
-import io.ibid.runtime.calls.Offloaded;
+import io.ibid.runtime.Offloaded;
 import io.ibid.runtime.calls.Replies;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

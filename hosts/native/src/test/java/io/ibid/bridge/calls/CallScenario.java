@@ -32,7 +32,7 @@ final class CallScenario {
 
     static Stream<Named<Value>> all() throws IOException {
         Value all = Json.parse(
-                Files.readString(Checkout.ROOT.resolve("engine/runtime/src/test/resources/call-scenarios.json")));
+                Files.readString(Checkout.ROOT.resolve("engine/calls/src/test/resources/call-scenarios.json")));
         return ((Value.Array) expanded(all))
                 .elements().stream()
                         .filter(scenario -> !Devices.field(scenario, "host").equals(Value.of("wasm")))

@@ -51,9 +51,9 @@ class CallsReferenceTest {
         Set<String> fields = new TreeSet<>();
         for (String folder : List.of(
                 "hosts/native/src/main/java/io/ibid/bridge/calls",
-                "engine/runtime/src/main/java/io/ibid/runtime/calls")) {
+                "engine/calls/src/main/java/io/ibid/runtime/calls")) {
             try (Stream<Path> sources = Files.list(Checkout.ROOT.resolve(folder))) {
-                for (Path source : sources.toList()) {
+                for (Path source : sources.filter(Files::isRegularFile).toList()) {
                     FIELD.matcher(Files.readString(source)).results().forEach(field -> fields.add(field.group(1)));
                 }
             }

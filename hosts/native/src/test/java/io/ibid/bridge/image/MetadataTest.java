@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 /** Compares what the image's builder is told with the sources that it compiles, without building an image. */
 @Tag("slow")
 class MetadataTest {
-    private static final List<String> ENGINE = List.of("engine/core", "engine/runtime");
+    private static final List<String> ENGINE = List.of("engine/core", "engine/runtime", "engine/calls");
     private static final List<String> HOSTS = List.of("hosts/jvm", "hosts/bluez", "hosts/native", "sdks/java");
 
     private static final Pattern REFLECTION =

@@ -8,9 +8,9 @@ import io.ibid.runtime.calls.LogEvents;
 import io.ibid.runtime.calls.OpenOptions;
 import io.ibid.runtime.sync.DialOnlyTransports;
 import io.ibid.runtime.sync.SyncLifecycle;
-import io.ibid.runtime.tabs.LastLogout;
-import io.ibid.runtime.tabs.TabAddresses;
-import io.ibid.runtime.tabs.TabSync;
+import io.ibid.runtime.calls.tabs.LastLogout;
+import io.ibid.runtime.calls.tabs.TabAddresses;
+import io.ibid.runtime.calls.tabs.TabSync;
 import io.ibid.web.device.EngineLog;
 import io.ibid.web.tabs.TabFailover;
 

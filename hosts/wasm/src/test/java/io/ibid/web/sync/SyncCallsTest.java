@@ -10,7 +10,7 @@ import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.runtime.link.ServerAddress;
 import io.ibid.runtime.login.Logins;
-import io.ibid.runtime.tabs.LastLogout;
+import io.ibid.runtime.calls.tabs.LastLogout;
 import io.ibid.web.TestEngine;
 import io.ibid.web.engine.TestCalls.Sent;
 import java.nio.ByteBuffer;

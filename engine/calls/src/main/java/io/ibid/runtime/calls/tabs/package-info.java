@@ -3,6 +3,6 @@
  * an instance in Node, on either host. Everything here runs on the loop.
  */
 @NullMarked
-package io.ibid.runtime.tabs;
+package io.ibid.runtime.calls.tabs;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,4 @@
-package io.ibid.runtime.tabs;
+package io.ibid.runtime.calls.tabs;
 
 import io.ibid.core.env.Timers;
 import io.ibid.core.value.Value;

@@ -1,4 +1,4 @@
-package io.ibid.runtime.calls;
+package io.ibid.runtime;
 
 import io.ibid.core.env.Offload;
 import java.util.ArrayList;

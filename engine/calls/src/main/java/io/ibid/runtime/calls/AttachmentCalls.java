@@ -1,5 +1,6 @@
 package io.ibid.runtime.calls;
 
+import io.ibid.runtime.Offloaded;
 import io.ibid.core.env.Offload;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;

@@ -1,4 +1,4 @@
-package io.ibid.runtime.tabs;
+package io.ibid.runtime.calls.tabs;
 
 import io.ibid.core.env.Clock;
 import io.ibid.core.env.Logs;
