@@ -53,10 +53,10 @@ final class WordTable {
 
     private int readNumber() {
         int number = 0;
-        char digit = WordTableData.ENCODED.charAt(decodedChars++);
+        char digit = WordTableData.digitAt(decodedChars++);
         while (digit >= ']') {
             number = number * 34 + digit - ']';
-            digit = WordTableData.ENCODED.charAt(decodedChars++);
+            digit = WordTableData.digitAt(decodedChars++);
         }
         return number * 57 + digit - '#';
     }

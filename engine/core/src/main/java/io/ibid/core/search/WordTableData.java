@@ -9,7 +9,7 @@ package io.ibid.core.search;
 final class WordTableData {
     static final int RANGES = 5616;
     static final int REPLACEMENTS = 4792;
-    static final String ENCODED =
+    private static final String ENCODED =
             "S#-$*#=(`:)#=$R#$(#%#$''#%(^G$#$(|P&#$(|Q$(_-$#$+ejX^LenR^R$+###&$+#'#'$#$(ek:$(#$(#$(#$(#$(#$)#^N$("
                     + "'$('$(#$(#$(#$(+$(#$(#$(#$(,%(7$(%$(#$(#$(#$#$(#$(/$(#$(#$(#$(+$),)$)$9$(F$(#$(#$(#$(#$(#$)#>$('$('$"
                     + "(#$(#$(#$(+$(#$(#$(#$(,%(7$(%$(#$(#$(#$#$(#$(/$(#$(#$(#$(+$),)$(-$(R$(#$(#$(#$(#$(#$('$(#$(#$(#$(#$("
@@ -200,4 +200,9 @@ final class WordTableData {
                     + "$(^($(reU$(a]bD$(ark&$(arm#$(f4$(aE$(a]f=$(rn)$(rp4$(-$(1$(7$(1$(^4$(a^^Rw;#au3%gxf$#_`T'_|h:#";
 
     private WordTableData() {}
+
+    /** A class that named the constant would get its own copy of it. */
+    static char digitAt(int index) {
+        return ENCODED.charAt(index);
+    }
 }

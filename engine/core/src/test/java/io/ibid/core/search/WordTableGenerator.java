@@ -280,10 +280,15 @@ public final class WordTableGenerator {
                 final class WordTableData {
                     static final int RANGES = %d;
                     static final int REPLACEMENTS = %d;
-                    static final String ENCODED =
+                    private static final String ENCODED =
                             %s;
 
                     private WordTableData() {}
+
+                    /** A class that named the constant would get its own copy of it. */
+                    static char digitAt(int index) {
+                        return ENCODED.charAt(index);
+                    }
                 }
                 """.formatted(version, ranges.size(), replacements, String.join("\n" + " ".repeat(20) + "+ ", lines));
     }
