@@ -1,12 +1,12 @@
 package io.ibid.runtime.calls;
 
-import io.ibid.runtime.Offloaded;
 import io.ibid.core.env.Offload;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.store.record.AttachmentToken;
 import io.ibid.core.value.Value;
 import io.ibid.runtime.Engine;
+import io.ibid.runtime.Offloaded;
 import io.ibid.runtime.attachment.AttachmentDriver;
 import io.ibid.runtime.attachment.AttachmentFetch;
 import io.ibid.runtime.attachment.BlobUpload;

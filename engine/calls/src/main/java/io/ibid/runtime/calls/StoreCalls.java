@@ -1,6 +1,5 @@
 package io.ibid.runtime.calls;
 
-import io.ibid.runtime.Offloaded;
 import io.ibid.core.database.Database;
 import io.ibid.core.env.Offload;
 import io.ibid.core.error.ErrorCode;
@@ -12,6 +11,7 @@ import io.ibid.core.store.decision.Head;
 import io.ibid.core.store.decision.Transaction;
 import io.ibid.core.value.Value;
 import io.ibid.runtime.Engine;
+import io.ibid.runtime.Offloaded;
 import io.ibid.runtime.statement.Caller;
 import io.ibid.runtime.statement.ExecuteOptions;
 import io.ibid.runtime.statement.Execution;

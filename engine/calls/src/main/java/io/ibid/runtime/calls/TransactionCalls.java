@@ -1,6 +1,5 @@
 package io.ibid.runtime.calls;
 
-import io.ibid.runtime.Offloaded;
 import io.ibid.core.database.Database;
 import io.ibid.core.database.Write;
 import io.ibid.core.env.Env;
@@ -17,6 +16,7 @@ import io.ibid.core.store.decision.Transaction;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.value.Value;
 import io.ibid.runtime.Engine;
+import io.ibid.runtime.Offloaded;
 import io.ibid.runtime.statement.ExecuteOptions;
 import io.ibid.runtime.statement.Lease;
 import io.ibid.runtime.statement.StatementOrder.Access;

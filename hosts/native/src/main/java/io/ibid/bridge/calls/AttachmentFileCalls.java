@@ -3,11 +3,11 @@ package io.ibid.bridge.calls;
 import io.ibid.core.env.Offload;
 import io.ibid.peer.runtime.attachment.AttachmentStore;
 import io.ibid.peer.runtime.attachment.HeldBlob;
+import io.ibid.runtime.Offloaded;
 import io.ibid.runtime.attachment.PinnedBlob;
 import io.ibid.runtime.calls.AttachmentHandles;
 import io.ibid.runtime.calls.Call;
 import io.ibid.runtime.calls.Calls;
-import io.ibid.runtime.Offloaded;
 import java.nio.file.Path;
 import java.util.function.Supplier;
 

@@ -10,17 +10,17 @@ import io.ibid.peer.platform.ThreadPool;
 import io.ibid.peer.platform.Threads;
 import io.ibid.peer.runtime.HttpListener;
 import io.ibid.peer.runtime.OpenDatabase;
+import io.ibid.runtime.Offloaded;
 import io.ibid.runtime.calls.Calls;
 import io.ibid.runtime.calls.EngineCalls;
 import io.ibid.runtime.calls.Failover;
-import io.ibid.runtime.Offloaded;
 import io.ibid.runtime.calls.OpenOptions;
-import io.ibid.runtime.link.ServerAddress;
-import io.ibid.runtime.sync.SetterOrder;
-import io.ibid.runtime.sync.SyncLifecycle;
 import io.ibid.runtime.calls.tabs.LastLogout;
 import io.ibid.runtime.calls.tabs.TabAddresses;
 import io.ibid.runtime.calls.tabs.TabSync;
+import io.ibid.runtime.link.ServerAddress;
+import io.ibid.runtime.sync.SetterOrder;
+import io.ibid.runtime.sync.SyncLifecycle;
 import io.ibid.runtime.threshold.SdkThreshold;
 
 /** The calls of one open database that only the native library has. */

@@ -5,8 +5,8 @@ import io.ibid.core.value.Value;
 import io.ibid.peer.app.DiskItem;
 import io.ibid.peer.app.DiskWatch;
 import io.ibid.peer.runtime.OpenDatabase;
-import io.ibid.runtime.calls.Calls;
 import io.ibid.runtime.Offloaded;
+import io.ibid.runtime.calls.Calls;
 import java.util.List;
 
 /** The calls that report the files of the database. */

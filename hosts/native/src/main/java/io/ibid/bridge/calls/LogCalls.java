@@ -4,10 +4,10 @@ import io.ibid.core.env.Logs;
 import io.ibid.core.env.Offload;
 import io.ibid.core.value.Value;
 import io.ibid.peer.logging.LogRouter;
+import io.ibid.runtime.Offloaded;
 import io.ibid.runtime.calls.Call;
 import io.ibid.runtime.calls.Calls;
 import io.ibid.runtime.calls.LogEvents;
-import io.ibid.runtime.Offloaded;
 import java.nio.file.Path;
 import org.slf4j.event.Level;
 

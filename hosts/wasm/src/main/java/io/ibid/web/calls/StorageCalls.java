@@ -2,8 +2,8 @@ package io.ibid.web.calls;
 
 import io.ibid.core.env.Offload;
 import io.ibid.core.value.Value;
-import io.ibid.runtime.calls.Calls;
 import io.ibid.runtime.Offloaded;
+import io.ibid.runtime.calls.Calls;
 import io.ibid.runtime.device.Machine;
 import java.util.Map;
 

@@ -6,11 +6,11 @@ import io.ibid.runtime.calls.Calls;
 import io.ibid.runtime.calls.EngineCalls;
 import io.ibid.runtime.calls.LogEvents;
 import io.ibid.runtime.calls.OpenOptions;
-import io.ibid.runtime.sync.DialOnlyTransports;
-import io.ibid.runtime.sync.SyncLifecycle;
 import io.ibid.runtime.calls.tabs.LastLogout;
 import io.ibid.runtime.calls.tabs.TabAddresses;
 import io.ibid.runtime.calls.tabs.TabSync;
+import io.ibid.runtime.sync.DialOnlyTransports;
+import io.ibid.runtime.sync.SyncLifecycle;
 import io.ibid.web.device.EngineLog;
 import io.ibid.web.tabs.TabFailover;
 
