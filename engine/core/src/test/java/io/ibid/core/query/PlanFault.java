@@ -204,7 +204,7 @@ enum PlanFault {
                         group.input(),
                         group.keys(),
                         group.aggregations().stream()
-                                .map(it -> new Plan.Aggregation(it.kind(), false, it.operand()))
+                                .map(it -> new Plan.Aggregation(it.kind(), false, it.operand(), it.order()))
                                 .toList());
             default -> group;
         };
