@@ -31,6 +31,9 @@ final class DocumentEdit {
 
         record Removal(List<String> path) implements Change {}
 
+        /** The removal of a map before its assignment, which alone would merge the two maps. */
+        record Clearing(List<String> path) implements Change {}
+
         record Addition(List<String> path, double amount) implements Change {}
     }
 
@@ -75,7 +78,7 @@ final class DocumentEdit {
         List<String> names = names(path);
         if (names.size() == path.size()) {
             if (before instanceof Map && value instanceof Value.Struct) {
-                changes.add(new Change.Removal(names)); // an assignment alone merges maps
+                changes.add(new Change.Clearing(names));
             }
             changes.add(new Change.Assignment(names, value));
         } else {

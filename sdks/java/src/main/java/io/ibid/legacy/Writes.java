@@ -3,6 +3,7 @@ package io.ibid.legacy;
 import io.ibid.core.query.data.ResultRow;
 import io.ibid.core.query.legacy.LegacySelection;
 import io.ibid.core.query.legacy.LegacyWrites;
+import io.ibid.core.query.schema.DeclaredSchema;
 import io.ibid.core.value.FieldType;
 import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
@@ -91,6 +92,12 @@ final class Writes {
             if (change instanceof Change.Addition addition) {
                 setAndUnset(runner, collection, edit.id(), together);
                 add(runner, collection, edit.id(), addition);
+            } else if (change instanceof Change.Clearing clearing) {
+                setAndUnset(runner, collection, edit.id(), together);
+                // The next change writes the field again, so a schema may have it as REQUIRED.
+                runner.run(
+                        DeclaredSchema.UNDECLARED + LegacyWrites.unset(collection, new Path(clearing.path())),
+                        Value.Struct.EMPTY.with("id", edit.id().toValue()));
             } else {
                 if (together.stream().anyMatch(earlier -> overlap(earlier.path(), change.path()))) {
                     setAndUnset(runner, collection, edit.id(), together);

@@ -52,6 +52,20 @@ class CollectionTest {
     }
 
     @Test
+    void a_required_map_can_be_replaced_but_not_removed() {
+        ditto.store.execute("ALTER SYSTEM SET schema = 'COLLECTION cars (owner (name STRING, age INTEGER) REQUIRED)'");
+        cars.upsert(Map.of("_id", 1, "owner", Map.of("name", "Bob", "age", 7)));
+
+        cars.findById(1).update(car -> car.get("owner").set(Map.of("name", "Ann")));
+        assertThatThrownBy(() -> cars.findById(1).update(car -> car.get("owner").set(Map.of("name", 1))))
+                .hasMessageContaining("must be a STRING");
+        assertThatThrownBy(() -> cars.findById(1).update(car -> car.get("owner").remove()))
+                .hasMessageContaining("REQUIRED");
+
+        assertThat(car(1)).containsEntry("owner", Map.of("name", "Ann"));
+    }
+
+    @Test
     void a_strategy_determines_how_an_upsert_treats_an_existing_document() {
         DittoDocumentId id = cars.upsert(Map.of("_id", 1, "color", "red", "owner", Map.of("name", "Bob")));
         assertThat(cars.upsert(Map.of("_id", 1, "color", "blue"), DittoWriteStrategy.InsertIfAbsent))
