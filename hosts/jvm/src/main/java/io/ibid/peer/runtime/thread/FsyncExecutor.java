@@ -33,6 +33,9 @@ public final class FsyncExecutor implements Offload, AutoCloseable {
     private volatile @Nullable Thread helper;
     private volatile boolean closed;
 
+    /** Set when {@link #close} returns. The core then fails the writes of an fsync that a writer is still running. */
+    private volatile boolean hasEnded;
+
     /** An fsync, and the writer that is to run it, if any. */
     private record Job(Runnable work, @Nullable Thread runner) {}
 
@@ -65,7 +68,11 @@ public final class FsyncExecutor implements Offload, AutoCloseable {
 
     @RetriedOnFullHeap
     private void report(Consumer<@Nullable Throwable> done, @Nullable Throwable outcome) {
-        loop.runSoon(() -> done.accept(outcome));
+        loop.runSoon(() -> {
+            if (!hasEnded) {
+                done.accept(outcome);
+            }
+        });
     }
 
     private void wake() {
@@ -130,9 +137,10 @@ public final class FsyncExecutor implements Offload, AutoCloseable {
         Thread started = thread;
         if (started == null) {
             runWaiting();
-            return;
+        } else {
+            LockSupport.unpark(started);
+            Uninterruptibly.await(started::join);
         }
-        LockSupport.unpark(started);
-        Uninterruptibly.await(started::join);
+        hasEnded = true;
     }
 }

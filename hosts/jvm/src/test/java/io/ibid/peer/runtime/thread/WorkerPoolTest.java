@@ -48,6 +48,14 @@ class WorkerPoolTest {
     }
 
     @Test
+    void an_fsync_that_outlasts_the_closing_is_not_reported() {
+        syncs.settleAndLead(() -> syncs.run(syncs::close, synced -> note()));
+
+        assertThat(syncs.help()).isTrue();
+        assertThat(threads).isEmpty();
+    }
+
+    @Test
     void a_lock_passes_from_work_to_work_while_the_loop_is_busy_and_the_outcomes_keep_their_order() {
         Queue<Integer> outcomes = new ConcurrentLinkedQueue<>();
 

@@ -13,7 +13,8 @@ import io.ibid.testkit.Wait;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.FutureTask;
-import java.util.stream.Stream;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,6 +22,18 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 @Tag("slow")
 class CloseDuringWriteTest {
+    private final AtomicInteger pauses = new AtomicInteger();
+
+    /** Makes the write take 20 s on any machine, by delaying the threshold that it consults for each part. */
+    private void pauseBetweenParts() {
+        if (StackWalker.getInstance()
+                .walk(frames ->
+                        frames.limit(6).anyMatch(frame -> frame.getClassName().endsWith(".ChangeWrite")))) {
+            pauses.incrementAndGet();
+            LockSupport.parkNanos(10_000_000);
+        }
+    }
+
     @ParameterizedTest
     @EnumSource(StoreKind.class)
     void a_write_that_outlasts_the_drain_is_cancelled_and_is_no_failure_of_the_storage(
@@ -29,15 +42,16 @@ class CloseDuringWriteTest {
         try (LogLines log = new LogLines("io.ibid.core.database.WritePath");
                 OpenDatabase database = OpenDatabase.open(options)) {
             Folders.fill(database, "c", 2_000, 10);
-            // One file and one fsync for each document make the write long.
-            try (Tuning.Scope scope = Tuning.production()
+            Tuning partForEachDocument = Tuning.production()
                     .with(StoreThreshold.WHOLE_COMMIT_BYTES, 1)
-                    .with(StoreThreshold.PART_BATCH_BYTES, 1)
-                    .install()) {
+                    .with(StoreThreshold.PART_BATCH_BYTES, 1);
+            try (Tuning.Scope scope = Tuning.install(() -> {
+                pauseBetweenParts();
+                return partForEachDocument;
+            })) {
                 FutureTask<List<String>> update = new FutureTask<>(() -> Folders.run(database, "UPDATE c SET n = -1"));
-                Thread writer = Thread.ofPlatform().start(update);
-                Wait.until(() -> Stream.of(writer.getStackTrace())
-                        .anyMatch(frame -> frame.getClassName().endsWith("BulkWrite")));
+                Thread.ofPlatform().start(update);
+                Wait.until(() -> pauses.get() > 10);
                 database.close(0);
                 assertThatThrownBy(update::get)
                         .cause()

@@ -29,6 +29,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntConsumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -86,6 +87,11 @@ class SelfSalvageTest {
      * how many are listed.
      */
     private int assertDeliveredOrListed(int orders) {
+        return assertDeliveredOrListed(orders, stored -> {});
+    }
+
+    /** @param beforeClosing gets the number of the device's orders */
+    private int assertDeliveredOrListed(int orders, IntConsumer beforeClosing) {
         till.connect();
         till.awaitEqual();
         List<String> ids = new ArrayList<>(Folders.run(till.server, "SELECT _id FROM orders"));
@@ -96,6 +102,7 @@ class SelfSalvageTest {
         till.order(orders, orders + 1);
         till.awaitEqual();
         assertThat(till.run("SELECT COUNT(*) AS n FROM orders")).containsExactly("{\"n\":" + (ids.size() + 1) + "}");
+        beforeClosing.accept(ids.size() + 1);
         till.device.close();
         assertThat(Inspection.run(kind.options(till.folder))).isEmpty();
         return lost.size();
@@ -149,9 +156,8 @@ class SelfSalvageTest {
                     ExecuteOptions.FLEXIBLE,
                     result -> shown.set(result.rest().size()));
             Wait.until(() -> shown.get() > 0);
-            assertThat(assertDeliveredOrListed(60))
-                    .isBetween(1, BLOCK_ORDERS_MAX)
-                    .isEqualTo(61 - shown.get());
+            int lost = assertDeliveredOrListed(60, stored -> Wait.until(() -> shown.get() == stored));
+            assertThat(lost).isBetween(1, BLOCK_ORDERS_MAX).isEqualTo(61 - shown.get());
         }
     }
 
