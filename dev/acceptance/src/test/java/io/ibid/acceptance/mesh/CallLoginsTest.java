@@ -41,6 +41,10 @@ class CallLoginsTest {
     private static final int BRIEF_SECONDS = 4;
 
     private final Map<Long, BlockingQueue<Value>> messages = new ConcurrentHashMap<>();
+
+    /** The id of each message, in the order of their arrival. */
+    private final BlockingQueue<Long> arrivals = new LinkedBlockingQueue<>();
+
     private long lastId;
 
     @TempDir
@@ -88,7 +92,10 @@ class CallLoginsTest {
         device = CallHost.open(
                 OpenOptions.checked(options.with(
                         "directory", Value.of(folder.resolve("till").toString()))),
-                (client, id, kind, cbor) -> messagesOf(id).add(Cbor.decode(cbor)));
+                (client, id, kind, cbor) -> {
+                    arrivals.add(id);
+                    messagesOf(id).add(Cbor.decode(cbor));
+                });
     }
 
     private void closeDevice() {
@@ -243,5 +250,15 @@ class CallLoginsTest {
         closeDevice();
         openDevice();
         assertThat(field(call("auth.status", "{}"), "userID")).isEqualTo(Value.NULL);
+    }
+
+    @Test
+    void a_watch_has_the_user_before_the_login_replies() {
+        next(send("auth.observe", "{}"));
+        long watch = lastId;
+
+        logIn("ann");
+
+        assertThat(arrivals).containsExactly(watch, watch, lastId);
     }
 }

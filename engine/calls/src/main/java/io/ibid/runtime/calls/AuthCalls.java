@@ -43,7 +43,7 @@ public final class AuthCalls {
         }
         LoginStatus status = engine.newLoginStatus(server);
         calls.beforeEach(status::read);
-        calls.register("auth.login", request -> logIn(server, request));
+        calls.register("auth.login", request -> logIn(server, status, request));
         calls.register("auth.logout", this::logOut);
         calls.register("auth.status", request -> request.replyInTurn(lifecycle.order(), () -> describe(status.read())));
         calls.register("auth.observe", watch -> watch.follow(status.user(), AuthCalls::describe));
@@ -69,21 +69,23 @@ public final class AuthCalls {
     }
 
     /** A login begins after the earlier setters, such as a logout. Later setters do not wait for the server. */
-    private void logIn(ServerAddress server, Call request) {
+    private void logIn(ServerAddress server, LoginStatus status, Call request) {
         Logins.Secret secret = new Logins.Secret(request.text("provider"), request.text("token"));
         String renewedUser = request.optionalText("renews");
         request.beginInTurn(
                 lifecycle.order(),
-                () -> logins.logIn(server, secret, renewedUser, ended -> answer(server, request, ended)));
+                () -> logins.logIn(server, secret, renewedUser, ended -> answer(server, status, request, ended)));
     }
 
     /** Replies once the login is in effect or has failed. */
-    private void answer(ServerAddress server, Call request, LoginOutcome outcome) {
+    private void answer(ServerAddress server, LoginStatus status, Call request, LoginOutcome outcome) {
         switch (outcome) {
             case LoginOutcome.Accepted accepted -> {
                 logins.handlers(server).prefer(request.client());
-                logins.whenApplied(
-                        failure -> request.reply(outcome(accepted.login().clientInfo(), failure)));
+                logins.whenApplied(failure -> {
+                    status.user().refresh(); // an SDK that keeps the status must have it when the login returns
+                    request.reply(outcome(accepted.login().clientInfo(), failure));
+                });
             }
             case LoginOutcome.Failed failed -> request.reply(outcome(failed.clientInfo(), failed.error()));
         }
