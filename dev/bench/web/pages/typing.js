@@ -1,7 +1,7 @@
 import { Ditto, DittoConfig, init } from '/sdk/index.js';
 
 const BATCH_SIZE = 1000;
-const MATCHES = "SELECT _id, name FROM entries WHERE MATCH([name, description], PLAIN_QUERY(:typed))";
+const MATCHES = 'SELECT _id, name FROM entries WHERE MATCH([name, description], PLAIN_QUERY(:typed))';
 const RANKED = `${MATCHES} ORDER BY RANK([name, description], PLAIN_QUERY(:typed), [2, 1]) DESC, _id`;
 
 /** Stores and indexes the entries. Returns each keystroke with its results, and its time in each round. */

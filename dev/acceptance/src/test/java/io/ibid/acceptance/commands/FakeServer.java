@@ -42,6 +42,10 @@ final class FakeServer implements AutoCloseable {
 
     private void answer(HttpExchange exchange) throws IOException {
         try (exchange) {
+            if (exchange.getRequestURI().getPath().endsWith("/schema")) { // as in a release before 0.5.0
+                exchange.sendResponseHeaders(404, -1);
+                return;
+            }
             paths.add(exchange.getRequestURI().getPath());
             requests.add((Value.Struct) Json.parse(exchange.getRequestBody().readAllBytes()));
             boolean isAllowed = Objects.equals(exchange.getRequestHeaders().getFirst("Authorization"), "Bearer " + KEY);

@@ -1,5 +1,6 @@
 package io.ibid.acceptance.commands;
 
+import static io.ibid.core.query.schema.DeclaredSchema.UNDECLARED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.cli.Main;
@@ -138,7 +139,8 @@ class HttpCommandsTest {
         assertThat(run("import", file.toString(), "--collection", "my `cars`")).isZero();
         assertThat(server.requests).hasSize(3);
         Value.Struct last = server.requests.get(2);
-        assertThat(last.get("statement")).isEqualTo(Value.of("INSERT INTO `my ``cars``` DOCUMENTS (:documents)"));
+        assertThat(last.get("statement"))
+                .isEqualTo(Value.of(UNDECLARED + "INSERT INTO `my ``cars``` DOCUMENTS (:documents)"));
         assertThat(((Value.Array) ((Value.Struct) last.get("args")).get("documents")).elements())
                 .hasSize(201);
         assertThat(out.toString()).startsWith("imported 3 documents into my `cars`, 1,198 existed already");
@@ -153,7 +155,7 @@ class HttpCommandsTest {
                 .isZero();
         assertThat(server.requests).hasSize(2);
         assertThat(server.requests.get(0).get("statement"))
-                .isEqualTo(Value.of("INSERT INTO `c` DOCUMENTS (:documents) ON ID CONFLICT DO UPDATE"));
+                .isEqualTo(Value.of(UNDECLARED + "INSERT INTO `c` DOCUMENTS (:documents) ON ID CONFLICT DO UPDATE"));
     }
 
     @Test
@@ -187,8 +189,8 @@ class HttpCommandsTest {
         assertThat(array).content().isEqualTo("[\n{\"_id\":\"1\"},\n{\"_id\":\"2\"}\n]\n");
         assertThat(lines).content().isEqualTo("{\"_id\":\"1\"}\n{\"_id\":\"2\"}\n");
         assertThat(server.requests.get(1).get("statement"))
-                .isEqualTo(Value.of(
-                        "SELECT `cars`.*, field_types(`cars`) AS `~ibid_field_types` FROM `cars` WHERE a = 1"));
+                .isEqualTo(Value.of("SELECT " + UNDECLARED
+                        + "`cars`.*, field_types(`cars`) AS `~ibid_field_types` FROM `cars` WHERE a = 1"));
         assertThat(folder).isDirectoryNotContaining("glob:**.partial");
     }
 
