@@ -117,6 +117,21 @@ class StoredFoldersTest {
         assertThat(Inspection.run(options)).isEmpty();
     }
 
+    /** This fails if a word or a form of the tokenizer's version 2 changes, or the stored form of a list. */
+    @Test
+    void a_stored_list_and_its_full_text_index_still_agree() throws IOException {
+        unzip("0.5.0-search");
+        DatabaseOptions options = DatabaseOptions.peer(folder.resolve("demo"), "demo");
+        assertThat(Inspection.run(options)).isEmpty();
+        try (OpenDatabase database = OpenDatabase.open(options)) {
+            String search = "SELECT lines[0]._id AS top FROM COLLECTION products (lines LIST)"
+                    + " WHERE MATCH([name, lines.text], 'mueller tshirt m8x20')";
+            assertThat(FolderFixture.rows(database, "EXPLAIN " + search).toString())
+                    .contains("searchScan");
+            assertThat(FolderFixture.rows(database, search)).containsExactly("{\"top\":\"b\"}");
+        }
+    }
+
     private void assertWholeAndSyncing() throws IOException {
         try (OpenDatabase server = OpenDatabase.open(serverOptions());
                 OpenDatabase device = OpenDatabase.open(deviceOptions())) {
