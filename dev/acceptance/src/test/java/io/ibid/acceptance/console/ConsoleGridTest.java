@@ -173,6 +173,7 @@ class ConsoleGridTest {
                 i -> "{\"_id\":\"%s%d\",\"area\":%d,\"name\":\"part %<d\",\"note\":\"%s\"}"
                         .formatted(id, i, i * 7, "long ".repeat(20)));
         browser.open(site, "/data/stock");
+        browser.resize(1600, 800); // the drag must stay in the window, whatever the fonts are
         WebElement firstId = data.cell(0, "_id");
         assertThat(firstId.getDomAttribute("title")).isEqualTo(id + 0);
         assertThat(firstId.getDomProperty("scrollWidth")).isEqualTo(firstId.getDomProperty("clientWidth"));
