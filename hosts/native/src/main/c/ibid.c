@@ -75,11 +75,14 @@ static bool is_fork_noticed;
 
 static bool is_usable(void) { return is_running && !ibid_is_process_ending(); }
 
+/* A cancellation that is still pending when the thread ends must not unwind the runtime, which may wait here. */
 static void detach(void) {
     if (!is_forked) {
+        int cancel_state = ibid_defer_cancellation();
         sanitizer_enter_java();
         (*java.vm)->DetachCurrentThread(java.vm);
         sanitizer_leave_java();
+        ibid_restore_cancellation(cancel_state);
     }
 }
 
@@ -444,7 +447,9 @@ int32_t ibid_queue_open(ibid_queue *queue, ibid_bytes *error) {
 /* Gives the collector and the other calls time to free memory. */
 static void back_off(void) {
     struct timespec pause = {.tv_nsec = 10L * 1000 * 1000};
+    int cancel_state = ibid_defer_cancellation();
     nanosleep(&pause, NULL);
+    ibid_restore_cancellation(cancel_state);
 }
 
 /* Repeats an idempotent method for up to a second while the heap is full, because its caller cannot see an error. */

@@ -208,7 +208,9 @@ int32_t ibid_stream_open(int *socket, ibid_bytes *error) {
     if (ibid_queue_open(&queue, error) != IBID_REPLY) {
         return IBID_ERROR;
     }
+    int cancel_state = ibid_defer_cancellation();
     const ibid_problem *problem = serve(queue, socket);
+    ibid_restore_cancellation(cancel_state);
     if (problem != NULL) {
         ibid_queue_close(queue);
         return ibid_fail(*problem, true, error);

@@ -97,7 +97,7 @@ static void bad_input(void) {
 
 /* ---- threads */
 
-enum { THREADS = 8, ROUNDS = 3, WRITES = 10 };
+enum { THREADS = 8, ROUNDS = 3, WRITES = 10, CANCELLED_THREADS = 32, CANCELLED_ROUNDS = 30 };
 
 static sem_t all_seen, listener_ended;
 
@@ -141,6 +141,18 @@ static void *wait_while_cancelled(void *unused) {
     return unused;
 }
 
+/* Threads that end together wait for each other while they are detached, and no cancellation may act there. */
+static void end_cancelled_threads(void) {
+    pthread_t waiters[CANCELLED_THREADS];
+    for (int i = 0; i < CANCELLED_THREADS; i++) {
+        waiters[i] = start(wait_while_cancelled, 1 << 20);
+    }
+    for (int i = 0; i < CANCELLED_THREADS; i++) {
+        void *result = NULL;
+        CHECK(pthread_join(waiters[i], &result) == 0 && result == NULL);
+    }
+}
+
 static void threads(void) {
     open_database();
     CHECK(sem_init(&all_seen, 0, 0) == 0 && sem_init(&listener_ended, 0, 0) == 0);
@@ -158,7 +170,9 @@ static void threads(void) {
     }
     CHECK(sem_wait(&all_seen) == 0);
     CHECK(ibid_queue_open(&idle_queue, NULL) == IBID_REPLY);
-    pthread_join(start(wait_while_cancelled, 1 << 20), NULL);
+    for (int round = 0; round < CANCELLED_ROUNDS; round++) {
+        end_cancelled_threads();
+    }
     close_database();
     CHECK(sem_wait(&listener_ended) == 0);
 }
