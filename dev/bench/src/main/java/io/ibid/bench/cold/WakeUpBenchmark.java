@@ -31,8 +31,8 @@ record WakeUpBenchmark(String name) implements Benchmark {
     private static final double GOAL = 1;
     private static final String UNIT = "wake-ups/s";
 
-    /** Long enough for the timers of the last change and the first rounds of mDNS to pass. */
-    private static final Duration SETTLING = Duration.ofSeconds(50);
+    /** The last change is followed by an empty unit after 30 s, and by the saving of its token a minute later. */
+    private static final Duration SETTLING = Duration.ofSeconds(120);
 
     /** Linux keeps 15 characters of a thread's name. The carriers of virtual threads count as Ibid's threads. */
     private static final Pattern JVM_THREAD =
