@@ -260,6 +260,24 @@ class ListTest {
     }
 
     @Test
+    void a_failed_function_inside_an_object_never_removes_a_nested_list() {
+        declare("MAP (steps LIST, title STRING)");
+        one.insert("{'steps': [{'_id': 'a'}]}");
+        for (String object : List.of(
+                "{'steps': array_insert(items.steps, 9, {})}",
+                "object_set(items, 'steps', [])",
+                "object_set({}, 'steps', array_update(items.steps, 'a', NULL))")) {
+            assertFails("UPDATE c SET items = " + object, "LIST items.steps");
+        }
+        one.run("UPDATE c SET items = {'steps': array_update(items.steps, 'a', 7), 'title': upper(NULL)}");
+        one.raw("UPDATE c SET items = {'steps': array_append(NULL, 1)}");
+        assertThat(one.warnings).anyMatch(text -> text.contains("items.steps holds a list"));
+        assertThat(one.run("SELECT items.steps FROM c")).isEqualTo("[{'_id':'a'}]");
+        one.run("UPDATE c SET items = {'steps': NULL, 'title': upper('a')}");
+        assertThat(one.run("SELECT items.steps FROM c")).isEqualTo("null");
+    }
+
+    @Test
     void a_list_that_hides_an_existing_array_warns() {
         one.raw("INSERT INTO c DOCUMENTS ({'_id': 1, 'items': [{'_id': 'a'}]})");
         one.set("array_append(items, {'_id': 'b'})");

@@ -70,11 +70,7 @@ record ListAssignments(Program.Update update, Source source, Scope scope) {
             }
         }
         if (isAbsent(value)) {
-            throw new IbidException(
-                    ErrorCode.QUERY_EVALUATION,
-                    "Expected an array for the LIST " + path + ", but the expression returned "
-                            + (value instanceof Value.Null ? "NULL" : "MISSING")
-                            + "; check its arguments, or remove the list with UNSET");
+            throw notAnArray(path, value);
         }
         return new Modification.Set(
                 path, Storable.of(value, path, scope.warnings()), false, new ListIntent(moved, false));
@@ -127,21 +123,70 @@ record ListAssignments(Program.Update update, Source source, Scope scope) {
         }
     }
 
-    /** Returns whether a field holds a list although the statement declares none, and then warns. */
-    boolean warnOfUndeclared(Path path, DocumentId id) {
-        Row stored = source.find(update.target().collection(), id, Typing.ofMapAt(path));
-        if (stored == null || !StoredList.resembles(stored.field(path))) {
+    private static IbidException notAnArray(Path path, Value absent) {
+        return new IbidException(
+                ErrorCode.QUERY_EVALUATION,
+                "Expected an array for the LIST " + path + ", but the expression returned "
+                        + (absent instanceof Value.Null ? "NULL" : "MISSING")
+                        + "; check its arguments, or remove the list with UNSET");
+    }
+
+    /**
+     * Returns whether a computed NULL or MISSING, which may be a member of the value, would remove an undeclared list,
+     * and then warns. Fails if the list is declared.
+     */
+    boolean wouldRemoveList(DocumentId id, Path path, Expression operand, Value value) {
+        if (!isComputed(operand)) {
             return false;
+        }
+        if (value instanceof Value.Struct object) {
+            for (int i = 0; i < object.size(); i++) {
+                String name = object.name(i);
+                if (wouldRemoveList(id, path.child(name), sourceOfMember(operand, name), object.value(i))) {
+                    return true;
+                }
+            }
+        }
+        Row stored = isAbsent(value) ? source.find(update.target().collection(), id, Typing.ofMapAt(path)) : null;
+        Path list = stored == null ? null : firstList(path, stored.field(path));
+        if (list == null) {
+            return false;
+        }
+        if (update.typing().isList(list)) {
+            throw notAnArray(list, value);
         }
         scope.warnings()
                 .add(new Warning(
                         id.value(),
-                        "Document `_id = " + Json.write(id.value()) + "` was not updated: " + path
+                        "Document `_id = " + Json.write(id.value()) + "` was not updated: " + list
                                 + " holds a list, which this statement would remove. Declare the field as LIST"));
         return true;
     }
 
-    static boolean isAbsent(Value value) {
+    /** Returns the expression of an object literal's member, or else the expression of the whole object. */
+    private static Expression sourceOfMember(Expression object, String name) {
+        if (object instanceof Expression.ObjectLiteral literal) {
+            for (Expression.Pair pair : literal.pairs()) {
+                if (pair.key() instanceof Expression.Literal key && key.value().equals(Value.of(name))) {
+                    return pair.value();
+                }
+            }
+        }
+        return object;
+    }
+
+    /** Returns the path of the first list that a stored field is or contains, or null. */
+    private static @Nullable Path firstList(Path path, Value field) {
+        Path found = StoredList.resembles(field) ? path : null;
+        if (field instanceof Value.Struct map) {
+            for (int i = 0; found == null && i < map.size(); i++) {
+                found = firstList(path.child(map.name(i)), map.value(i));
+            }
+        }
+        return found;
+    }
+
+    private static boolean isAbsent(Value value) {
         return value instanceof Value.Missing || value instanceof Value.Null;
     }
 }

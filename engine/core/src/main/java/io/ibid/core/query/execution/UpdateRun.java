@@ -91,7 +91,7 @@ final class UpdateRun {
                 modification = computedList(path, operand, row);
             } else {
                 Value value = operand.evaluate(scope);
-                if (ListAssignments.isAbsent(value) && lists.warnOfUndeclared(path, document.id)) {
+                if (lists.wouldRemoveList(document.id, path, operand.expression(), value)) {
                     return null;
                 }
                 if (staysMissing(document.id, path, value)) {
