@@ -8,7 +8,8 @@ import { cursorOf, selectBackwards, selectForwards } from './statements.js';
 
 export const WINDOW_ROWS = 150;
 
-const isTooLarge = (error) => error?.message.startsWith('query result is too large') ?? false;
+/** A window may exceed the limit of a response, or one of the limits of memory. */
+const isTooLarge = (error) => /^query result is too large|needs? more memory than/.test(error?.message ?? '');
 
 /** Converts items to rows. An unchanged row keeps its object, so that a view can detect changes by identity. */
 function reuseRows(items, previous = []) {
