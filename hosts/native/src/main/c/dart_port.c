@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <time.h>
 
+#include "dart_port.h"
 #include "guest.h"
 #include "ibid.h"
 
@@ -36,6 +37,7 @@ typedef struct dart_object {
 
 typedef struct job {
     ibid_queue queue;
+    /* NULL once the queue is closed. */
     ibid_dart_post post;
     int64_t port;
     struct job *next;
@@ -48,13 +50,24 @@ static pthread_cond_t has_job = PTHREAD_COND_INITIALIZER;
 static job *jobs;
 static int spare_threads;
 
-static void post_message(const job *work) {
-    uint64_t id = 0;
-    ibid_bytes message;
-    int32_t status = ibid_next(work->queue, -1, &id, &message);
-    if (status == IBID_CLOSED) {
-        return; /* The VM may be shutting down. */
+/* Held during a post. The VM may shut down as soon as its queues are closed, and a post would then crash. */
+static pthread_mutex_t post_lock = PTHREAD_MUTEX_INITIALIZER;
+
+/* Guarded by `post_lock`. The jobs that threads have taken. */
+static job *running_jobs;
+
+void ibid_end_posts(ibid_queue closed) {
+    pthread_mutex_lock(&post_lock);
+    for (job *work = running_jobs; work != NULL; work = work->next) {
+        if (work->queue == closed) {
+            work->post = NULL;
+        }
     }
+    pthread_mutex_unlock(&post_lock);
+}
+
+/* Returns false if the port is closed. Requires `post_lock`. */
+static bool post_message(const job *work, uint64_t id, int32_t status, ibid_bytes message) {
     dart_object parts[] = {{.type = DART_INT64}, {.type = DART_INT64}, {.type = DART_TYPED_DATA}};
     parts[0].as.integer = (int64_t)id;
     parts[1].as.integer = status;
@@ -65,7 +78,33 @@ static void post_message(const job *work) {
     dart_object list = {.type = DART_ARRAY};
     list.as.array.length = sizeof items / sizeof *items;
     list.as.array.items = items;
-    if (!work->post(work->port, &list)) {
+    return work->post(work->port, &list);
+}
+
+/* Requires `post_lock`. */
+static void remove_running_job(const job *work) {
+    job **link = &running_jobs;
+    while (*link != work) {
+        link = &(*link)->next;
+    }
+    *link = work->next;
+}
+
+static void run_job(job *work) {
+    pthread_mutex_lock(&post_lock);
+    work->next = running_jobs;
+    running_jobs = work;
+    pthread_mutex_unlock(&post_lock);
+
+    uint64_t id = 0;
+    ibid_bytes message;
+    int32_t status = ibid_next(work->queue, -1, &id, &message);
+
+    pthread_mutex_lock(&post_lock);
+    remove_running_job(work);
+    bool is_port_closed = status != IBID_CLOSED && work->post != NULL && !post_message(work, id, status, message);
+    pthread_mutex_unlock(&post_lock);
+    if (is_port_closed) {
         ibid_queue_close(work->queue);
     }
     ibid_free(message.data);
@@ -91,7 +130,7 @@ static void *do_jobs(void *unused) {
     pthread_mutex_lock(&lock);
     for (job *work = take_job(); work != NULL; work = take_job()) {
         pthread_mutex_unlock(&lock);
-        post_message(work);
+        run_job(work);
         free(work);
         pthread_mutex_lock(&lock);
         spare_threads++;

@@ -9,6 +9,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "dart_port.h"
 #include "errors.h"
 #include "floating_point.h"
 #include "guest.h"
@@ -459,7 +460,12 @@ static void insist(crossing *call) {
     }
 }
 
-void ibid_queue_close(ibid_queue queue) { insist(&(crossing){.perform = perform_close_queue, .queue = queue}); }
+void ibid_queue_close(ibid_queue queue) {
+    insist(&(crossing){.perform = perform_close_queue, .queue = queue});
+    if (is_usable()) {
+        ibid_end_posts(queue);
+    }
+}
 
 void ibid_cancel(ibid_queue queue, uint64_t id) {
     insist(&(crossing){.perform = perform_cancel, .queue = queue, .id = id});

@@ -153,6 +153,25 @@ static void end_cancelled_threads(void) {
     }
 }
 
+static sem_t post_began;
+static atomic_bool has_post_ended;
+
+static bool post_slowly(int64_t port, void *message) {
+    CHECK(port == 1 && message != NULL && sem_post(&post_began) == 0);
+    usleep(300 * 1000);
+    has_post_ended = true;
+    return true;
+}
+
+/* Dart's VM may shut down as soon as the queue is closed. */
+static void close_during_a_post(void) {
+    CHECK(sem_init(&post_began, 0, 0) == 0 && ibid_post_next(idle_queue, post_slowly, 1) == IBID_PENDING);
+    CHECK(ibid_send(idle_queue, 1, "store.execute", COUNT, strlen(COUNT), NULL) == IBID_PENDING);
+    CHECK(sem_wait(&post_began) == 0);
+    ibid_queue_close(idle_queue);
+    CHECK(has_post_ended);
+}
+
 static void threads(void) {
     open_database();
     CHECK(sem_init(&all_seen, 0, 0) == 0 && sem_init(&listener_ended, 0, 0) == 0);
@@ -173,6 +192,7 @@ static void threads(void) {
     for (int round = 0; round < CANCELLED_ROUNDS; round++) {
         end_cancelled_threads();
     }
+    close_during_a_post();
     close_database();
     CHECK(sem_wait(&listener_ended) == 0);
 }
