@@ -32,6 +32,15 @@ final class SchemaMistakesTest {
     }
 
     @Test
+    void an_edited_element_of_an_array_keeps_its_undeclared_fields_if_its_id_is_unique() {
+        ListPeer peer = new ListPeer(1, "ARRAY (_id STRING, n INTEGER)");
+        peer.raw(
+                "INSERT INTO c DOCUMENTS ({'_id': 1, 'items': [{'_id': 'a', 'x': 1}, {'_id': 'b', 'x': 2}, {'_id': 'b', 'x': 3}]})");
+        peer.set("[{'_id': 'b', 'n': 8}, {'_id': 'a', 'n': 7}]");
+        assertThat(peer.raw("SELECT items FROM c")).isEqualTo("[{'_id':'b','n':8},{'_id':'a','n':7,'x':1}]");
+    }
+
+    @Test
     void a_computation_from_an_absent_field_warns() {
         ListPeer peer = new ListPeer(1, "LIST").insert("[]");
         peer.run("UPDATE c SET note = note || '!'");

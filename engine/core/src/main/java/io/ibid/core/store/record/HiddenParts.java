@@ -102,18 +102,28 @@ public final class HiddenParts {
         return kept.build();
     }
 
-    /** An array's elements have no ids, so only an unchanged one is recognized, wherever it stands now. */
+    /** Recognizes an array's element wherever it stands now, if it is unchanged or no other one had its {@code _id}. */
     private static Value withUndeclared(List<Value> given, List<Value> stored, FieldShape shape) {
         Map<Value, List<Value>> bySeen = new TreeMap<>(ValueOrder::compare);
+        Map<Value, Value> byId = new TreeMap<>(ValueOrder::compare);
         for (int i = stored.size() - 1; i >= 0; i--) {
+            Value id = idOf(stored.get(i));
+            if (!(id instanceof Value.Missing || id instanceof Value.Null)) {
+                byId.put(id, byId.containsKey(id) ? Value.MISSING : stored.get(i));
+            }
             bySeen.computeIfAbsent(ShapeFilter.silent().value(shape, stored.get(i)), seen -> new ArrayList<>())
                     .add(stored.get(i));
         }
         List<Value> kept = new ArrayList<>(given.size());
         for (Value element : given) {
             List<Value> equal = bySeen.get(element);
-            kept.add(equal == null || equal.isEmpty() ? element : withUndeclared(element, equal.removeLast(), shape));
+            Value old = equal == null || equal.isEmpty() ? byId.get(idOf(element)) : equal.removeLast();
+            kept.add(old == null ? element : withUndeclared(element, old, shape));
         }
         return new Value.Array(kept);
+    }
+
+    private static Value idOf(Value element) {
+        return element instanceof Value.Struct fields ? fields.get(FieldShape.ID) : Value.MISSING;
     }
 }
