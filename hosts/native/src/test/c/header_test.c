@@ -9,6 +9,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <time.h>
 #include <unistd.h>
 
 #ifdef _WIN32
@@ -158,7 +159,7 @@ static atomic_bool has_post_ended;
 
 static bool post_slowly(int64_t port, void *message) {
     CHECK(port == 1 && message != NULL && sem_post(&post_began) == 0);
-    usleep(300 * 1000);
+    nanosleep(&(struct timespec){.tv_nsec = 300L * 1000 * 1000}, NULL);
     has_post_ended = true;
     return true;
 }
