@@ -156,11 +156,11 @@ public class ObserveTest {
     @Tag("long") // each request must arrive within 600 ms
     void a_stream_outlives_the_read_timeout() throws Exception {
         try (Tuning.Scope scope =
-                        Tuning.production().with(HTTP_READ_TIMEOUT_MS, 600).install();
+                        Tuning.production().with(HTTP_READ_TIMEOUT_MS, 3_000).install();
                 RealServer server = new RealServer(directory);
                 Events events = new Events(server, KEY, COUNT)) {
             assertThat(events.next("items")).isEqualTo("[{'n':0}]");
-            Thread.sleep(1_000);
+            Thread.sleep(5_000);
             server.execute("INSERT INTO cars DOCUMENTS ({})");
             assertThat(events.next("items")).isEqualTo("[{'n':1}]");
         }
