@@ -114,7 +114,7 @@
     <selenium>4.53.0</selenium>
     <slf4j>2.0.17</slf4j>
     <spotbugs>4.9.8</spotbugs>
-    <sqlite>3.51.1.0</sqlite>
+    <sqlite>3.51.3.0</sqlite>
     <typescript>5.9.3</typescript>
 
     <!-- Checked and fast builds keep their classes apart: javac is incremental, and classes that a fast build has
