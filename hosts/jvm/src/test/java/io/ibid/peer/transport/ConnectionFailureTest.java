@@ -155,7 +155,10 @@ class ConnectionFailureTest {
         assertThat(warnings("rejected a connection"))
                 .as("one for the key, one for no TLS")
                 .hasSize(2);
-        assertReportedOnce(dial(listener("shop", null), newKey()), "both peers need the same shared key");
+        OpenDatabase withKey = dial(listener("shop", null), newKey());
+        // Windows drops the unread bytes of a connection that is reset, so the listener may miss the first attempts.
+        Wait.until(() -> !warnings("the remote peer uses TLS").isEmpty());
+        assertReportedOnce(withKey, "both peers need the same shared key");
         assertThat(warnings("the remote peer uses TLS")).hasSize(1);
     }
 
