@@ -32,7 +32,7 @@ record WakeUpBenchmark(String name) implements Benchmark {
     private static final String UNIT = "wake-ups/s";
 
     /** The last change is followed by an empty unit after 30 s, and by the saving of its token a minute later. */
-    private static final Duration SETTLING = Duration.ofSeconds(120);
+    private static final Duration SETTLING = Duration.ofMinutes(2);
 
     /** Linux keeps 15 characters of a thread's name. The carriers of virtual threads count as Ibid's threads. */
     private static final Pattern JVM_THREAD =
