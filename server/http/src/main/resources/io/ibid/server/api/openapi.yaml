@@ -247,8 +247,8 @@ paths:
                       properties:
                         id: {type: string}
                         len: {type: integer, format: int64}
-                        since: {type: [string, 'null'], description: 'When its grace period began, or null if the server has not searched since.'}
-                  next: {type: [string, 'null']}
+                        since: {type: string, nullable: true, description: 'When its grace period began, or null if the server has not searched since.'}
+                  next: {type: string, nullable: true}
         '400': {$ref: '#/components/responses/Invalid'}
         <<: *errors
     delete:
