@@ -13,7 +13,9 @@ import java.math.BigInteger;
 import java.math.MathContext;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /** The aggregates over all values of a group at once, with exact sums, for {@link NaiveEvaluator}. */
 final class NaiveAggregates {
@@ -50,13 +52,9 @@ final class NaiveAggregates {
     static Value array(Expression.Aggregate aggregate, List<NaiveEvaluator> rows) {
         List<NaiveEvaluator> sorted = new ArrayList<>(rows);
         // Of equal values, the one that prints "Int" where the other prints "Float" comes first.
-        sorted.sort(Comparator.comparing(
-                row -> row.evaluate(aggregate.operand()),
-                ValueOrder.TOTAL.thenComparing(Value::toString, Comparator.reverseOrder())));
+        sort(sorted, aggregate.operand(), ValueOrder.TOTAL.thenComparing(Value::toString, Comparator.reverseOrder()));
         for (Command.OrderTerm term : aggregate.order().reversed()) {
-            sorted.sort(Comparator.comparing(
-                    row -> row.evaluate(term.key()),
-                    term.descending() ? ValueOrder.TOTAL.reversed() : ValueOrder.TOTAL));
+            sort(sorted, term.key(), term.descending() ? ValueOrder.TOTAL.reversed() : ValueOrder.TOTAL);
         }
         List<Value> values = sorted.stream()
                 .map(row -> row.evaluate(aggregate.operand()))
@@ -66,6 +64,13 @@ final class NaiveAggregates {
                 ? values.stream().map(value -> shown(values, value)).distinct().toList()
                 : values;
         return kept.isEmpty() ? Value.MISSING : new Value.Array(kept);
+    }
+
+    /** Evaluates each key once, because the comparison with Wasm records evaluations, and Wasm sorts in other steps. */
+    private static void sort(List<NaiveEvaluator> rows, Expression key, Comparator<Value> order) {
+        Map<NaiveEvaluator, Value> keys = new HashMap<>();
+        rows.forEach(row -> keys.put(row, row.evaluate(key)));
+        rows.sort(Comparator.comparing(keys::get, order));
     }
 
     /** Returns the representative of all values that equal this one. */

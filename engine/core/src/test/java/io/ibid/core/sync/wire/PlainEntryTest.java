@@ -301,10 +301,10 @@ final class PlainEntryTest {
     /** Changes one byte outside the long names. */
     private byte[] damaged(byte[] intact) {
         byte[] bytes = intact.clone();
-        int at = random.ints(1, bytes.length)
-                .filter(i -> bytes[i] != 'l' && bytes[i] != 'm')
-                .findFirst()
-                .orElseThrow();
+        int at;
+        do {
+            at = random.nextInt(1, bytes.length);
+        } while (bytes[at] == 'l' || bytes[at] == 'm');
         bytes[at] = (byte)
                 switch (random.nextInt(3)) {
                     case 0 -> random.nextInt(256);
