@@ -119,6 +119,30 @@ class RestoredGapsTest extends SessionFixture {
         runUntil(() -> Lab.knows(device, "cars", FIRST));
     }
 
+    @Test
+    void a_retained_copy_in_a_backup_passes_on_the_gap_with_which_its_document_arrived() {
+        write(server, t -> List.of(FIRST, LAST).forEach(id -> Lab.insert(t, "cars", id, "n", 1)));
+        lab.run(100);
+        write(server, t -> Lab.evict(t, "cars", LAST));
+        lab.run(100);
+        device = lab.peer(false);
+        start(device, server);
+        runUntil(() -> Lab.knows(device, "cars", FIRST));
+        server.die(false);
+        write(device, t -> Lab.set(t, "cars", FIRST, "n", 2));
+        lab.run(100);
+        write(device, t -> Lab.evict(t, "cars", FIRST));
+        lab.run(100);
+
+        start(otherServer);
+        oracle.guarantees().completed(otherServer.number(), ALL);
+        restore(device, device.disk().copy(1), otherServer);
+        runUntil(() -> Lab.knows(otherServer, "cars", FIRST));
+
+        assertThat(Lab.field(otherServer, "cars", FIRST, "n")).isEqualTo("2");
+        assertThat(Lab.knows(otherServer, "cars", LAST)).isFalse();
+    }
+
     private void showHalfATransaction() {
         writeCars("text");
         device = lab.peer(false);

@@ -612,6 +612,7 @@ public final class Oracle {
                 guarantees.rolledBack(peer, key);
                 passGapToProgressiveBackfills(peer, key);
             }
+            recallDependenciesOfCopies(peer, state, key);
         }
         inheritGaps(shown(peer), everLost);
         // The backup may hold units that were durable but never published, so their gaps are not recorded yet.
@@ -621,6 +622,21 @@ public final class Oracle {
                 rolledBack.set(transaction.id());
                 transactionByTick.remove(peer + " " + transaction.time());
                 guarantees.versionLost();
+            }
+        }
+    }
+
+    /**
+     * Records again what the retained copies in a backup depended on when they were visible. The peer still sends those
+     * copies, so their gaps outlast the restore.
+     */
+    private void recallDependenciesOfCopies(int peer, Published state, DocumentKey key) {
+        for (RetainedDocuments.Copy copy : state.retained().copies(key)) {
+            for (Written transaction : byDocument.getOrDefault(key, List.of())) {
+                Dot dot = transaction.dot(key);
+                if (copy.record().vv().covers(dot) && everShown(peer, key).covers(dot)) {
+                    transaction.joinTo(shown(peer).need);
+                }
             }
         }
     }
