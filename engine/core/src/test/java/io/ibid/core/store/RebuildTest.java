@@ -7,22 +7,13 @@ import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.Cursor;
 import io.ibid.core.storage.MemoryStorage;
 import io.ibid.core.storage.Snapshot;
-import io.ibid.core.store.change.Change;
-import io.ibid.core.store.change.NodeEffects;
 import io.ibid.core.store.check.Check;
 import io.ibid.core.store.check.SalvageReport;
-import io.ibid.core.store.decision.DeliveryStatus;
-import io.ibid.core.store.decision.HintFields;
-import io.ibid.core.store.decision.Retention;
-import io.ibid.core.store.decision.WriteSettings;
 import io.ibid.core.store.image.CommitChain;
 import io.ibid.core.store.image.Metadata;
-import io.ibid.core.store.read.ReadSettings;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.Keys;
-import io.ibid.core.store.record.Record;
 import io.ibid.core.store.record.RetainedKeys;
-import io.ibid.core.store.record.StoreId;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -43,24 +34,7 @@ class RebuildTest {
 
     @BeforeEach
     void fill() {
-        DeliveryStatus nothingDelivered = new DeliveryStatus() {
-            @Override
-            public boolean isExpected(String collection) {
-                return true;
-            }
-
-            @Override
-            public boolean isSettled(Record record, long commit) {
-                return false;
-            }
-
-            @Override
-            public boolean endsAt(StoreId remote, String collection) {
-                return true;
-            }
-        };
-        store.settings = new WriteSettings(
-                ReadSettings.SHOWN, 1 << 20, 1 << 20, HintFields.NONE, new Retention(100, nothingDelivered));
+        store.retainEvictedChanges();
         store.createIndex("by_a", true, "a");
         store.work(5, 100);
         String image = "{\"id\":\"" + AttachmentId.ofContent(new byte[32], 1) + "\",\"len\":1,\"metadata\":{}}";
@@ -98,11 +72,7 @@ class RebuildTest {
     /** The release of the retained copy counts as an eviction that is later than the stored document. */
     @Test
     void a_document_that_was_rewritten_before_its_copy_was_released_stays() {
-        store.write(new Change.Local(
-                1,
-                List.of(new Change.Release(TestStore.key("back"), List.of(0), true, null)),
-                List.of(),
-                NodeEffects.NONE));
+        store.release("back");
         List<String> documents = entries(store.storage, Keys.DOCUMENTS);
 
         assertThat(entries(rebuild(store.storage.fork(), false), Keys.DOCUMENTS))

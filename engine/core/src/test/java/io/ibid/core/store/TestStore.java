@@ -15,13 +15,17 @@ import io.ibid.core.storage.Snapshot;
 import io.ibid.core.storage.Storage;
 import io.ibid.core.storage.file.DamageReport;
 import io.ibid.core.store.change.Change;
+import io.ibid.core.store.change.NodeEffects;
 import io.ibid.core.store.check.Check;
 import io.ibid.core.store.check.DamagedTables;
 import io.ibid.core.store.check.Finding;
 import io.ibid.core.store.check.Rebuild;
 import io.ibid.core.store.check.SalvageReport;
+import io.ibid.core.store.decision.DeliveryStatus;
 import io.ibid.core.store.decision.GeneratedId;
+import io.ibid.core.store.decision.HintFields;
 import io.ibid.core.store.decision.IndexWork;
+import io.ibid.core.store.decision.Retention;
 import io.ibid.core.store.decision.Transaction;
 import io.ibid.core.store.decision.WriteSettings;
 import io.ibid.core.store.image.ChangeEntry;
@@ -29,8 +33,10 @@ import io.ibid.core.store.image.ChangeScan;
 import io.ibid.core.store.image.Metadata;
 import io.ibid.core.store.image.StoreIdentity;
 import io.ibid.core.store.read.Published;
+import io.ibid.core.store.read.ReadSettings;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
+import io.ibid.core.store.record.StoreId;
 import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.Cbor;
 import io.ibid.core.value.DocumentId;
@@ -97,6 +103,10 @@ public final class TestStore implements AutoCloseable {
         if (!isComplete) {
             damage.lose("any entry may be lost");
         }
+        salvage(storage, damage, report);
+    }
+
+    static void salvage(MemoryStorage storage, DamageReport damage, SalvageReport report) {
         try (DamagedTables tables = new DamagedTables(storage, damage, report, 0)) {
             Rebuild rebuild = new Rebuild(tables);
             StoreIdentity own = identity(1);
@@ -125,6 +135,28 @@ public final class TestStore implements AutoCloseable {
 
     public void advanceClock(long ms) {
         clock.nowMs += ms;
+    }
+
+    /** Makes every later eviction retain a copy, as on a device that has delivered nothing. */
+    void retainEvictedChanges() {
+        DeliveryStatus nothingDelivered = new DeliveryStatus() {
+            @Override
+            public boolean isExpected(String collection) {
+                return true;
+            }
+
+            @Override
+            public boolean isSettled(Record record, long commit) {
+                return false;
+            }
+
+            @Override
+            public boolean endsAt(StoreId remote, String collection) {
+                return true;
+            }
+        };
+        settings = new WriteSettings(
+                ReadSettings.SHOWN, 1 << 20, 1 << 20, HintFields.NONE, new Retention(100, nothingDelivered));
     }
 
     // ---- writing
@@ -162,6 +194,12 @@ public final class TestStore implements AutoCloseable {
 
     long evict(String id) {
         return transact(tx -> tx.evict(CARS, id(id)));
+    }
+
+    /** Releases the retained copy of a document, as its delivery does. */
+    long release(String id) {
+        return write(new Change.Local(
+                1, List.of(new Change.Release(key(id), List.of(0), true, null)), List.of(), NodeEffects.NONE));
     }
 
     /** Creates an index on cars, unbuilt; a key is a path, with a minus in front when descending. */

@@ -11,6 +11,7 @@ import io.ibid.core.store.record.RecordFlags;
 import io.ibid.core.store.record.RetainedKeys;
 import io.ibid.core.value.ByteReader;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The part of a {@link Rebuild} that finds lost records by the traces that they have left in other tables, and lists
@@ -18,7 +19,8 @@ import java.util.List;
  *
  * <p>Where a record is lost, an older version of it may have surfaced from an older file. That version is dropped if
  * the document was evicted or deleted since, or if sync brings the lost version back. Otherwise it is kept, as the best
- * remaining copy of undelivered work.
+ * remaining copy of undelivered work. A trace in a damaged table may have surfaced too, so it proves nothing: the record
+ * then stays, and the doubt is listed.
  */
 final class StaleRecords {
     private final DamagedTables tables;
@@ -36,12 +38,12 @@ final class StaleRecords {
             List<LoginTable.User> users = LoginTable.users(image);
             tables.forEach(RetainedKeys.prefix(RetainedKeys.ORDER), (key, value) -> retained(key, users));
         }
-        if (tables.mayHaveLost(Keys.DOCUMENTS)) {
+        tables.forEach(new byte[] {Keys.CHANGES}, this::change);
+        tables.endStep();
+        if (tables.mayHaveLost(Keys.DOCUMENTS) && tables.mayHaveLost(Keys.CHANGES)) {
             tables.forEach(new byte[] {Keys.TOMBSTONES}, (key, value) -> tombstone(key));
             tables.endStep();
         }
-        tables.forEach(new byte[] {Keys.CHANGES}, this::change);
-        tables.endStep();
     }
 
     private void retained(byte[] orderKey, List<LoginTable.User> users) {
@@ -71,21 +73,18 @@ final class StaleRecords {
         }
     }
 
-    /**
-     * Drops a record that has outlived its deletion. A record that the change index still lists was inserted again
-     * afterwards, and stays.
-     */
+    /** Finds a record that has outlived its deletion, where the change index has lost that deletion too. */
     private void tombstone(byte[] key) {
         Owner owner = Owner.read(image, Keys.reader(key).skip(Integer.BYTES));
         byte[] record = tables.snapshot().get(owner.recordKey());
-        if (record != null
-                && record.length > 0
-                && !RecordFlags.has(record[0], RecordFlags.TOMBSTONE)
-                && tables.snapshot().get(owner.changeKey(Rebuild.version(owner.recordKey(), record))) == null) {
+        if (record == null || record.length == 0 || RecordFlags.has(record[0], RecordFlags.TOMBSTONE)) {
+            return;
+        }
+        if (tables.mayHaveLost(Keys.TOMBSTONES)) { // the document may as well have been inserted again
+            tables.lose(owner.loss("may have lost the deletion of the document", ""));
+        } else {
             tables.batch().remove(owner.recordKey());
-            if (tables.mayHaveLost(Keys.CHANGES)) { // otherwise the change index lists it, and knows more
-                tables.lose(owner.loss("lost the deletion of the document", ""));
-            }
+            tables.lose(owner.loss("lost the deletion of the document", ""));
         }
     }
 
@@ -98,39 +97,40 @@ final class StaleRecords {
         long evictedAt = storedVersion(owner.evictionKey());
         // Releasing a retained copy leaves an eviction's entry too, but none in the change index.
         boolean wasEvicted = commit == evictedAt
-                || (commit < evictedAt
-                        && (tables.mayHaveLost(Keys.CHANGES)
-                                || tables.snapshot().get(owner.changeKey(evictedAt)) != null));
+                || (commit < evictedAt && tables.snapshot().get(owner.changeKey(evictedAt)) != null);
         if (commit <= kept || wasEvicted) {
             return;
         }
         ChangeValue change = ChangeValue.decode(new ByteReader(value));
-        if (change.evicted() && tables.mayHaveLost(Keys.EVICTED)) {
+        if (change.evicted() && commit > evictedAt && tables.mayHaveLost(Keys.EVICTED)) {
             tables.batch().put(owner.evictionKey(), new Eviction(commit, Stub.NONE).encode());
         } else if (!change.evicted() && tables.mayHaveLost(Keys.DOCUMENTS)) {
             tables.batch().remove(key);
-            lose(
-                    owner,
-                    change.ownCommit() > 0 || change.isReceived() ? change.ownCommit() : commit,
-                    kept > evictedAt ? kept : 0);
+            long ownCommit = change.ownCommit() > 0 || change.isReceived() ? change.ownCommit() : commit;
+            Boolean isUndelivered = delivery.isUndelivered(owner.key(), ownCommit);
+            boolean mayBeUndelivered = isUndelivered == null || isUndelivered;
+            if (kept > evictedAt
+                    && mayBeUndelivered
+                    && !image.listsTombstone(collection, owner.key().id())) {
+                tables.ensure(owner.changeKey(kept), ChangeValue.LOCAL.encode());
+                tables.lose(
+                        owner.loss("kept an older version of the document", "").withUndelivered(isUndelivered));
+            } else {
+                lose(owner, isUndelivered, commit < evictedAt && tables.mayHaveLost(Keys.CHANGES));
+            }
         }
     }
 
-    /**
-     * Reports a lost record, and keeps or drops its older version.
-     *
-     * @param kept the commit of the older version that has surfaced; 0 for none
-     */
-    private void lose(Owner owner, long ownCommit, long kept) {
-        Boolean isUndelivered = delivery.isUndelivered(owner.key(), ownCommit);
-        boolean keepsOlder = kept > 0 && (isUndelivered == null || isUndelivered);
-        if (keepsOlder) {
-            tables.ensure(owner.changeKey(kept), ChangeValue.LOCAL.encode());
-        } else if (kept > 0) {
+    /** Reports a lost record, and drops the older version that may have surfaced in its place. */
+    private void lose(Owner owner, @Nullable Boolean isUndelivered, boolean mayBeEvicted) {
+        if (storedVersion(owner.recordKey()) > 0) {
             tables.batch().remove(owner.recordKey());
         }
-        tables.lose(owner.loss(keepsOlder ? "kept an older version of the document" : "lost the document", "")
-                .withUndelivered(isUndelivered));
+        if (!mayBeEvicted) {
+            tables.lose(owner.loss("lost the document", "").withUndelivered(isUndelivered));
+        } else if (isUndelivered == null || isUndelivered) {
+            tables.lose(owner.loss("either lost or had evicted the document", ""));
+        }
     }
 
     private long storedVersion(byte[] key) {

@@ -162,6 +162,16 @@ public record Image(
         return true;
     }
 
+    /** Whether the table of tombstones lists the document, whatever its record says. */
+    public boolean listsTombstone(int collection, DocumentId id) {
+        for (int hour = nextTombstoneHour(0); hour >= 0; hour = nextTombstoneHour(hour + 1)) {
+            if (snapshot.get(Keys.tombstone(hour, collection, id)) != null) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** Returns -1 if no tombstone is of this hour or a later one. */
     private int nextTombstoneHour(int from) {
         try (Cursor cursor =
