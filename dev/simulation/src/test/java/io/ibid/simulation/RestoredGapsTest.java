@@ -26,7 +26,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The gaps of a restore that no published commit shows: what the peers do, and how little the oracle exempts. */
+/** The gaps of a restore or an eviction that no published commit shows: what the peers do, and how little the oracle exempts. */
 @Tag("slow")
 class RestoredGapsTest extends SessionFixture {
     private static final SimulatedQuery ALL = SimulatedQuery.whole("cars");
@@ -71,6 +71,26 @@ class RestoredGapsTest extends SessionFixture {
 
         start(otherServer, server);
         runUntil(() -> Lab.knows(device, "cars", LAST));
+    }
+
+    @Test
+    void a_backfill_completes_without_a_commit_if_its_sender_has_evicted_the_rest() {
+        showHalfATransaction();
+        device.die(false);
+        write(server, t -> {
+            for (int i = 100; i < 200; i++) {
+                Lab.evict(t, "cars", "t0-" + i);
+            }
+        });
+        lab.run(100);
+        lab.network.healAll();
+        start(device, server);
+        long shown = Lab.head(device);
+        runUntil(() -> Lab.process(device).stateOf(ALL.query()).equals("complete"));
+
+        assertThat(Lab.head(device)).isEqualTo(shown);
+        assertThat(Lab.knows(device, "cars", LAST)).isFalse();
+        checkOrderOfDevice();
     }
 
     @Test

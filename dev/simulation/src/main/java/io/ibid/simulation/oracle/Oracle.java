@@ -337,6 +337,7 @@ public final class Oracle {
         if (origin != null) {
             inheritGaps(peer, state, origin);
         }
+        inheritGapsOfEndedBackfills(peer, state);
         for (Touch touch : commit.touched()) {
             if (isWatched(touch.key())) {
                 closeGapIfBack(shown, touch.key(), commit.id());
@@ -384,6 +385,16 @@ public final class Oracle {
                     key -> owner == null || token == null
                             ? restrictions.hasApplied(key)
                             : guarantees.mayBeWithheld(owner, peer, key, token));
+        }
+    }
+
+    /** The last unit of a progressive backfill makes no commit if its sender has withheld or evicted all the rest. */
+    private void inheritGapsOfEndedBackfills(int peer, Published state) {
+        for (StoreId sender : List.copyOf(shown(peer).awaited.keySet())) {
+            Token stored = state.token(sender);
+            if (stored != null && ResumeToken.decode(stored.bytes()).partial() == null) {
+                inheritGaps(peer, state, sender);
+            }
         }
     }
 
