@@ -119,7 +119,12 @@ record ReplayPath(History history, List<Stretch> stretches) {
             return new Location(wanted, null, 0, reason, null);
         }
         Location last = locate(before, stretches.get(before).end());
-        String after = Micros.toInstant(last.asOfUs()).toString();
+        // A stretch that ends at a fork has only the time of its whole generation, which may be later than the gap.
+        long commit = stretches.get(before).end().position().commit();
+        boolean isTimeWrong = resumed != null && last.asOfUs() > resumed.start().timeUs();
+        String after = isTimeWrong && commit != Position.UNKNOWN_COMMIT
+                ? "commit " + commit
+                : Micros.toInstant(last.asOfUs()).toString();
         String reason = resumed != null
                 ? "the archive has a gap after " + after + " and before "
                         + Micros.toInstant(resumed.start().timeUs())
