@@ -5,7 +5,9 @@ import io.ibid.core.storage.Snapshot;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param changes the branch's {@link ArchiveBranch#changes} at that time
  * @param uptimeUs when a server first ran with the choice, from which the branch's retention counts; or {@link #NOT_SERVED}
  */
-record Abandonment(String run, long changes, long uptimeUs) {
+record Abandonment(String run, Map<DatabaseKey, Long> changes, long uptimeUs) {
     /** In place of the time, for the choice of a restore whose folder may wait long for its first server. */
     static final long NOT_SERVED = 0;
 
@@ -25,16 +27,24 @@ record Abandonment(String run, long changes, long uptimeUs) {
 
     /** Returns the abandonment that covers a branch, or null. */
     static @Nullable Abandonment of(ArchiveBranch branch, List<Abandonment> all) {
-        return all.stream()
-                .filter(choice -> choice.run.equals(branch.run()) && branch.changes() <= choice.changes)
-                .findFirst()
-                .orElse(null);
+        return all.stream().filter(choice -> choice.covers(branch)).findFirst().orElse(null);
+    }
+
+    private boolean covers(ArchiveBranch branch) {
+        return run.equals(branch.run())
+                && branch.changes().entrySet().stream()
+                        .allMatch(count -> count.getValue() <= changes.getOrDefault(count.getKey(), 0L));
     }
 
     /** Returns the batch that replaces the abandonments in the main database's store. */
     static Batch storing(List<Abandonment> all) {
         ByteWriter out = new ByteWriter().varint(all.size());
-        all.forEach(choice -> out.text(choice.run).varint(choice.changes).varint(choice.uptimeUs));
+        for (Abandonment choice : all) {
+            out.text(choice.run).varint(choice.changes.size());
+            choice.changes.forEach((database, count) ->
+                    out.text(database.id()).varint(database.drops()).varint(count));
+            out.varint(choice.uptimeUs);
+        }
         Batch batch = new Batch();
         batch.put(ArchiveKeys.ABANDONED, out.toByteArray());
         return batch;
@@ -48,8 +58,16 @@ record Abandonment(String run, long changes, long uptimeUs) {
         ByteReader in = new ByteReader(bytes);
         List<Abandonment> all = new ArrayList<>();
         for (int left = in.count(3); left > 0; left--) {
-            all.add(new Abandonment(in.text(), in.varint(), in.varint()));
+            all.add(new Abandonment(in.text(), readChanges(in), in.varint()));
         }
         return List.copyOf(all);
+    }
+
+    private static Map<DatabaseKey, Long> readChanges(ByteReader in) {
+        Map<DatabaseKey, Long> changes = new LinkedHashMap<>();
+        for (int left = in.count(3); left > 0; left--) {
+            changes.put(new DatabaseKey(in.text(), in.varint(Integer.MAX_VALUE)), in.varint());
+        }
+        return changes;
     }
 }

@@ -1,5 +1,6 @@
 package io.ibid.cluster.archive;
 
+import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
@@ -9,10 +10,11 @@ import java.util.Map;
  * @param last the newest generation that the run has begun in the main database
  */
 record ArchiveBranch(String run, Generation last, Map<DatabaseKey, Stretch> ends) {
-    /** Returns a number that grows with each change of any database. */
-    long changes() {
-        return ends.values().stream()
-                .mapToLong(end -> end.end().position().changes())
-                .sum();
+    /** Returns how many changes each database has had. Their sum falls when a dropped database expires. */
+    Map<DatabaseKey, Long> changes() {
+        Map<DatabaseKey, Long> changes = new LinkedHashMap<>();
+        ends.forEach(
+                (database, end) -> changes.put(database, end.end().position().changes()));
+        return changes;
     }
 }

@@ -14,7 +14,7 @@ final class ArchiveKeys {
     static final byte[] LINEAGE = below('l');
 
     /** The {@link Abandonment}s, in the main database. */
-    static final byte[] ABANDONED = below('r');
+    static final byte[] ABANDONED = below('b');
 
     private ArchiveKeys() {}
 

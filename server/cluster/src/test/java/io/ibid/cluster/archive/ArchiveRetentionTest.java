@@ -89,6 +89,19 @@ final class ArchiveRetentionTest {
     }
 
     @Test
+    void the_expiry_of_a_dropped_database_hides_no_change_from_an_abandonment() {
+        based(MAIN, "own", 10, 20);
+        based(NORTH, "own", 11, 50);
+        abandon("own", 60);
+
+        new DatabaseFiles(files(), NORTH).delete(DatabaseFiles.DESCRIPTORS, id(11));
+        assertThat(Abandonment.of(branches().ofRun("own"), abandoned)).isNotNull();
+
+        based(MAIN, "own", 10, 21);
+        assertThat(Abandonment.of(branches().ofRun("own"), abandoned)).isNull();
+    }
+
+    @Test
     void the_newest_base_before_the_cutoff_stays_with_all_that_follows() {
         based(MAIN, "own", 70, 80);
         based(MAIN, "own", 80, 85);
