@@ -110,10 +110,10 @@ final class ArchiveModel {
     boolean mayBeAhead(ModelFolder folder) {
         // Once a folder's own branch is gone, any other continues what is left of it.
         boolean hasExpired = runs.stream().anyMatch(this::mayHaveExpired);
+        Set<ModelChange> whole = ModelFolder.without(folder.changes, folder.perhapsUnfinished);
         return runs.stream()
                 .filter(run -> hasExpired || run.lineage.changes.containsAll(folder.confirmed))
-                .anyMatch(
-                        run -> !folder.abandoned.containsAll(ModelFolder.without(run.lineage.changes, folder.changes)));
+                .anyMatch(run -> !folder.abandoned.containsAll(ModelFolder.without(run.lineage.changes, whole)));
     }
 
     /** Lets a folder give up what it lacks of a run. */

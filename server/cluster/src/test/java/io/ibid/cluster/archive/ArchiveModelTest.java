@@ -195,7 +195,11 @@ final class ArchiveModelTest {
             // The first generation stays anyway, as the base of all branches.
             real = scenario.serve(scenario.stop(real), SYNC);
             scenario.write(real, ORDER, MAIN);
+            // The clone responds to that run with a change, which must precede the restore that abandons its branch.
+            String restarted = real.status().branch();
+            Wait.until(() -> clone.status().otherBranches().toString().contains(restarted));
             scenario.stop(real);
+            scenario.flush(clone);
             Folder earlier = scenario.restore(first).folders().getFirst();
             scenario.pause(retention.plusSeconds(1));
             scenario.stop(clone);

@@ -32,6 +32,9 @@ final class ModelFolder {
     /** As {@link #abandoned}, and those that the archive may have had. */
     final Set<ModelChange> perhapsAbandoned = new TreeSet<>();
 
+    /** A drop takes two writes, so a restore may hold only the first of an unconfirmed one. */
+    final Set<ModelChange> perhapsUnfinished = new TreeSet<>();
+
     private final List<Gap> gaps = new ArrayList<>(List.of(new Gap(Instant.MIN, Instant.MAX)));
 
     /** The true times at which its server's clock became wrong. */
@@ -51,6 +54,7 @@ final class ModelFolder {
         copy.confirmed.addAll(confirmed);
         copy.abandoned.addAll(abandoned);
         copy.perhapsAbandoned.addAll(perhapsAbandoned);
+        copy.perhapsUnfinished.addAll(perhapsUnfinished);
         copy.jumps.addAll(jumps);
         copy.lastSetBack = lastSetBack;
         copy.gaps.clear();
@@ -64,6 +68,8 @@ final class ModelFolder {
     ModelFolder restored(Set<ModelChange> kept, Instant now) {
         ModelFolder restored = copy();
         restored.changes.retainAll(kept);
+        restored.perhapsUnfinished.addAll(
+                restored.where(change -> change.kind() == ModelChange.Kind.DROP && !confirmed.contains(change)));
         restored.confirmed.clear();
         restored.confirmAll(now);
         return restored;

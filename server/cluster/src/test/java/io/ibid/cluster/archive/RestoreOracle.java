@@ -86,7 +86,9 @@ record RestoreOracle(ArchiveModel model, RestorePoint point, String database, In
 
     /** Checks that the model sees the fork for which a restore has offered branches. */
     void checkFork(IbidException refusal) {
-        if (!model.mayBeForkedAt(point, database)) {
+        // On a branch whose clock was set back, the time may also name a state after the fork.
+        boolean isRepeated = point instanceof RestorePoint.Time && model.mayHaveRepeated(time);
+        if (!model.mayBeForkedAt(isRepeated ? RestorePoint.NEWEST : point, database)) {
             throw new AssertionError("the model sees one branch, but: " + refusal.getMessage(), refusal);
         }
     }
