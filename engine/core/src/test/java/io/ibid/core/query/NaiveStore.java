@@ -220,6 +220,12 @@ final class NaiveStore {
                 Value value = NaiveFields.storable(before.evaluate(set.value()));
                 if (value.equals(Value.MISSING)) {
                     unset(document, path, fields);
+                } else if (isArgument(set.value())) {
+                    Value stored = shown.visible(fields.definitions(), fields.strict());
+                    for (String name : path) {
+                        stored = stored instanceof Value.Struct object ? object.get(name) : Value.MISSING;
+                    }
+                    fields.assign(document, path, withStoredFloats(value, stored));
                 } else {
                     fields.assign(document, path, value);
                 }
@@ -246,6 +252,12 @@ final class NaiveStore {
             case Assignment.Default reset -> reset(document, shown, path, fields);
             case Assignment.Nested nested -> throw new AssertionError(nested);
         }
+    }
+
+    private static boolean isArgument(Expression value) {
+        return value instanceof Expression.Parameter
+                || (value instanceof Expression.Member member && isArgument(member.base()))
+                || (value instanceof Expression.Keyed keyed && isArgument(keyed.base()));
     }
 
     private static void unset(NaiveDocument document, List<String> path, NaiveFields fields) {
