@@ -30,6 +30,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -447,6 +448,24 @@ class BreakingLinkTest extends SessionFixture {
             lab.write(device, t -> Lab.evict(t, "notes", "note"));
             return hasAll(device, open);
         });
+    }
+
+    /**
+     * Each session picks the retained copies again, and the repairs of those that have returned. They share their staged
+     * runs with entries that no later session sends in that place.
+     */
+    @ParameterizedTest
+    @CsvSource({"5, 1100, 1", "5, 1300, 0", "100, 60, 1", "1, 7000, 0"})
+    void a_backlog_arrives_behind_evicted_changes_that_fill_most_of_each_session(int count, int chars, int open) {
+        start(Link.FAST, OPEN_ORDERS);
+        List<String> evicted = insertOrders(server, count, 1, 1);
+        sync();
+        change(device, evicted, (t, id) -> Lab.insert(t, "orders", id, "open", open, "text", text(chars)));
+        evict(evicted);
+        List<String> backlog = insertOrders(device, 500, 1, 1);
+
+        int bytes = backlog.size() * DOCUMENT_BYTES + count * (DOCUMENT_BYTES + chars);
+        awaitOverSmallSessions(2 * bytes, () -> hasAll(server, backlog));
     }
 
     /** Each connection breaks when it has carried 8 kB, and three of them may be lost to reconciliations. */

@@ -143,7 +143,12 @@ public final class Receiver {
     }
 
     private Staging newStaging(CreditWindow credit) {
-        return new Staging(memory, credit, () -> context.session().event(this::onFlushed), this::onScratchFailure);
+        return new Staging(
+                memory,
+                credit,
+                reusable::runLengthFrom,
+                () -> context.session().event(this::onFlushed),
+                this::onScratchFailure);
     }
 
     // ---- resuming

@@ -125,6 +125,24 @@ final class ReusableSegments {
         return offered == null ? List.of() : offered;
     }
 
+    /**
+     * Returns how many entries a new run may have. If an offered run began with the same version, the sender could not
+     * repeat that run up to its end, and may never do so: its rest may lie behind a checkpoint or a flush. So the new
+     * run is half as long, until the part that every session sends again is a run of its own.
+     */
+    int runLengthFrom(Message.Entry first) {
+        int length = Integer.MAX_VALUE;
+        if (isOffered()) {
+            int version = ContentHash.ofVersion(first.key(), first.delta().vv());
+            for (Segment segment : runs.values()) {
+                if (segment.run().first() == version) {
+                    length = Math.min(length, Math.max(1, segment.run().entries() / 2));
+                }
+            }
+        }
+        return length;
+    }
+
     /** Removes and returns the segment that a REUSE names. */
     Segment takeRun(int index) {
         Segment segment = runs.remove(index);

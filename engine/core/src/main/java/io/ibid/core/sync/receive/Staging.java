@@ -6,6 +6,7 @@ import io.ibid.core.threshold.SyncThreshold;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +21,7 @@ final class Staging {
 
     private final StagingStorage.Allowance memory;
     private final CreditWindow credit;
+    private final ToIntFunction<Message.Entry> runLength;
     private final Runnable onFlushed;
     private final Consumer<Throwable> onFailure;
 
@@ -31,6 +33,9 @@ final class Staging {
 
     /** The segment that takes the next entry; null until there is such an entry. */
     private @Nullable Segment open;
+
+    /** How many more entries the open segment takes; positive while there is one. */
+    private int entriesLeft;
 
     /** The entries that wait for the write in flight, and the bytes that they took of the lane's credit. */
     private @Nullable Batch pending;
@@ -46,12 +51,19 @@ final class Staging {
     private Message.@Nullable Checkpoint checkpoint;
 
     /**
+     * @param runLength how many entries a segment may have that begins with a given one
      * @param onFlushed called after each write to the scratch storage
      * @param onFailure called instead if the write has failed
      */
-    Staging(StagingStorage.Allowance memory, CreditWindow credit, Runnable onFlushed, Consumer<Throwable> onFailure) {
+    Staging(
+            StagingStorage.Allowance memory,
+            CreditWindow credit,
+            ToIntFunction<Message.Entry> runLength,
+            Runnable onFlushed,
+            Consumer<Throwable> onFailure) {
         this.memory = memory;
         this.credit = credit;
+        this.runLength = runLength;
         this.onFlushed = onFlushed;
         this.onFailure = onFailure;
     }
@@ -76,8 +88,23 @@ final class Staging {
         checkpoint = next;
     }
 
-    /** Adds entries as one block. */
+    /** Adds entries as one block, unless a segment must end among them. */
     void add(List<Message.Entry> entries) {
+        for (int from = 0; from < entries.size(); ) {
+            if (open == null) {
+                entriesLeft = runLength.applyAsInt(entries.get(from));
+            }
+            int count = Math.min(entries.size() - from, entriesLeft);
+            addBlock(entries.subList(from, from + count));
+            from += count;
+            entriesLeft -= count;
+            if (entriesLeft == 0) {
+                sealOpen();
+            }
+        }
+    }
+
+    private void addBlock(List<Message.Entry> entries) {
         byte[] block = memory.storage().encoder().encode(entries);
         long segmentBytes = Math.max(SyncThreshold.SEGMENT_BYTES.value(), sealedBytes / SEGMENTS_PER_SIZE);
         if (open != null && SyncThreshold.SEGMENT_BYTES.observe(open.bytes() + block.length > segmentBytes)) {

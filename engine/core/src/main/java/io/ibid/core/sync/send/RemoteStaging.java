@@ -8,6 +8,8 @@ import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 final class RemoteStaging {
     /**
      * Overlapping queries bring one version several times, so runs may begin alike. The limit bounds the comparisons.
+     * The shortest runs stay, because they are the most likely to recur.
      */
     private static final int ALIKE_RUNS_MAX = 8;
 
@@ -46,7 +49,7 @@ final class RemoteStaging {
     record OfferedRun(int index, Message.Run run) {}
 
     private Phase phase = Phase.NONE;
-    /** The unused runs by {@link Message.Run#first}, newest first. */
+    /** The unused runs by {@link Message.Run#first}. */
     private final Map<Integer, List<OfferedRun>> runs = new TreeMap<>();
     /** The positions in STAGED of the unused pieces. */
     private final Map<ContentHash, Deque<Integer>> pieces = new TreeMap<>();
@@ -61,8 +64,10 @@ final class RemoteStaging {
         baseline = staged.runs().isEmpty() ? OptionalLong.empty() : OptionalLong.of(staged.baseline());
         for (int i = 0; i < staged.runs().size(); i++) {
             List<OfferedRun> alike = runs.computeIfAbsent(staged.runs().get(i).first(), first -> new ArrayList<>(1));
-            if (alike.size() < ALIKE_RUNS_MAX) {
-                alike.add(new OfferedRun(i, staged.runs().get(i)));
+            alike.add(new OfferedRun(i, staged.runs().get(i)));
+            if (alike.size() > ALIKE_RUNS_MAX) {
+                alike.remove(Collections.max(
+                        alike, Comparator.comparingInt(offered -> offered.run().entries())));
             }
         }
         for (int i = 0; i < staged.pieces().size(); i++) {
