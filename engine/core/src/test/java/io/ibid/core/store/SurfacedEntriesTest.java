@@ -18,7 +18,7 @@ import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.SortedMap;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
@@ -55,7 +55,7 @@ class SurfacedEntriesTest {
     }
 
     private void explore(List<Step> history) {
-        List<SortedMap<byte[], byte[]>> states = statesOf(history);
+        List<NavigableMap<byte[], byte[]>> states = statesOf(history);
         if (changedKeys(states.subList(history.size() - 1, states.size())).isEmpty()) {
             return;
         }
@@ -75,9 +75,9 @@ class SurfacedEntriesTest {
     }
 
     private void loseEachRange(
-            String name, List<byte[]> file, SortedMap<byte[], byte[]> older, SortedMap<byte[], byte[]> newest) {
+            String name, List<byte[]> file, NavigableMap<byte[], byte[]> older, NavigableMap<byte[], byte[]> newest) {
         for (int first = 0; first < file.size(); first++) {
-            SortedMap<byte[], byte[]> damaged = new TreeMap<>(newest);
+            NavigableMap<byte[], byte[]> damaged = new TreeMap<>(newest);
             for (int last = first; last < file.size(); last++) {
                 damaged.compute(file.get(last), (key, lost) -> older.get(key));
                 String range = name + ", keys " + first + " to " + last + " of " + tablesOf(file);
@@ -94,7 +94,10 @@ class SurfacedEntriesTest {
     }
 
     private void judge(
-            String name, SortedMap<byte[], byte[]> intact, SortedMap<byte[], byte[]> damaged, DamageReport damage) {
+            String name,
+            NavigableMap<byte[], byte[]> intact,
+            NavigableMap<byte[], byte[]> damaged,
+            DamageReport damage) {
         MemoryStorage storage = new MemoryStorage();
         Batch entries = new Batch();
         damaged.forEach(entries::put);
@@ -128,16 +131,17 @@ class SurfacedEntriesTest {
         return record != null && !RecordFlags.has(record[0], RecordFlags.TOMBSTONE);
     }
 
-    private static boolean hasAll(byte table, SortedMap<byte[], byte[]> damaged, SortedMap<byte[], byte[]> intact) {
+    private static boolean hasAll(
+            byte table, NavigableMap<byte[], byte[]> damaged, NavigableMap<byte[], byte[]> intact) {
         return intact.keySet().stream().filter(key -> key[0] == table).allMatch(damaged::containsKey);
     }
 
     /** Returns the store's entries before the first step, and after each step. */
-    private static List<SortedMap<byte[], byte[]>> statesOf(List<Step> history) {
+    private static List<NavigableMap<byte[], byte[]>> statesOf(List<Step> history) {
         try (TestStore store = new TestStore(1)) {
             store.retainEvictedChanges();
             store.upsert("{\"_id\":\"other\"}");
-            List<SortedMap<byte[], byte[]>> states = new ArrayList<>(List.of(entriesOf(store)));
+            List<NavigableMap<byte[], byte[]>> states = new ArrayList<>(List.of(entriesOf(store)));
             for (Step step : history) {
                 switch (step) {
                     case WRITE -> store.upsert("{\"_id\":\"" + ID + "\",\"n\":" + states.size() + "}");
@@ -164,8 +168,8 @@ class SurfacedEntriesTest {
         }
     }
 
-    private static SortedMap<byte[], byte[]> entriesOf(TestStore store) {
-        SortedMap<byte[], byte[]> entries = new TreeMap<>(Arrays::compareUnsigned);
+    private static NavigableMap<byte[], byte[]> entriesOf(TestStore store) {
+        NavigableMap<byte[], byte[]> entries = new TreeMap<>(Arrays::compareUnsigned);
         try (Snapshot snapshot = store.storage.snapshot();
                 Cursor cursor = snapshot.scan(new byte[0], null, false)) {
             while (cursor.next()) {
@@ -176,7 +180,7 @@ class SurfacedEntriesTest {
     }
 
     /** Leaves out the metadata and the commit chain, which a salvage writes again or takes from its spare file. */
-    private static TreeSet<byte[]> changedKeys(List<SortedMap<byte[], byte[]>> states) {
+    private static TreeSet<byte[]> changedKeys(List<NavigableMap<byte[], byte[]>> states) {
         TreeSet<byte[]> keys = new TreeSet<>(Arrays::compareUnsigned);
         states.forEach(state -> keys.addAll(state.keySet()));
         keys.removeIf(key -> key[0] == Keys.META
