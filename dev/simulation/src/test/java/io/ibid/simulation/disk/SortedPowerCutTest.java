@@ -32,6 +32,12 @@ class SortedPowerCutTest {
         assertThat(coverage.gaps(ThresholdGroup.TABLE.members())).isEmpty();
     }
 
+    /** In this run the journal cannot be deleted while it has an unwritten entry, and a sync and a power cut follow. */
+    @Test
+    void a_failed_deletion_of_the_journal_leads_to_no_report_of_lost_commits() {
+        assertThat(new CrashRun(7, Sabotage.NONE).run(coverage)).isPositive();
+    }
+
     @ParameterizedTest
     @CsvSource({"FSYNC, .table", "FSYNC, .wal", "FSYNC, manifest-a", "FSYNC, manifest-b", "FSYNC_FOLDER, ''"})
     void a_dropped_fsync_is_caught(Operation dropped, String suffix) {

@@ -257,16 +257,18 @@ public final class Journal implements AutoCloseable {
         synchronized (syncing) {
             synchronized (writing) {
                 segments.close();
+                // The flushed entries go first. If a deletion failed, a later sync would write them to a new file,
+                // which a recovery would take for an older version.
+                unwritten = null;
+                written = null;
+                reserved = 0;
+                restart(next());
                 List<String> files = Segments.names(folder);
                 owner.lengths()
                         .remove(List.copyOf(owner.lengths().recorded().keySet())); // also one that others have removed
                 for (String file : files) {
                     folder.deleteOrEmpty(file);
                 }
-                unwritten = null;
-                written = null;
-                reserved = 0;
-                restart(next());
                 failure = null;
             }
         }

@@ -85,8 +85,11 @@ final class WriteAheadLog implements AutoCloseable {
         return isStarted && !journal.isSuspect();
     }
 
-    /** Empties the journal, whose batches are all in tables, and continues under a new salt. */
-    void restart() throws IOException {
+    /**
+     * Empties the journal, whose batches are all in tables, and continues under a new salt. Excludes {@link #sync},
+     * which would record a file that ends where the new journal begins.
+     */
+    synchronized void restart() throws IOException {
         isStarted = false;
         LogPosition start = new LogPosition(journal.next(), cipher.newSalt(), 0);
         catalog.update(old -> old.withFlushed(start).withJournalLengths(Map::clear));
