@@ -132,10 +132,10 @@ final class OutgoingSetAside {
      * Handles a REFUSED.
      *
      * @param ofOthers the documents of which the unit has carried only other users' copies, besides any stored version
-     * @return the documents that deserve a retry: they have changed since the last CUT, or the refusal may have meant
-     *     another user's copy
+     * @return the documents that deserve a retry, because the refusal may have meant an earlier version or another
+     *     user's copy
      */
-    List<DocumentKey> on(Message.Refused refused, long lastCut, Set<DocumentKey> ofOthers) {
+    List<DocumentKey> on(Message.Refused refused, SendUnit unit, Set<DocumentKey> ofOthers) {
         SortedMap<DocumentKey, SetAsideList.Entry> entries = new TreeMap<>();
         List<DocumentKey> changed = new ArrayList<>();
         List<DocumentKey> unlisted = new ArrayList<>();
@@ -148,7 +148,7 @@ final class OutgoingSetAside {
                     unlisted.add(key);
                 } else {
                     entries.put(key, entry(refusal.reason(), record));
-                    if (record.commit() > lastCut || ofOthers.contains(key)) {
+                    if (mayHaveReplacedRefused(record, unit, now) || ofOthers.contains(key)) {
                         changed.add(key);
                     } else if (refusal.reason() == SetAsideReason.PERMISSION && isLostByServer(key, now)) {
                         lost.add(key);
@@ -166,6 +166,15 @@ final class OutgoingSetAside {
                         .filter(refusal -> refusal.reason() == SetAsideReason.CLOCK)
                         .toList());
         return changed;
+    }
+
+    /**
+     * Returns whether the stored version may be free of the refused change. Even before the CUT, the user may have
+     * given that change up, and another peer may have sent the document back.
+     */
+    private static boolean mayHaveReplacedRefused(Record record, SendUnit unit, Published now) {
+        boolean isReceived = now.origin(record.key()) != null;
+        return record.commit() > (isReceived ? unit.acknowledged() : unit.lastCut());
     }
 
     /** Returns whether the unit may have carried a change of the stored document that the remote peer lacks. */

@@ -342,10 +342,15 @@ final class RetainedOffers {
         return ofOthers;
     }
 
-    /** Returns whether the present user's copy of the document was refused in this session. */
+    /** Returns whether the present user's copy of the document was refused in this session, and is still retained. */
     boolean isRefused(DocumentKey key) {
         Offer offer = refused.get(key);
-        return offer != null && !offer.isOfOthers;
+        if (offer == null || offer.isOfOthers) {
+            return false;
+        }
+        try (Published now = context.published()) {
+            return now.retained().get(key) != null;
+        }
     }
 
     /**

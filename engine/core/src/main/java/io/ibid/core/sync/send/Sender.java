@@ -437,9 +437,7 @@ public final class Sender {
                     refused.documents().stream()
                             .filter(refusal -> context.mayRead(refusal.key()))
                             .toList());
-            context.setAside()
-                    .on(readable, unit.lastCut(), retained.on(readable))
-                    .forEach(lanes.live()::enqueueRetry);
+            context.setAside().on(readable, unit, retained.on(readable)).forEach(lanes.live()::enqueueRetry);
             pump.wake();
         } else {
             context.setAside().setStatedReport(refused.report());
