@@ -369,14 +369,15 @@ public final class SimulationRun implements Simulation {
     }
 
     private void closeShop(Shop open) {
-        open.day.deliverLeftovers();
+        boolean mayBeBackfilling = open.day.deliverLeftovers();
         open.oracle.requireAllDelivered();
         if (open.day.grantAllRights()) {
             settleAgain();
+            mayBeBackfilling = false;
         }
         open.day.awaitBlobsAtRestoredServer();
         if (plan.endsWithBacklog()) {
-            new Backlog(this, random.split()).deliver();
+            new Backlog(this, random.split(), mayBeBackfilling).deliver();
         }
         seen.requireNoViolationReported();
     }

@@ -4,8 +4,11 @@ import io.ibid.core.channel.ChannelId;
 import io.ibid.core.query.data.Target;
 import io.ibid.core.query.data.Typing;
 import io.ibid.core.store.decision.Transaction;
+import io.ibid.core.store.image.ChangeEntry;
+import io.ibid.core.store.image.ChangeScan;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.Record;
 import io.ibid.core.value.Value;
 import io.ibid.simulation.machine.Release;
 import io.ibid.simulation.machine.SimulatedPeer;
@@ -37,7 +40,7 @@ public final class Backlog {
     private static final int CONNECTION_BYTES = BYTES / 8;
 
     /** Two peers of a mesh may each send the backlog to the other, and each session has a handshake. */
-    private static final int PAIR_BYTES_MAX = 4 * BYTES;
+    private static final int OVERHEAD_FACTOR_MAX = 4;
 
     private static final int DOCUMENTS = 32;
     private static final long DEADLINE_US = 900_000_000;
@@ -53,16 +56,32 @@ public final class Backlog {
     private final SplittableRandom random;
     private final Shape shape;
     private final List<DocumentKey> keys;
+    private final long pairBytesMax;
     private final IdentityHashMap<Connection, Integer> bytesByConnection = new IdentityHashMap<>();
     private final Map<String, Integer> bytesByPair = new TreeMap<>();
 
-    public Backlog(Simulation simulation, SplittableRandom random) {
+    /** @param mayBeBackfilling whether new logins may still be fetching the server's documents over the same links */
+    public Backlog(Simulation simulation, SplittableRandom random, boolean mayBeBackfilling) {
         this.simulation = simulation;
         this.random = random;
         this.shape = Shape.values()[random.nextInt(Shape.values().length)];
         this.keys = IntStream.range(0, shape == Shape.ONE_DOCUMENT ? 1 : DOCUMENTS)
                 .mapToObj(number -> new DocumentKey(SUBSCRIPTION.collection(), SimulatedQuery.id(0, number)))
                 .toList();
+        long backfillBytes = mayBeBackfilling ? storedBytes(simulation.peers().getFirst()) : 0;
+        this.pairBytesMax = OVERHEAD_FACTOR_MAX * (BYTES + backfillBytes);
+    }
+
+    private static long storedBytes(SimulatedPeer peer) {
+        long bytes = 0;
+        try (Published state = Objects.requireNonNull(peer.process()).database().published();
+                ChangeScan scan = state.changes(null, 0, null)) {
+            for (ChangeEntry entry = scan.next(); entry != null; entry = scan.next()) {
+                Record record = entry.evicted() ? null : state.record(entry.key());
+                bytes += record == null ? 0 : record.sizeBytes();
+            }
+        }
+        return bytes;
     }
 
     /** Writes the backlog, and checks its delivery. All peers must be running, and the other faults must have ended. */
@@ -115,7 +134,7 @@ public final class Backlog {
         for (SimulatedPeer peer : peers) {
             while (!hasAll(peer)) {
                 if (simulation.time().nowUs() >= deadlineUs
-                        || bytesByPair.values().stream().anyMatch(bytes -> bytes > PAIR_BYTES_MAX)) {
+                        || bytesByPair.values().stream().anyMatch(bytes -> bytes > pairBytesMax)) {
                     throw new Violation(
                             "I19",
                             peer.address() + " lacks a backlog of " + BYTES + " bytes (" + shape

@@ -325,18 +325,21 @@ public final class ShopDay {
 
     /**
      * Logs each user in with all rights at every device that may have that user's work, and waits until nothing is
-     * left.
+     * left. Returns whether there was such a device.
      */
-    public void deliverLeftovers() {
+    public boolean deliverLeftovers() {
+        boolean hasLoggedIn = false;
         for (String name : USERS) {
             List<SimulatedPeer> waiting = devices().stream()
                     .filter(device -> oracle.hasLeftovers(device, name))
                     .toList();
+            hasLoggedIn |= !waiting.isEmpty();
             logInAll(waiting, user -> new User(name, Rights.UNRESTRICTED));
             await(oracle::undelivered);
             await(() -> oracle.retained(waiting));
         }
         await(oracle::silentlyLost);
+        return hasLoggedIn;
     }
 
     /** Gives all rights to each user who lacks one, and returns whether there was such a user. */
