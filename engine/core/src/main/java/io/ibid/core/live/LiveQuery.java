@@ -119,7 +119,7 @@ public final class LiveQuery {
         return newest;
     }
 
-    /** Signals that the listener has delivered a result and can accept the next. Idempotent. */
+    /** Signals that the listener has delivered a result and can accept the next. Once for each delivery. */
     public void ready() {
         if (delivery.ready()) {
             listener.changed(this);
@@ -170,7 +170,11 @@ public final class LiveQuery {
             stopCaching();
             parked = false;
             affected = false;
-            start();
+            if (canKeepResult()) {
+                reload(); // a run in flight may read a newer snapshot than a load that starts now
+            } else {
+                notifyListener();
+            }
         }
     }
 

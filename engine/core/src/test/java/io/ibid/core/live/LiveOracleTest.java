@@ -208,6 +208,32 @@ public class LiveOracleTest {
     }
 
     @Test
+    void a_restart_delivers_no_older_result_than_a_run_in_flight() {
+        for (long seed = 0; seed < 200; seed++) {
+            MemoryAccount memory = memory(1 << 20);
+            try (Tuning.Scope scope = Tuning.tiny(seed).install();
+                    LiveRun live = new LiveRun(seed, memory)) {
+                long taken = memory.freeBytes();
+                memory.reserve(taken);
+                live.upsert("{\"_id\":0}");
+                LiveRun.Watcher watcher = live.watch("SELECT * FROM c");
+                while (watcher.tasks.isEmpty()) {
+                    assertThat(live.step()).isTrue();
+                }
+                memory.release(taken);
+
+                live.live.restart();
+                Random random = new Random(seed);
+                live.upsert(documents(random, 10, 5));
+                live.upsert(documents(random, 10, 5));
+                live.settle();
+
+                assertThat(watcher.lines()).isEqualTo(live.now(watcher.select));
+            }
+        }
+    }
+
+    @Test
     void a_join_runs_again_only_when_a_document_changes_that_may_have_a_part_in_it() {
         try (LiveRun live = new LiveRun(1, memory(1 << 30))) {
             LiveRun.Watcher watcher =

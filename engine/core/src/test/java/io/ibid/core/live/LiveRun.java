@@ -252,6 +252,7 @@ final class LiveRun implements AutoCloseable {
         boolean manual;
 
         private @Nullable LiveQuery query;
+        private boolean isDelivering;
         private long commit = -1;
         private @Nullable List<ResultRow> rows;
         private @Nullable List<String> lines;
@@ -313,8 +314,9 @@ final class LiveRun implements AutoCloseable {
                     checkGroups(result);
                 }
             }
+            isDelivering = true;
             if (!manual) {
-                tasks.add(live::ready);
+                tasks.add(this::askForNext);
             }
         }
 
@@ -343,8 +345,12 @@ final class LiveRun implements AutoCloseable {
             return rows.stream().map(ResultRow::value).toList();
         }
 
+        /** Like the runtime's observer, ends each delivery once, and none that has not begun. */
         void askForNext() {
-            query().ready();
+            if (isDelivering) {
+                isDelivering = false;
+                query().ready();
+            }
         }
 
         List<String> lines() {
