@@ -474,6 +474,24 @@ class UndeliveredWorkTest {
     }
 
     @Test
+    void a_change_that_a_backfill_carries_is_refused_beside_another_users_copy() {
+        annIsOffline(Shops.of("a"));
+        lab.write(till, t -> Lab.insert(t, PHOTOS, "b/1", "ann", 1));
+        logInOffline("ben", Shops.of("a"));
+        database().sync().restrictTo(new SyncScopes(new TreeMap<>(Map.of(PHOTOS, SyncScope.SMALL_PEERS_ONLY))));
+        put("b/1", "of ben");
+        sync();
+        lab.run(60_000);
+        database().sync().stop();
+        database().sync().restrictTo(new SyncScopes(new TreeMap<>()));
+        sync();
+
+        assertThat(undelivered()).contains("b/1 change visible permissionDenied ben");
+        logIn("ben", Permissions.ALL);
+        assertThat(text(server, "b/1")).isEqualTo("of ben");
+    }
+
+    @Test
     void a_statement_that_fails_gives_nothing_up() {
         annIsOffline(Permissions.ALL);
         put("a/2", "kept");

@@ -144,7 +144,7 @@ final class OutgoingSetAside {
             for (Message.Refusal refusal : refused.documents()) {
                 DocumentKey key = refusal.key();
                 Record record = now.recordOrRetained(key);
-                if (record == null || (ofOthers.contains(key) && !mayBeMeant(record, now))) {
+                if (record == null || (ofOthers.contains(key) && !mayBeMeant(record, unit, now))) {
                     unlisted.add(key);
                 } else {
                     entries.put(key, entry(refusal.reason(), record));
@@ -174,13 +174,13 @@ final class OutgoingSetAside {
      */
     private static boolean mayHaveReplacedRefused(Record record, SendUnit unit, Published now) {
         boolean isReceived = now.origin(record.key()) != null;
-        return record.commit() > (isReceived ? unit.acknowledged() : unit.lastCut());
+        return record.commit() > (isReceived ? unit.carriesChangesAfter() : unit.lastCut());
     }
 
     /** Returns whether the unit may have carried a change of the stored document that the remote peer lacks. */
-    private boolean mayBeMeant(Record record, Published now) {
+    private boolean mayBeMeant(Record record, SendUnit unit, Published now) {
         return !remote.storeId().equals(now.origin(record.key()))
-                && (isListed(record.key()) || record.commit() > progress.acknowledged());
+                && (isListed(record.key()) || record.commit() > unit.carriesChangesAfter());
     }
 
     /**

@@ -207,6 +207,11 @@ final class SendUnit {
         return acknowledged;
     }
 
+    /** Returns the commit after which the changes of the closed unit begin. A backfill has changes of any commit. */
+    long carriesChangesAfter() {
+        return extent == Extent.LIVE_LANE ? acknowledged : 0;
+    }
+
     /**
      * Returns the commit up to which the remote peer has everything. That includes later commits than its last ACK, if
      * they all came from that peer.
