@@ -25,7 +25,7 @@ import org.objectweb.asm.tree.ClassNode;
  */
 final class Api {
     /** The JDK modules that the SDK and its acceptance tests use. */
-    private static final Set<String> MODULES = Set.of("java.base", "java.management", "jdk.management");
+    private static final Set<String> MODULES = Set.of("java.base", "java.management", "java.sql", "jdk.management");
 
     private final String name;
     private final Map<String, Clazz> classes;

@@ -50,7 +50,8 @@ class SmallHeapWritesAcceptanceTest {
         LONG_VALUES_INDEXED,
         UNIT_RECEIVED,
         HEAP_FILLED_BY_THE_APP,
-        KILLED_WHILE_APPLYING_PARTS,
+        KILLED_WHILE_WRITING,
+        KILLED_AFTER_COMMIT_POINT,
         RECOVERED
     }
 
@@ -63,7 +64,8 @@ class SmallHeapWritesAcceptanceTest {
     @Test
     @Tag("long")
     void the_heap_that_was_killed_in_a_large_commit_recovers_it() throws Exception {
-        assertExits(Scenario.KILLED_WHILE_APPLYING_PARTS, KILLED);
+        assertExits(Scenario.KILLED_WHILE_WRITING, KILLED);
+        assertExits(Scenario.KILLED_AFTER_COMMIT_POINT, KILLED);
         assertExits(Scenario.RECOVERED, 0);
     }
 
@@ -77,7 +79,13 @@ class SmallHeapWritesAcceptanceTest {
     @ParameterizedTest
     @EnumSource(
             mode = EnumSource.Mode.EXCLUDE,
-            names = {"DOCUMENTS_WRITTEN_TWICE", "KILLED_WHILE_APPLYING_PARTS", "RECOVERED", "HEAP_FILLED_BY_THE_APP"})
+            names = {
+                "DOCUMENTS_WRITTEN_TWICE",
+                "KILLED_WHILE_WRITING",
+                "KILLED_AFTER_COMMIT_POINT",
+                "RECOVERED",
+                "HEAP_FILLED_BY_THE_APP"
+            })
     @Tag("long")
     void a_write_needs_no_memory_for_all_of_its_documents(Scenario scenario) throws Exception {
         assertExits(scenario, 0);
@@ -195,10 +203,16 @@ class SmallHeapWritesAcceptanceTest {
                     Wait.until(() -> Peers.count(receiver, "c WHERE h = 5") == 80);
                 }
                 case HEAP_FILLED_BY_THE_APP -> writeIntoShrinkingHeap();
-                case KILLED_WHILE_APPLYING_PARTS -> {
+                case KILLED_WHILE_WRITING -> {
                     fill(100, MB);
-                    haltOnceItAppliesParts(Thread.currentThread());
+                    haltOnceThisThreadIsIn(".ChangeWrite", "flushIfFull");
+                    execute("UPDATE c SET h = 4");
+                }
+                case KILLED_AFTER_COMMIT_POINT -> {
+                    assertThat(count("h < 4")).isEqualTo(100);
+                    haltOnceThisThreadIsIn(".Parts", "applyRemaining");
                     execute("UPDATE c SET h = 5");
+                    Runtime.getRuntime().halt(KILLED); // only RocksDB has parts to apply
                 }
                 case RECOVERED -> assertThat(count("h = 5")).isEqualTo(100);
             }
@@ -227,11 +241,12 @@ class SmallHeapWritesAcceptanceTest {
             assertThat(Peers.count(ditto, "small")).isEqualTo(steps);
         }
 
-        private static void haltOnceItAppliesParts(Thread writer) {
+        private static void haltOnceThisThreadIsIn(String type, String method) {
+            Thread writer = Thread.currentThread();
             Peers.startThread(() -> {
                 while (Arrays.stream(writer.getStackTrace())
-                        .noneMatch(frame -> frame.getClassName().endsWith(".Parts")
-                                && frame.getMethodName().equals("applyRemaining"))) {
+                        .noneMatch(frame -> frame.getClassName().endsWith(type)
+                                && frame.getMethodName().equals(method))) {
                     LockSupport.parkNanos(2_000_000);
                 }
                 Runtime.getRuntime().halt(KILLED);
