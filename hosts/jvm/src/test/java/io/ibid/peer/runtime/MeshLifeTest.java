@@ -6,6 +6,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import io.ibid.testkit.Wait;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -138,9 +139,11 @@ class MeshLifeTest {
         }
     }
 
+    /** Fifty peers need about seven minutes of processor time to merge their versions. */
     private void awaitPeace() {
         Wait.explained(() -> "these members lack what they want; seed " + SEED)
-                .everyMs(50)
+                .everyMs(5_000)
+                .atMost(Duration.ofMinutes(30))
                 .untilValue(
                         () -> mesh.stream()
                                 .filter(member -> !isContent(member))
