@@ -10,7 +10,7 @@ import io.ibid.core.threshold.SyncThreshold;
  * @param peerKey this device's key
  * @param isServer whether this peer subscribes to all user collections
  * @param compresses whether frames may be compressed with LZ4
- * @param batchWindowMs the longest that a change waits to be sent while the previous unit is unanswered
+ * @param batchWindowMs how long changes are batched after a CUT that is unanswered, but not overdue
  * @param frameBytesMax the frame size within which lists are kept; see {@link #listBytesMax}
  * @param chunkBytes the most bytes of a lane's stream in one CHUNK
  * @param creditBytes how far a sender may be ahead of what its receiver has staged

@@ -262,6 +262,7 @@ final class SendPump {
         }
         if (atHead.contains(lanes.live())) {
             scannedUpTo = snapshot.commitId();
+            unit.onLiveLaneAtHead(context.nowMs());
         }
         closeUnitIfReady(snapshot, atHead, areRetainedOffered);
     }

@@ -28,6 +28,8 @@ final class SendUnit {
      */
     private static final long RESUMED_ENTRIES_MAX = 100_000;
 
+    private static final long OVERDUE_RESPONSE_MS = 500;
+
     private enum Phase implements CheckedPhase<Phase> {
         /** Every CUT was acknowledged. */
         OPEN,
@@ -66,6 +68,9 @@ final class SendUnit {
 
     /** The commit of the last ACK, or of the resume token. Equals {@link #lastCut} while the phase is OPEN. */
     private long acknowledged;
+
+    /** When the live lane last had sent all changes. */
+    private long atHeadAtMs;
 
     /** Our newest published commit. */
     private long head;
@@ -223,9 +228,21 @@ final class SendUnit {
         return lastNews <= acknowledged ? head : acknowledged;
     }
 
-    /** Returns how much longer the live lane batches changes; 0 or less if it may send now. */
+    void onLiveLaneAtHead(long nowMs) {
+        atHeadAtMs = nowMs;
+    }
+
+    /**
+     * Returns how much longer the live lane batches changes; 0 or less if it may send now. Once the response is
+     * overdue, the lane backs off exponentially. Otherwise a slow receiver would get every version of each document in
+     * its next unit, and would take longer still for that one.
+     */
     long batchDelayMs(long windowMs, long nowMs) {
-        return isAwaitingResponse() ? lastCutAtMs + windowMs - nowMs : 0;
+        if (!isAwaitingResponse()) {
+            return 0;
+        }
+        long waitedMs = atHeadAtMs - lastCutAtMs;
+        return (waitedMs < OVERDUE_RESPONSE_MS ? lastCutAtMs + windowMs : atHeadAtMs + waitedMs) - nowMs;
     }
 
     /**
