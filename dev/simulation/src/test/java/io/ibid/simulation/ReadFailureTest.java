@@ -10,8 +10,10 @@ import io.ibid.core.auth.Permissions;
 import io.ibid.core.channel.ChannelLink;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.sync.subscription.Priority;
 import io.ibid.core.threshold.DiskThreshold;
 import io.ibid.core.threshold.QueryThreshold;
+import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.simulation.BlobDeliveryTest.Fixture;
 import io.ibid.simulation.disk.Inspection;
@@ -63,6 +65,34 @@ class ReadFailureTest extends SessionFixture {
                     .allSatisfy(photo ->
                             assertThat(AttachmentLab.read(server, photo.id())).isEqualTo(bytes((int) photo.length())));
             assertThat(Lab.process(server).database().writer().isReadOnly()).isFalse();
+        }
+    }
+
+    /** A receiver with priorities reads each of its commits, to find the subscriptions that have got changes. */
+    @Test
+    void a_committed_unit_is_freed_although_it_cannot_be_read_back() {
+        try (Tuning.Scope scope =
+                READS_REACH_FILES.with(SyncThreshold.PREBUILD_BYTES, 400).install()) {
+            for (int cars = 100; cars < 110; cars++) {
+                lab = new Lab(0, 1 << 20, 256 << 20);
+                server = lab.peer(true);
+                device = lab.peer(false);
+                device.useFiles(new Inspection());
+                device.priorities = query -> Priority.HIGH;
+                lab.start(server, List.of());
+                insertCars(server, cars);
+                lab.start(device, List.of(server), CARS + " WHERE `field0` != 'none'");
+
+                Lab.process(device)
+                        .database()
+                        .listen(commit -> files(device).begin(FileDisk.TransientFault.READ_ERRORS));
+                lab.run(1_000);
+                files(device).repair();
+                lab.run(30_000);
+
+                assertThat(Lab.field(device, "cars", "id-100000", "field0")).isEqualTo("value0");
+                assertThat(Lab.process(device).stagedBytes()).isZero();
+            }
         }
     }
 

@@ -73,23 +73,31 @@ final class UnitWriter {
             Writer writer = (permitted, then) -> context.submit(permitted, unit.stagedBytes(), then);
             context.session().submitIfPermitted(writer, decision, decided -> {
                 context.registry().writeEnded(this);
-                if (decided instanceof Decided.Committed(Commit commit)) {
+                if (decided instanceof Decided.Committed) {
                     lastCommitWallMs = context.wallMs();
-                    Subscriptions subscriptions = context.host().subscriptions();
-                    if (subscriptions.hasPriorities()) {
-                        context.progress().noteReceived(ReceivedPriorities.of(commit, subscriptions), lastCommitWallMs);
-                    }
                     causalGaps += unit.causalGaps();
                     context.host().peers().traffic().countReceivedDocuments(unit.acceptedChanges());
                 }
                 if (isApplied(decided)) {
                     setAside.report(unit.refusals(), unit.report());
                 }
-                done.accept(decided);
+                try {
+                    notePriorities(decided);
+                } finally {
+                    done.accept(decided); // frees the unit and its tables, which the end of the session does not
+                }
             });
         } catch (OutOfMemoryError full) {
             context.registry().writeEnded(this); // the next session of the sender would wait for this write
             throw full;
+        }
+    }
+
+    /** Reads the commit from the store, which may fail. */
+    private void notePriorities(Decided decided) {
+        Subscriptions subscriptions = context.host().subscriptions();
+        if (decided instanceof Decided.Committed(Commit commit) && subscriptions.hasPriorities()) {
+            context.progress().noteReceived(ReceivedPriorities.of(commit, subscriptions), lastCommitWallMs);
         }
     }
 
