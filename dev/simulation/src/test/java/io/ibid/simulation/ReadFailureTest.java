@@ -10,11 +10,14 @@ import io.ibid.core.auth.Permissions;
 import io.ibid.core.channel.ChannelLink;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.query.data.IndexShape;
+import io.ibid.core.store.read.Published;
 import io.ibid.core.sync.subscription.Priority;
 import io.ibid.core.threshold.DiskThreshold;
 import io.ibid.core.threshold.QueryThreshold;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.threshold.Tuning;
+import io.ibid.core.value.Path;
 import io.ibid.simulation.BlobDeliveryTest.Fixture;
 import io.ibid.simulation.disk.Inspection;
 import io.ibid.simulation.machine.FileDisk;
@@ -93,6 +96,42 @@ class ReadFailureTest extends SessionFixture {
                 assertThat(Lab.field(device, "cars", "id-100000", "field0")).isEqualTo("value0");
                 assertThat(Lab.process(device).stagedBytes()).isZero();
             }
+        }
+    }
+
+    @Test
+    void the_build_of_an_index_continues_after_its_reads_have_failed() {
+        try (Tuning.Scope scope =
+                READS_REACH_FILES.with(DiskThreshold.MEMTABLE_BYTES, 16 << 10).install()) {
+            device = lab.peer(false);
+            device.useFiles(new Inspection());
+            lab.start(device, List.of());
+            insertCars(device, 500);
+            lab.run(5_000);
+            List<Throwable> outcomes = new ArrayList<>();
+            IndexShape index =
+                    new IndexShape("cars", "first", List.of(new IndexShape.Key(Path.of("field0"), false)), true);
+            Lab.process(device).database().indexing().setStepMax(20);
+            Lab.process(device).database().indexing().create(index, false, outcomes::add);
+            lab.run(3);
+
+            files(device).begin(FileDisk.TransientFault.READ_ERRORS);
+            lab.run(1_000);
+            files(device).repair();
+            assertThat(outcomes).singleElement().asString().contains("input/output error");
+            assertThat(isBuilt(index)).isFalse();
+            lab.run(10_000);
+
+            assertThat(isBuilt(index)).isTrue();
+        }
+    }
+
+    private boolean isBuilt(IndexShape index) {
+        try (Published state = Lab.process(device).database().published()) {
+            return state.image()
+                    .indexes()
+                    .find(index.collection(), index.name())
+                    .isReady();
         }
     }
 

@@ -1,5 +1,6 @@
 package io.ibid.core.database;
 
+import io.ibid.core.env.Backoff;
 import io.ibid.core.env.Logs;
 import io.ibid.core.env.Timers;
 import io.ibid.core.error.ErrorCode;
@@ -32,6 +33,9 @@ public final class Indexing {
     /** How often a deferred rebuild checks whether it may begin. */
     private static final long RECHECK_MS = 2_000;
 
+    /** The longest pause before a step is repeated that the storage has failed. */
+    private static final long RETRY_MS_MAX = 600_000;
+
     /** IDLE and WORKING alternate until the database closes. In WORKING exactly one step is in flight. */
     private enum Phase {
         IDLE,
@@ -41,6 +45,7 @@ public final class Indexing {
 
     private final Writer writer;
     private final Timers timers;
+    private final Backoff retries = new Backoff(RECHECK_MS, RETRY_MS_MAX);
     /** The callbacks that wait for a build, by index number. */
     private final TreeMap<Integer, List<Consumer<@Nullable Throwable>>> waiting = new TreeMap<>();
 
@@ -177,13 +182,10 @@ public final class Indexing {
         };
         submit(next, failure -> {
             if (failure != null) {
-                if (phase != Phase.STOPPED) {
-                    // An immediate retry would fail in the same way; the next start tries again.
-                    LOG.warn("Building indexes stopped: {}", failure.getMessage());
-                }
-                pause();
+                pauseAfter(failure);
                 endAll(afterDefinition(failure));
             } else if (change[0] instanceof Change.Indexing(long hlc, IndexStep step)) {
+                retries.reset();
                 if (step instanceof IndexStep.Build build && build.state() instanceof Index.Ready) {
                     ended(build.number(), null);
                 }
@@ -191,15 +193,29 @@ public final class Indexing {
             } else {
                 pause();
                 if (hasOutdated[0]) {
-                    resumeLater();
+                    resumeAfter(RECHECK_MS);
                 }
             }
         });
     }
 
-    private void resumeLater() {
+    /** A failure of the storage may pass. Any other would recur, so the next start tries again. */
+    private void pauseAfter(Throwable failure) {
+        if (phase == Phase.STOPPED) {
+            return;
+        }
+        pause();
+        if (failure instanceof IbidException known && known.code() == ErrorCode.STORE_BACKEND) {
+            LOG.warn("Building indexes failed, and will be retried: {}", failure.getMessage());
+            resumeAfter(retries.nextDelayMs());
+        } else {
+            LOG.warn("Building indexes stopped: {}", failure.getMessage());
+        }
+    }
+
+    private void resumeAfter(long delayMs) {
         if (recheck == null && phase != Phase.STOPPED) {
-            recheck = timers.after(RECHECK_MS, () -> {
+            recheck = timers.after(delayMs, () -> {
                 recheck = null;
                 resume();
             });
