@@ -80,6 +80,11 @@ final class Lab {
         return new Lab(Machine.quick(8 << 20, 1 << 20, 256 << 20), 500_000);
     }
 
+    /** As {@link #distant}, with CHUNKs so small that the sender does not follow each with a PING. */
+    static Lab distantWithSmallChunks() {
+        return new Lab(new Machine(1, 100, 1_000, 1L << 40, 0, 100, 1 << 20, 8 << 20, 256 << 20, false), 500_000);
+    }
+
     /** Returns a lab with limited bandwidth, in which first backfills become visible progressively. */
     static Lab showing(long bytesPerSecond) {
         return new Lab(

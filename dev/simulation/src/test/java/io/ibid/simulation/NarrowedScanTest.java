@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.query.data.IndexShape;
 import io.ibid.core.sync.SyncEngine;
+import io.ibid.core.sync.wire.Message;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
@@ -118,6 +119,35 @@ class NarrowedScanTest {
             assertThat(firstSync(narrowed().with(SHORTLIST_DOCUMENTS, limit), "shop = 3"))
                     .isEqualTo(expected);
             assertThat(withheld()).isNotEqualTo(Value.of(0));
+        }
+    }
+
+    /** The evicted documents fill several CHUNKs, so the lane is still sending them when the response to HELD arrives. */
+    @Test
+    void a_backfill_continues_after_evictions_that_came_while_it_asked_what_the_device_holds() {
+        List<String> ids = IntStream.range(0, 20).mapToObj(n -> "moved" + n).toList();
+        try (Tuning.Scope scope = narrowed().install()) {
+            lab = Lab.distantWithSmallChunks();
+            startServer();
+            lab.start(device, List.of(server));
+            lab.write(device, t -> ids.forEach(id -> Lab.insert(t, "orders", id, "shop", 1, "note", id.repeat(10))));
+            lab.run(10_000);
+            lab.write(server, t -> ids.forEach(id -> Lab.set(t, "orders", id, "shop", 3)));
+            lab.run(5_000);
+
+            lab.sent.clear();
+            lab.subscribe(device, OF_SHOP);
+            while (lab.sent.stream()
+                    .flatMap(frame -> frame.messages().stream())
+                    .noneMatch(Message.Held.class::isInstance)) {
+                lab.run(1);
+            }
+            lab.write(device, t -> ids.forEach(id -> Lab.evict(t, "orders", id)));
+            lab.run(10_000);
+
+            assertThat(ordersOnDevice()).hasSize(ORDERS / SHOPS);
+            assertThat(ids)
+                    .allMatch(id -> Lab.field(device, "orders", id, "shop").equals("3"));
         }
     }
 

@@ -121,8 +121,9 @@ final class IndexedBackfill {
         return phase instanceof Ready(Shortlist shortlist) ? shortlist : null;
     }
 
+    /** Returns whether an event is still to come that wakes the pump. After the response to HELD, only a poll is due. */
     boolean isWaiting() {
-        return !(phase instanceof Planning || phase instanceof Ready);
+        return phase instanceof Listing || (phase instanceof Asking && candidates.awaitsFilter());
     }
 
     /** Returns the shortlist's memory to the quota, or cancels a listing that has not begun. */
