@@ -178,7 +178,11 @@ final class CommandPrinter {
         }
         for (Hint hint : term.hints()) {
             switch (hint) {
-                case Hint.Ids ids -> list(" USE IDS ", ids.ids(), id -> Printer.append(out, id));
+                case Hint.Ids ids -> {
+                    int start = out.append(" USE IDS ").length();
+                    list("", ids.ids(), id -> Printer.append(out, id));
+                    removeLeadingParentheses(start);
+                }
                 case Hint.IdList list -> clause(" USE IDS LIST ", list.list());
                 case Hint.Index index when index.names().isEmpty() -> out.append(" USE INDEX ''");
                 case Hint.Index index -> {
@@ -300,6 +304,19 @@ final class CommandPrinter {
         if (expression != null) {
             out.append(before);
             Printer.append(out, expression);
+        }
+    }
+
+    /** USE IDS rejects a leading parenthesis. So the parsed text had none there, and needs none. */
+    private void removeLeadingParentheses(int start) {
+        while (out.charAt(start) == '(') {
+            Tokens tokens = Lexer.scan(out.substring(start));
+            int index = 0;
+            for (int depth = 1; depth > 0; ) {
+                TokenKind kind = tokens.kind(++index);
+                depth += kind == TokenKind.OPEN ? 1 : kind == TokenKind.CLOSE ? -1 : 0;
+            }
+            out.deleteCharAt(start + tokens.start(index)).deleteCharAt(start);
         }
     }
 

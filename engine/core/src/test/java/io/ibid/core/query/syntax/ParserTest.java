@@ -24,6 +24,13 @@ public class ParserTest {
         }
     }
 
+    @Test
+    void an_operation_may_be_the_first_id() {
+        for (String ids : List.of("-3 AND false", "1 * 2 + (3 - 4), (5 + 6)", "')' || 'a'", "NOT a IS NULL")) {
+            assertPrintsAsParsed("SELECT * FROM c USE IDS " + ids);
+        }
+    }
+
     public static void assertPrintsAsParsed(String text) {
         Command tree = Parser.parseWithoutPlaces(text);
         String printed = CommandPrinter.print(tree);
