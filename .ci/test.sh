@@ -197,7 +197,7 @@ prepare_tool() {
 }
 
 prepare_tools() {
-  prepare_tool Swift sdks/swift/toolchain.sh 'swift languages native'
+  prepare_tool Swift sdks/swift/toolchain.sh 'swift languages native archives'
   prepare_tool Windows dev/targets/windows.sh 'windows targets'
   prepare_tool Arm dev/targets/arm64.sh 'arm targets'
 }

@@ -28,6 +28,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ReleaseTest {
     private static final Pattern CODE_BLOCK = Pattern.compile("```\\w*\\n(.*?)```", Pattern.DOTALL);
 
+    /** Runs a command where it finds Swift, which may be in a chroot. */
+    private static final Path SWIFT_TOOLCHAIN = Project.ROOT.resolve("sdks/swift/toolchain.sh");
+
     private static Path release;
 
     @TempDir
@@ -72,7 +75,10 @@ class ReleaseTest {
     @ParameterizedTest
     @CsvSource({"c, cc", "cpp, cmake", "csharp, dotnet", "dart, dart", "go, go", "rust, cargo", "swift, swift"})
     void the_to_do_list_takes_a_task(String example, String program) throws Exception {
-        Programs.require(program);
+        if (!example.equals("swift")
+                || new Command(folder, SWIFT_TOOLCHAIN, "check").run().code() != 0) {
+            Programs.require(program);
+        }
         List<String> commands = commandsOf(example, "--listen");
         String start = commands.removeLast().replace("4061", String.valueOf(Project.freePort()));
         String script = "{\n" + String.join("\n", commands) + "\n} </dev/null >&2\n" + start;
@@ -129,7 +135,9 @@ class ReleaseTest {
 
     /** NuGet gets a cache of its own, because it would prefer an older package of the same version. */
     private Command shell(String example, String script) {
-        return new Command(example(example), "bash", "-e", "-c", script.replace("~/ibid-release", "\"$RELEASE\""))
+        List<Object> words = new ArrayList<>(example.equals("swift") ? List.of(SWIFT_TOOLCHAIN, "run") : List.of());
+        words.addAll(List.of("bash", "-e", "-c", script.replace("~/ibid-release", "\"$RELEASE\"")));
+        return new Command(example(example), words.toArray())
                 .with("RELEASE", release)
                 .with("NUGET_PACKAGES", folder.resolve("nuget"));
     }
