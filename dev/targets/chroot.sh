@@ -38,6 +38,8 @@ bootstrap() {
   # These are the mount points of `enter`, which may lack the right to create them.
   mkdir -p "$root/usr/lib/jvm" "$root/etc/ssl"
   shared_folders | while read -r folder; do mkdir -p "$root$folder"; done
+  # A minimal Debian lacks this file, over which the tests of WebKit mount their own.
+  [ -e "$root/etc/hosts" ] || echo '127.0.0.1 localhost' > "$root/etc/hosts"
   touch "$complete"
 }
 
