@@ -28,6 +28,8 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Reads that fail for a while abort tasks of the loop. The database must neither stop nor lose the pending work of
@@ -99,8 +101,9 @@ class ReadFailureTest extends SessionFixture {
         }
     }
 
-    @Test
-    void the_build_of_an_index_continues_after_its_reads_have_failed() {
+    @ParameterizedTest
+    @CsvSource({"1000, 10000", "2100000, 610000"})
+    void the_build_of_an_index_continues_after_its_reads_have_failed(long faultMs, long recoveryMs) {
         try (Tuning.Scope scope =
                 READS_REACH_FILES.with(DiskThreshold.MEMTABLE_BYTES, 16 << 10).install()) {
             device = lab.peer(false);
@@ -116,11 +119,11 @@ class ReadFailureTest extends SessionFixture {
             lab.run(3);
 
             files(device).begin(FileDisk.TransientFault.READ_ERRORS);
-            lab.run(1_000);
+            lab.run(faultMs);
             files(device).repair();
             assertThat(outcomes).singleElement().asString().contains("input/output error");
             assertThat(isBuilt(index)).isFalse();
-            lab.run(10_000);
+            lab.run(recoveryMs);
 
             assertThat(isBuilt(index)).isTrue();
         }
