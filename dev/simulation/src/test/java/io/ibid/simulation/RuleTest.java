@@ -60,6 +60,9 @@ class RuleTest {
             assertThat(report.violation()).as(report.toString()).isNull();
             said.addAll(report.messages());
         });
+        assertThat(SimulationRuns.unseen(said))
+                .as("random runs seldom reject a token")
+                .noneMatch(message -> message.startsWith("RESET"));
         SimulationRuns.run(1, 40, RunOptions.STORMY, 0, report -> said.addAll(report.messages()));
         assertThat(SimulationRuns.unseen(said)).isEmpty();
     }

@@ -2,6 +2,7 @@ package io.ibid.simulation.scenario;
 
 import io.ibid.core.threshold.Ablation;
 import io.ibid.simulation.machine.PowerCutStorage;
+import io.ibid.simulation.population.SimulatedQuery;
 import java.util.List;
 
 /**
@@ -18,6 +19,7 @@ public final class ResetScenarios {
         return List.of(
                 plan(seed, ResetScenarios::ahead),
                 plan(seed, ResetScenarios::old),
+                plan(seed, ResetScenarios::filter),
                 plan(seed, HostilePeer::foreignToken).without(HostilePeer.NUMBER));
     }
 
@@ -56,5 +58,29 @@ public final class ResetScenarios {
         driver.run(Scenarios.PURGE_MS);
         driver.put(1, "w");
         driver.start(2);
+    }
+
+    /**
+     * A device gains the right to a collection for which it had asked in vain, and subscribes to it again. Its token
+     * stays valid for its other collection.
+     */
+    private static void filter(ScenarioDriver driver) {
+        SimulatedQuery denied = SimulatedQuery.whole("denied");
+        driver.logInAsServer(0);
+        driver.allowOnly(1, ScenarioDriver.COLLECTION);
+        driver.start(0, 1);
+        driver.subscribe(1, denied);
+        driver.run(2_000);
+        driver.put(0, "x");
+        driver.await(() -> driver.isCaughtUp(1, 0));
+        driver.cancel(1, denied);
+        driver.put(0, "y");
+        driver.await(() -> driver.isCaughtUp(1, 0));
+        driver.stop(1);
+        driver.fill(0, denied.collection(), 3, 10);
+        driver.allow(1);
+        driver.start(1, 2);
+        driver.subscribe(1, denied);
+        driver.subscribe(2, denied);
     }
 }

@@ -142,6 +142,11 @@ public final class ScenarioDriver {
         logIn(number, Permissions.ALL);
     }
 
+    /** Logs the peer in with permissions for one whole collection. */
+    void allowOnly(int number, String collection) {
+        logIn(number, SimulatedAuthority.permit(collection, "true", "true"));
+    }
+
     private void logIn(int number, Permissions permissions) {
         simulation.trace(SimulatedPeer.ADDRESS + number, "login", permissions);
         simulation
