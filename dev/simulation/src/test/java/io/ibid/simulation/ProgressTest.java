@@ -235,6 +235,36 @@ class ProgressTest extends SessionFixture {
         assertThat(Lab.process(device).stagedBytes()).isZero();
     }
 
+    @Test
+    void the_saves_of_a_fast_transfer_start_small_and_grow_with_each_restart() {
+        lab = Lab.slow(1_000_000);
+        server = lab.peer(true);
+        device = lab.peer(false);
+        lab.start(server, List.of());
+        List<String> all = Stream.generate(() -> text(16)).limit(600).toList();
+        lab.write(server, t -> all.forEach(id -> Lab.insert(t, "orders", id, "open", 1, "text", text(10_000))));
+        startDevice();
+
+        runSession(3_000, this::killDevice);
+        assertThat(savedBytes()).isBetween(500_000L, 800_000L);
+        runSession(3_000, this::killDevice);
+        assertThat(savedBytes()).isBetween(1_500_000L, 2_400_000L);
+        runSession(3_000, this::killDevice);
+        runSession(3_000, this::killDevice);
+        assertThat(shows(all, 1).getAsBoolean()).isTrue();
+    }
+
+    private long savedBytes() {
+        long bytes = 0;
+        try (Snapshot disk = device.disk().snapshot();
+                Cursor blocks = disk.scan(Keys.savedBlock(0, 0), Keys.savedBlock(Long.MAX_VALUE, 0), false)) {
+            while (blocks.next()) {
+                bytes += blocks.value().length;
+            }
+        }
+        return bytes;
+    }
+
     /** Leaves a part of a transaction saved on the device, which is down. */
     private List<String> saveAPart() {
         List<String> all = insert(1_000, 1, 1_000);

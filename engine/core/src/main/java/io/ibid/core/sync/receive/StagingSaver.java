@@ -11,6 +11,7 @@ import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.threshold.Threshold;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -24,6 +25,9 @@ import org.slf4j.Logger;
 final class StagingSaver {
     private static final Logger log = Logs.of(StagingSaver.class);
     private static final long PAUSE_MS_MAX = 60_000;
+
+    /** The first save of a transfer takes this fraction of {@code STAGING_SAVE_BYTES}. */
+    private static final int FIRST_SAVE_DIVISOR = 8;
 
     private final ReceiveContext context;
     private final UnitApplier unit;
@@ -104,7 +108,7 @@ final class StagingSaver {
     private void save(List<Segment> segments) {
         List<Segment> superseded = partialEntries;
         partialEntries = sharePartialEntries(segments);
-        Runnable write = () -> write(pickUnsaved(segments, SyncThreshold.STAGING_SAVE_BYTES), () -> {
+        Runnable write = () -> write(pickForSave(segments), () -> {
             segments.forEach(Segment::discard);
             superseded.forEach(Segment::discard);
         });
@@ -115,11 +119,25 @@ final class StagingSaver {
         }
     }
 
-    private static List<Segment> pickUnsaved(List<Segment> segments, Threshold limit) {
+    /**
+     * While the session lasts, a save may at most double what is saved already, plus a small allowance. A fast link
+     * repeats the rest within seconds, whereas the store would write each saved byte up to three times.
+     */
+    private List<Segment> pickForSave(List<Segment> segments) {
+        Threshold limit = SyncThreshold.STAGING_SAVE_BYTES;
+        long savedBytes = segments.stream()
+                .filter(segment -> segment.blocks().isSaved())
+                .mapToLong(Segment::bytes)
+                .sum();
+        long bytesMax = context.session().isEnded() ? limit.value() : savedBytes + limit.value() / FIRST_SAVE_DIVISOR;
+        return pickUnsaved(segments, bytes -> limit.isExceededBy(bytes) || bytes > bytesMax);
+    }
+
+    private static List<Segment> pickUnsaved(List<Segment> segments, LongPredicate isEnough) {
         List<Segment> picked = new ArrayList<>();
         long bytes = 0;
         for (Segment segment : segments) {
-            if (!segment.blocks().isSaved() && Segment.areFlushed(List.of(segment)) && !limit.isExceededBy(bytes)) {
+            if (!segment.blocks().isSaved() && Segment.areFlushed(List.of(segment)) && !isEnough.test(bytes)) {
                 picked.add(segment);
                 bytes += segment.bytes();
             }
@@ -132,9 +150,9 @@ final class StagingSaver {
      * because the database may be closing.
      */
     private void write(List<Segment> picked, Runnable done) {
-        List<Segment> segments = pickUnsaved(
-                picked,
-                context.session().isEnded() ? SyncThreshold.STAGING_SAVE_BYTES : SyncThreshold.STAGING_SAVE_STEP_BYTES);
+        Threshold limit =
+                context.session().isEnded() ? SyncThreshold.STAGING_SAVE_BYTES : SyncThreshold.STAGING_SAVE_STEP_BYTES;
+        List<Segment> segments = pickUnsaved(picked, limit::isExceededBy);
         if (segments.isEmpty()) {
             done.run();
             return;
