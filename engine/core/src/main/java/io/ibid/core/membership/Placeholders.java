@@ -1,5 +1,7 @@
 package io.ibid.core.membership;
 
+import com.google.re2j.Matcher;
+import com.google.re2j.Pattern;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Json;
@@ -7,8 +9,6 @@ import io.ibid.core.value.Value;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.UnaryOperator;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * Replaces the placeholders of a rule or a query by literals. It reads the text once, so a literal never becomes a
@@ -24,12 +24,12 @@ final class Placeholders {
     private static final Pattern TOKEN = Pattern.compile(
             String.join(
                     "|",
-                    "'(?:[^'\\\\]++|\\\\.)*+'",
-                    "\"(?:[^\"\\\\]++|\\\\.)*+\"",
-                    "`[^`]*+`",
-                    "--[^\\r\\n]*+",
+                    "'(?:[^'\\\\]|\\\\.)*'",
+                    "\"(?:[^\"\\\\]|\\\\.)*\"",
+                    "`[^`]*`",
+                    "--[^\\r\\n]*",
                     "/\\*.*?\\*/",
-                    "(\\bIN\\s*+)?\\{\\{([^{}]++)\\}\\}"),
+                    "(\\bIN[\\s\\v]*)?\\{\\{([^{}]+)\\}\\}"),
             Pattern.CASE_INSENSITIVE | Pattern.DOTALL);
 
     private Placeholders() {}

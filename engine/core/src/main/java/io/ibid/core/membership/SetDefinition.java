@@ -2,6 +2,7 @@ package io.ibid.core.membership;
 
 import static io.ibid.core.membership.Placeholders.invalid;
 
+import com.google.re2j.Pattern;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.function.Truth;
 import io.ibid.core.threshold.SyncThreshold;
@@ -16,6 +17,7 @@ import java.util.Map;
  * @param query may have placeholders for claims
  */
 record SetDefinition(String name, String query) {
+    private static final Pattern NAME = Pattern.compile("[A-Za-z_][A-Za-z0-9_]*");
     private static final String USER = "user";
     private static final String NOW = "now";
 
@@ -41,7 +43,7 @@ record SetDefinition(String name, String query) {
                         + "] must have the strings name and query, and no other field");
             }
             SetDefinition set = new SetDefinition(name, query);
-            if (!name.matches("[A-Za-z_][A-Za-z0-9_]*") || name.equals(USER) || name.equals(NOW)) {
+            if (!NAME.matches(name) || name.equals(USER) || name.equals(NOW)) {
                 throw set.rejected(
                         "its name must consist of letters, digits and _, and may not begin with a digit, or be user or now");
             }

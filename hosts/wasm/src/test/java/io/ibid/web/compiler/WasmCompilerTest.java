@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ibid.testkit.Command;
 import io.ibid.testkit.Programs;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.Semaphore;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,6 +32,14 @@ class WasmCompilerTest {
         assertThatThrownBy(() -> WasmCompiler.main(new String[] {Blocking.class.getName(), folder.toString()}))
                 .hasMessageContainingAll("java.util.concurrent.Semaphore was not found", "Blocking.permits");
         assertThat(folder).isEmptyDirectory();
+    }
+
+    @Test
+    void the_engine_does_not_carry_the_regular_expressions_of_the_jdk_beside_its_own() throws Exception {
+        String wasm = Files.readString(Path.of("target/wasm/ibid.wasm"), StandardCharsets.ISO_8859_1);
+
+        assertThat(Stream.of("com.google.re2j.", "java.util.regex.").filter(wasm::contains))
+                .containsExactly("com.google.re2j.");
     }
 
     /** Without {@link NullCheckPhis}, Node 22 runs into the time limit of the test. */
