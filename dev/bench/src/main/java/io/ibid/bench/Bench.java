@@ -42,6 +42,8 @@ public final class Bench {
     /** For rounds that start and load whole processes. */
     private static final int FEW_ROUNDS = 3;
 
+    private static final int TRIAL_DIVISOR = 50;
+
     private Bench() {}
 
     /**
@@ -113,7 +115,7 @@ public final class Bench {
      *
      * @param divisor divides the large sizes, for tests
      */
-    static List<Step> stepsOf(String page, int divisor) {
+    private static List<Step> stepsOf(String page, int divisor) {
         if (page.contains("| `web/")) {
             return List.of(Step.unwarmed(new WebBenchmark(), Settings.ROUNDS_MIN));
         }
@@ -281,6 +283,18 @@ public final class Bench {
             ResultsFile.append(options.csv(), measurements);
         }
         return failed == 0 ? 0 : 1;
+    }
+
+    /**
+     * Fills a page from one round at small sizes. That shows that its benchmarks work, but the figures mean nothing.
+     *
+     * @return 0, or 1 if a row could not be measured
+     */
+    public static int runTrial(Path page, Path folder, PrintWriter progress) throws IOException, InterruptedException {
+        List<Step> steps = stepsOf(Files.readString(page), TRIAL_DIVISOR).stream()
+                .map(step -> new Step(step.benchmark(), 1, Duration.ZERO, step.stores()))
+                .toList();
+        return run(steps, new Options(List.of(), false, false, ROUNDS_MIN, null, folder, page), progress, progress);
     }
 
     private static List<Step> withoutImpossible(List<Step> steps, PrintWriter progress) {

@@ -7,16 +7,10 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -146,22 +140,6 @@ final class PageTest {
                     .isEqualTo(2);
             assertThat(progress.toString()).contains(file + " is no page");
         }
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"performance.md", "performance-radio.md"})
-    @Tag("long")
-    @EnabledOnOs(OS.LINUX)
-    @Timeout(value = 30, unit = TimeUnit.MINUTES)
-    void the_run_of_the_page_fills_every_cell(String name) throws IOException, InterruptedException {
-        Path page = Files.copy(Path.of("../../docs", name), folder.resolve("page.md"));
-        List<Step> smallest = Bench.stepsOf(Files.readString(page), 50).stream()
-                .map(step -> new Step(step.benchmark(), 1, Duration.ZERO, step.stores()))
-                .toList();
-
-        assertThat(run(page, smallest)).as("%s", progress).isZero();
-
-        assertThat(Files.readAllLines(page)).noneMatch(line -> line.contains("| " + Page.NOT_MEASURED));
     }
 
     private int run(Path page, List<Step> steps) throws IOException, InterruptedException {
