@@ -355,7 +355,7 @@ print_missing_programs() {
     package=$(awk -v program="$program" '$1 == program { print $2 }' "$root/.ci/programs")
     case $program in
       weed) echo "Tests were skipped for lack of weed. Install SeaweedFS: micromamba install --channel conda-forge seaweedfs" ;;
-      jdk17) echo "Tests were skipped for lack of JDK 17. Install one, and set JAVA_HOME_17 unless it is in a usual folder" ;;
+      jdk*) echo "Tests were skipped for lack of JDK ${program#jdk}. Install one, and set JAVA_HOME_${program#jdk} unless it is in a usual folder" ;;
       node22) echo "Tests were skipped for lack of Node 22. Put it on the PATH: micromamba install --channel conda-forge nodejs=22" ;;
       node-22.12) echo "Tests were skipped for lack of Node 22.12.0. Install it, and set IBID_OLDEST_NODE to the program" ;;
       dotnet) echo "Tests were skipped for lack of .NET 10. Install its SDK, and put dotnet on the PATH" ;;

@@ -32,7 +32,7 @@ class LiteOnJdk17Test {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void the_acceptance_tests_pass(boolean isEncrypted) throws Exception {
-        Path java = Programs.requireJdk17().resolve("bin/java");
+        Path java = Programs.requireJdk(17).resolve("bin/java");
         Path tests = folder.resolve("tests");
         Path backports = folder.resolve("backports");
         copyClasses(AcceptanceRun.class, "*", tests);

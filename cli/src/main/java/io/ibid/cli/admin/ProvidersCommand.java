@@ -105,8 +105,9 @@ public final class ProvidersCommand extends ResourceCommand {
     private void report(String verb, Value.Struct response) {
         print(response, verb + " the provider " + Printable.json(Value.of(name())));
         if (response.get("warnings") instanceof Value.Array(List<Value> warnings)) {
-            warnings.forEach(warning -> Console.warning(
-                    err(), warning instanceof Value.Text(String text) ? text : Printable.json(warning)));
+            for (Value warning : warnings) {
+                Console.warning(err(), warning instanceof Value.Text(String text) ? text : Printable.json(warning));
+            }
         }
     }
 }

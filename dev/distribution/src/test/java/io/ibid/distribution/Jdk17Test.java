@@ -28,7 +28,7 @@ class Jdk17Test {
 
     @BeforeAll
     static void compile() throws Exception {
-        jdk = Programs.requireJdk17();
+        jdk = Programs.requireJdk(17);
         archive = Archive.unpack(Path.of(System.getProperty("ibid.archives")), folder, Command.JDK);
         lite = archive.ibid(folder, "classpath", "--lite").output().strip();
         String encrypted = Files.readString(Project.TWO_PEERS)

@@ -74,10 +74,10 @@ public final class Programs {
     }
 
     /**
-     * Returns the home of a JDK 17, from {@code JAVA_HOME_17} or the usual folders. Skips or fails as {@link #require}
-     * does.
+     * Returns the home of a JDK of this version, from a variable such as {@code JAVA_HOME_17} or the usual folders.
+     * Skips or fails as {@link #require} does.
      */
-    public static Path requireJdk17() {
+    public static Path requireJdk(int version) {
         String home = System.getProperty("user.home");
         Stream<Path> installed = Stream.of(
                         "/usr/lib/jvm",
@@ -90,16 +90,19 @@ public final class Programs {
                 .flatMap(Stream::of)
                 .flatMap(jdk -> Stream.of("", "lib/jvm", "Contents/Home").map(jdk.toPath()::resolve));
         return require(
-                "jdk17",
-                Stream.concat(Stream.ofNullable(System.getenv("JAVA_HOME_17")).map(Path::of), installed)
-                        .filter(Programs::isJdk17)
+                "jdk" + version,
+                Stream.concat(
+                                Stream.ofNullable(System.getenv("JAVA_HOME_" + version))
+                                        .map(Path::of),
+                                installed)
+                        .filter(jdk -> isJdk(jdk, version))
                         .findFirst());
     }
 
-    private static boolean isJdk17(Path home) {
+    private static boolean isJdk(Path home, int version) {
         try {
             return Files.isExecutable(home.resolve("bin/javac"))
-                    && Files.readString(home.resolve("release")).contains("JAVA_VERSION=\"17");
+                    && Files.readString(home.resolve("release")).contains("JAVA_VERSION=\"" + version);
         } catch (IOException noJdk) {
             return false;
         }

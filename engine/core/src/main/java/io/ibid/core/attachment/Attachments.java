@@ -356,7 +356,7 @@ public final class Attachments implements SideChannel {
     public void recordUpload(AttachmentId id, String client, Permissions uploader, Consumer<@Nullable Throwable> done) {
         writer.submit(
                 head -> head.localState(ReferenceTrust.upload(id, client, uploader)),
-                decided -> done.accept(decided instanceof Decided.Failed(Throwable cause) ? cause : null));
+                decided -> done.accept(decided.failure()));
     }
 
     /**

@@ -8,7 +8,6 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.error.RetriedOnFullHeap;
 import io.ibid.core.index.Index;
 import io.ibid.core.query.data.IndexShape;
-import io.ibid.core.store.Decided;
 import io.ibid.core.store.Writer;
 import io.ibid.core.store.change.Change;
 import io.ibid.core.store.decision.Decision;
@@ -140,8 +139,7 @@ public final class Indexing {
 
     @RetriedOnFullHeap
     private void enqueue(Decision decision, Consumer<@Nullable Throwable> done) {
-        writer.submit(
-                decision, decided -> done.accept(decided instanceof Decided.Failed(Throwable cause) ? cause : null));
+        writer.submit(decision, decided -> done.accept(decided.failure()));
     }
 
     /** Rejects new full-text and array indexes while the condition holds. Any thread. */

@@ -1,9 +1,15 @@
 package io.ibid.core.store;
 
 import io.ibid.core.store.change.Need;
+import org.jspecify.annotations.Nullable;
 
 /** The outcome of a submitted {@code Decision}. */
 public sealed interface Decided {
+
+    /** Returns the cause if the write has failed, and otherwise null. */
+    default @Nullable Throwable failure() {
+        return this instanceof Failed failed ? failed.cause() : null;
+    }
 
     /** The change is durable and published. The commit is open only during the call that delivers it. */
     record Committed(Commit commit) implements Decided {}

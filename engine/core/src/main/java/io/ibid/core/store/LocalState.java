@@ -82,9 +82,7 @@ public final class LocalState {
     public void update(Update update, Consumer<@Nullable Throwable> done) {
         List<SidePut> writes = List.copyOf(update.writes.values());
         // No statement reads the local state, so the write may overtake a transaction, whose callback may wait for it.
-        writer.submitBlob(
-                head -> decide(head, writes),
-                decided -> done.accept(decided instanceof Decided.Failed(Throwable cause) ? cause : null));
+        writer.submitBlob(head -> decide(head, writes), decided -> done.accept(decided.failure()));
     }
 
     private Change decide(Head head, List<SidePut> writes) {

@@ -59,8 +59,6 @@ public final class Losses implements SystemCollection {
      */
     public void add(List<Loss> losses, Consumer<@Nullable Throwable> done) {
         List<Loss> copy = List.copyOf(losses);
-        writer.submit(
-                head -> head.addLosses(copy),
-                decided -> done.accept(decided instanceof Decided.Failed(Throwable cause) ? cause : null));
+        writer.submit(head -> head.addLosses(copy), decided -> done.accept(decided.failure()));
     }
 }

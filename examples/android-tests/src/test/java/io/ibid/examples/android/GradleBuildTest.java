@@ -38,7 +38,7 @@ class GradleBuildTest {
     static void build(@TempDir Path folder) throws Exception {
         Path gradle = Programs.require("gradle");
         sdk = folder.resolve("sdk");
-        StandInSdk.create(sdk, Phone.TARGET.resolve("android-all.jar"), Programs.requireJdk17());
+        StandInSdk.create(sdk, Phone.TARGET.resolve("android-all.jar"), Programs.requireJdk(17));
         Path project = folder.resolve("example");
         Command.of("cp", "-R", ROOT.resolve("examples/android"), project).output();
         Command.of("rm", "-rf", "local.properties", "app/build").in(project).output();

@@ -203,8 +203,7 @@ public final class TabFailover implements Failover {
             List<SidePut> puts = unsavedPuts(head);
             return puts.isEmpty() ? Change.NOTHING : head.localState(puts);
         };
-        Consumer<Decided> onDone =
-                decided -> done.accept(decided instanceof Decided.Failed failed ? failed.cause() : null);
+        Consumer<Decided> onDone = decided -> done.accept(decided.failure());
         new StatementWrite(database.writer(), offload, decision, this::onWritePerformed, onDone).submit();
     }
 

@@ -6,7 +6,6 @@ import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.BulkWrite;
-import io.ibid.core.store.Decided;
 import io.ibid.core.store.change.Change;
 import io.ibid.core.store.change.Reception;
 import io.ibid.core.store.decision.Head;
@@ -170,7 +169,7 @@ final class TableBuild {
     private void submitStep(List<Segment> arrived, Reception reception) {
         context.host().writer().submit(head -> step(head, arrived, reception), decided -> {
             isStepping = false;
-            resume(decided instanceof Decided.Failed(Throwable cause) ? cause : null, () -> onStep(arrived));
+            resume(decided.failure(), () -> onStep(arrived));
         });
         isStepping = true;
     }
