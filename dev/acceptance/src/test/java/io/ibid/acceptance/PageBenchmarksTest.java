@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** In this module, because the benchmarks start {@code ibid serve}. */
 @Tag("long")
 @EnabledOnOs(OS.LINUX)
-@Timeout(value = 30, unit = TimeUnit.MINUTES)
+@Timeout(value = 1, unit = TimeUnit.HOURS)
 class PageBenchmarksTest {
     @TempDir
     private Path folder;

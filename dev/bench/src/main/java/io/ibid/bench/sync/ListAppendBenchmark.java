@@ -121,12 +121,13 @@ record ListAppendBenchmark(String name, int elements) implements Benchmark {
                                         .mapToObj(element)
                                         .toList())),
                         1);
+                sender.awaitAcknowledgement();
                 List<Double> bytes = new ArrayList<>();
                 for (int i = elements; i < elements + 5; i++) {
                     tap.awaitQuiet(QUIET_MS);
                     tap.clear();
                     sender.write(update(type, "array_append(items, :value)"), arguments(id, element.apply(i)), 1);
-                    Thread.sleep(QUIET_MS);
+                    sender.awaitAcknowledgement();
                     tap.awaitQuiet(QUIET_MS);
                     bytes.add(tap.frames().stream()
                             .filter(frame -> !frame.isUp())

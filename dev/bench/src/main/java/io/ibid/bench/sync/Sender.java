@@ -11,6 +11,7 @@ import io.ibid.runtime.statement.Execution;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /** The sending end, in this process: a server with documents, which listens for peers. Confined to one thread. */
 final class Sender implements AutoCloseable {
@@ -24,6 +25,7 @@ final class Sender implements AutoCloseable {
     private final long syncsBefore;
     private long jsonBytes;
     private long commits;
+    private long lastCommit;
 
     Sender(Path folder, int documents) {
         database = OpenDatabase.open(DatabaseOptions.server(folder, DATABASE));
@@ -66,8 +68,28 @@ final class Sender implements AutoCloseable {
                 throw new BenchmarkFailure(
                         "the sender wrote " + execution.mutatedIds().size() + " documents of " + documents);
             }
+            lastCommit = execution.commitId();
         }
         commits++;
+    }
+
+    /** Waits until the receiver has acknowledged all writes. A silent link does not show that, if the receiver is slow. */
+    void awaitAcknowledgement() throws InterruptedException {
+        long startNs = System.nanoTime();
+        while (!isAcknowledged()) {
+            if (System.nanoTime() - startNs > TimeUnit.MINUTES.toNanos(1)) {
+                throw new BenchmarkFailure("the receiver has not acknowledged a write within a minute");
+            }
+            Thread.sleep(10);
+        }
+    }
+
+    private boolean isAcknowledged() {
+        String query =
+                "SELECT _id FROM system:data_sync_info WHERE documents.synced_up_to_local_commit_id >= " + lastCommit;
+        try (Execution execution = database.execute(query, Value.Struct.EMPTY, ExecuteOptions.FLEXIBLE)) {
+            return execution.next() != null;
+        }
     }
 
     /** Returns the ids of all documents, in the order of their creation. */

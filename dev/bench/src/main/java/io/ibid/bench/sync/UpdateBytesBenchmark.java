@@ -77,7 +77,7 @@ record UpdateBytesBenchmark(String name, int documents) implements Benchmark {
             tap.awaitQuiet(QUIET_MS);
             tap.clear();
             sender.update(sender.ids().get(document), "note", Value.of(text(edits++)));
-            Thread.sleep(QUIET_MS);
+            sender.awaitAcknowledgement();
             tap.awaitQuiet(QUIET_MS);
             return tap.bytes();
         }
