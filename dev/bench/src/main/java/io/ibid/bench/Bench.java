@@ -169,6 +169,9 @@ public final class Bench {
         return List.of(
                 Step.unwarmed(find(ColdBenchmarks.all(divisor), "cold/first-100k"), FEW_ROUNDS),
                 Step.warmed(QueryBenchmarks.together(100_000 / divisor, queries), SHORT_WARM_UP),
+                Step.warmed(find("schema/insert-100"), SHORT_WARM_UP),
+                Step.warmed(find("schema/insert-1"), SHORT_WARM_UP),
+                Step.warmed(find("schema/update-8threads"), SHORT_WARM_UP),
                 Step.warmed(find("sync/first-10k"), Settings.WARM_UP),
                 Step.warmed(find("sync/update-latency"), SHORT_WARM_UP),
                 Step.unwarmed(find("sync/update-bytes"), 1),
