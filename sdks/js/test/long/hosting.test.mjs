@@ -26,12 +26,11 @@ function appWithScriptIn(folder) {
   return root;
 }
 
-// The aim is 1.2 MB, against which `ibid bench web` reports. This limit only stops further growth.
-test("a browser's download stays below 1.35 MB with brotli", () => {
+test("a browser's download stays below 1.2 MB with brotli", () => {
   const bytes = ['index.js', 'ibid-worker.js', 'ibid.wasm']
     .map((file) => brotliCompressSync(readFileSync(join(project(), DIST, file))).length)
     .reduce((sum, size) => sum + size);
-  assert(bytes < 1_350_000, `the download has ${bytes} bytes`);
+  assert(bytes < 1_200_000, `the download has ${bytes} bytes`);
 });
 
 for (const name of browsers) {

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** In this module, because the benchmarks start {@code ibid serve}. */
 @Tag("long")
 @EnabledOnOs(OS.LINUX)
-@Timeout(value = 1, unit = TimeUnit.HOURS)
+@Timeout(value = 30, unit = TimeUnit.MINUTES)
 class PageBenchmarksTest {
     @TempDir
     private Path folder;
