@@ -26,7 +26,7 @@ import org.teavm.backend.wasm.optimization.WasmUsageCounter;
 final class Bridges {
     private Bridges() {}
 
-    /** Leaves the replaced bridges to {@link UnusedFunctions}. */
+    /** Leaves the replaced bridges to {@link DeadCode}. */
     static void merge(WasmModule module) {
         WasmUsageCounter counter = new WasmUsageCounter();
         counter.applyToModule(module);

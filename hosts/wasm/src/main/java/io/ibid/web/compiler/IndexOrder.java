@@ -48,6 +48,7 @@ final class IndexOrder {
         orderGlobals(module, counter);
         // A global must follow those that its initial value reads.
         module.prepareForRendering();
+        TypeOrder.apply(module, counter);
         orderFunctions(module, counter);
         module.functions.forEach(IndexOrder::orderLocals);
     }

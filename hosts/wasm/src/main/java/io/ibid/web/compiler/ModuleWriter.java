@@ -20,10 +20,14 @@ final class ModuleWriter {
 
     /** @param written the module as TeaVM has written it */
     static byte[] rewrite(WasmModule module, byte[] written, boolean keepsNames) {
+        StartFunction.groupStrings(module);
         TypeTests.share(module);
         Bridges.merge(module);
-        UnusedFunctions.remove(module);
-        UnusedSignatures.remove(module);
+        ClassConstants.fold(module);
+        DeadCode.remove(module);
+        module.functions.forEach(NullChecks::share);
+        Captures.erase(module);
+        SharedTypes.apply(module);
         IndexOrder.apply(module);
         WasmBinaryWriter out = new WasmBinaryWriter();
         new WasmBinaryRenderer(

@@ -7,53 +7,28 @@ import org.teavm.backend.wasm.model.WasmModule;
 import org.teavm.backend.wasm.model.instruction.WasmArrayNewFixed;
 import org.teavm.backend.wasm.model.instruction.WasmCall;
 import org.teavm.backend.wasm.model.instruction.WasmInstruction;
-import org.teavm.backend.wasm.model.instruction.WasmInstructionList;
-import org.teavm.backend.wasm.model.instruction.WasmTypeInference;
 
-/**
- * Splits the function that sets up all classes and strings. In one piece, V8 turns it into more than 8 MB of machine
- * code at every start.
- */
+/** Reads and changes the function that sets up the classes and strings. */
 final class StartFunction {
-    private static final int PART_INSTRUCTIONS = 2000;
     private static final int STRINGS_PER_CALL = 32;
 
     private StartFunction() {}
 
-    static void split(WasmModule module, WasmFunction start) {
-        if (!start.getLocalVariables().isEmpty()) {
-            throw new IllegalStateException("The start function has variables, so it cannot be split");
-        }
-        WasmInstructionList rest = new WasmInstructionList();
-        rest.transferFrom(start.getBody());
-        for (WasmInstruction instruction : rest) {
+    /** Sets up the strings in small groups. V8 would turn one group into megabytes of machine code at every start. */
+    static void groupStrings(WasmModule module) {
+        for (WasmInstruction instruction : instructions(module)) {
             if (instruction instanceof WasmArrayNewFixed array
                     && array.getNext() instanceof WasmCall call
                     && call.getFunction().getName().equals("teavm@initStrings")) {
                 splitStrings(array, call.getFunction());
             }
         }
-        while (!rest.isEmpty()) {
-            WasmFunction part = new WasmFunction(start.getType());
-            part.setName(start.getName() + module.functions.size());
-            moveStatements(rest, part.getBody());
-            module.functions.add(part);
-            start.getBody().add(new WasmCall(part));
-        }
     }
 
-    /** Returns the outermost instructions of all parts, in the order in which they run. */
+    /** Returns a copy of the outermost instructions, so that the caller may change the function. */
     static List<WasmInstruction> instructions(WasmModule module) {
-        WasmFunction start = module.getStartFunction();
         List<WasmInstruction> all = new ArrayList<>();
-        for (WasmInstruction instruction : start.getBody()) {
-            if (instruction instanceof WasmCall call
-                    && call.getFunction().getName().startsWith(start.getName())) {
-                call.getFunction().getBody().forEach(all::add);
-            } else {
-                all.add(instruction);
-            }
-        }
+        module.getStartFunction().getBody().forEach(all::add);
         return all;
     }
 
@@ -70,16 +45,6 @@ final class StartFunction {
             push.insertPrevious(new WasmArrayNewFixed(array.getType(), STRINGS_PER_CALL));
             push.insertPrevious(new WasmCall(initStrings));
             array.setSize(array.getSize() - STRINGS_PER_CALL);
-        }
-    }
-
-    private static void moveStatements(WasmInstructionList from, WasmInstructionList to) {
-        WasmTypeInference stack = new WasmTypeInference();
-        for (int moved = 0; !from.isEmpty() && (moved < PART_INSTRUCTIONS || !stack.typeStack.isEmpty()); moved++) {
-            WasmInstruction instruction = from.getFirst();
-            instruction.acceptVisitor(stack);
-            instruction.delete();
-            to.add(instruction);
         }
     }
 }

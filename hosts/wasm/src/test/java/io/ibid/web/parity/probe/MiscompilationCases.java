@@ -20,11 +20,12 @@ import java.util.Locale;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Small programs that TeaVM gets wrong without our corrections. */
+/** Small programs that TeaVM gets wrong without our corrections, or that our shrinking of its output could break. */
 final class MiscompilationCases {
     private static int initializations;
 
@@ -37,6 +38,10 @@ final class MiscompilationCases {
             return size() + FIELD;
         }
     }
+
+    private record Chain(Chain next, float weight) {}
+
+    private record Rope(Rope next, float weight) {}
 
     /** An effect, so that the compiler cannot run the initializer at start-up. */
     private static int initialize() {
@@ -106,6 +111,54 @@ final class MiscompilationCases {
                         return null;
                     });
         }
+    }
+
+    void classes_of_the_same_shape_stay_distinct() {
+        for (Object each : List.of(new Chain(null, 1), new Rope(null, 1))) {
+            calls(
+                    each.getClass().getName(),
+                    () -> each instanceof Chain,
+                    () -> each instanceof Rope,
+                    () -> ((Chain) each).next() == null && ((Chain) each).weight() > 0,
+                    () -> ((Rope) each).next() == null && ((Rope) each).weight() > 0);
+        }
+    }
+
+    void lambdas_of_the_same_shape_keep_their_interfaces_and_captures() {
+        for (String text : new String[] {null, "a"}) {
+            int[] numbers = text == null ? null : new int[2];
+            WithField first = () -> text.length();
+            IntSupplier second = () -> numbers.length;
+            for (Object each : List.of(first, second)) {
+                calls(
+                        text,
+                        () -> each.getClass() == first.getClass(),
+                        () -> ((WithField) each).size(),
+                        () -> ((IntSupplier) each).getAsInt());
+            }
+        }
+    }
+
+    void a_null_is_caught_only_by_the_handlers_around_it() {
+        for (int nulls = 0; nulls < 16; nulls++) {
+            String[] texts = new String[4];
+            for (int i = 0; i < texts.length; i++) {
+                texts[i] = (nulls >> i & 1) == 1 ? null : "a".repeat(i);
+            }
+            calls(nulls, () -> readAroundHandlers(texts));
+        }
+    }
+
+    private static int readAroundHandlers(String[] texts) {
+        Transcript.add(texts[0].length());
+        try {
+            Transcript.add(texts[1].length());
+        } catch (RuntimeException e) {
+            Transcript.add(texts[2].length());
+        } finally {
+            Transcript.add("finally");
+        }
+        return texts[3].length();
     }
 
     void zero_has_a_sign_and_nan_equals_itself_in_a_record() {
