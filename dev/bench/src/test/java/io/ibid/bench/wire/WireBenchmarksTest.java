@@ -123,7 +123,8 @@ class WireBenchmarksTest {
                 .hasSize(2)
                 .allMatch(row -> row.value() > 0);
         assertThat(value(new IdleBytesBenchmark("mesh/test", 6, 8_000))).isBetween(1.0, 100.0);
-        List<Measurement> duplicates = new DuplicatesBenchmark("mesh/test", 6, 20).run(settings());
+        // Up to seven peers may settle as a star, which has no spare link and costs exactly as much as a chain.
+        List<Measurement> duplicates = new DuplicatesBenchmark("mesh/test", 8, 20).run(settings());
         assertThat(duplicates.getLast().ratio()).isGreaterThan(1);
     }
 
