@@ -219,7 +219,7 @@ run_part() {
 # --- Which sources are checked --------------------------------------------------------------------------------------
 
 # All sources of this commit have passed the formatter and Error Prone. Any later commit that has passed the suite may replace it.
-checked_commit=cc927a5c4087ebf78bca9950e8d331033aa89c7f
+checked_commit=d35f43354c9756a88296ac37ba2e4abd5bf4c7b6
 
 # Prints the files that differ from the checked commit. Fails if the clone lacks that commit.
 changed_files() {
