@@ -54,7 +54,7 @@ final class SharedTypes {
 
     static void apply(WasmModule module) {
         SharedTypes types = new SharedTypes();
-        // TeaVM cannot change the type of a tag, so that type is the one of its signature that remains.
+        // An exception tag has no setter for its type, so functions with the same signature adopt the tag's type.
         module.tags.forEach(tag -> types.signatures.put(types.signature(tag.getType()), types.keep(tag.getType())));
         module.functions.stream()
                 .sorted(Comparator.comparing(WasmFunction::getName))

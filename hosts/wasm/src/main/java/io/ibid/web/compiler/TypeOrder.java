@@ -41,7 +41,7 @@ final class TypeOrder {
         startGroup(module.types.get(ungrouped), order.size() - ungrouped);
     }
 
-    /** The browser only links its functions for strings if their types stand outside every group. */
+    /** A browser only links its string builtins if their types are outside the recursion group. */
     private static Set<WasmCompositeType> builtinTypes(WasmModule module) {
         Set<WasmCompositeType> types = new LinkedHashSet<>();
         for (WasmFunction function : module.functions) {
