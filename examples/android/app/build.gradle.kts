@@ -30,7 +30,7 @@ android {
 }
 
 dependencies {
-    implementation("io.ibid:ibid-android:0.5.0")
+    implementation("io.ibid:ibid-android:0.6.0")
 
     implementation(platform("androidx.compose:compose-bom:2025.10.01"))
     implementation("androidx.compose.material3:material3")
