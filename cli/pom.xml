@@ -22,9 +22,6 @@
     <dependency><groupId>io.ibid</groupId><artifactId>ibid-postgres</artifactId></dependency>
     <dependency><groupId>io.ibid</groupId><artifactId>ibid-testbed</artifactId></dependency>
     <dependency><groupId>io.ibid</groupId><artifactId>ibid-bluez</artifactId><version>${project.version}</version><scope>runtime</scope></dependency>
-    <!-- Optional, which keeps both out of the archives. -->
-    <dependency><groupId>io.ibid</groupId><artifactId>ibid-simulation</artifactId><optional>true</optional></dependency>
-    <dependency><groupId>io.ibid</groupId><artifactId>ibid-bench</artifactId><optional>true</optional></dependency>
     <dependency><groupId>org.snakeyaml</groupId><artifactId>snakeyaml-engine</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>org.jline</groupId><artifactId>jline</artifactId></dependency>
@@ -53,4 +50,29 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>developer-commands</id>
+      <activation><property><name>!ibid.productOnly</name></property></activation>
+      <dependencies>
+        <!-- Optional, which keeps both out of the archives. -->
+        <dependency><groupId>io.ibid</groupId><artifactId>ibid-simulation</artifactId><optional>true</optional></dependency>
+        <dependency><groupId>io.ibid</groupId><artifactId>ibid-bench</artifactId><optional>true</optional></dependency>
+      </dependencies>
+    </profile>
+    <profile>
+      <!-- The launcher builds the simulator and the benchmarks only for their commands. -->
+      <id>product-only</id>
+      <activation><property><name>ibid.productOnly</name></property></activation>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration><excludes><exclude>**/SimulateCommand.java</exclude><exclude>**/BenchCommand.java</exclude></excludes></configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -205,9 +205,12 @@ file_url() {
   printf 'file://%s\n' "$1" | sed -e 's/%/%25/g' -e 's/ /%20/g' -e 's/"/%22/g' -e 's/#/%23/g' -e 's/\$/%24/g' -e 's/&/%26/g' -e 's/</%3C/g' -e 's/?/%3F/g'
 }
 
+# Builds jars that name their commit, with these arguments for Maven.
+build_release() { build_with_maven -Dibid.commit="$(checkout_commit)" "$@"; }
+
 # Builds with the further arguments for Maven, and writes the libraries into a Maven repository in the folder $1.
 deploy_with_maven() {
-  build_with_maven "${@:2}" deploy -Dmaven.install.skip=true -DaltDeploymentRepository="folder::$(file_url "$1")"
+  build_release "${@:2}" deploy -Dmaven.install.skip=true -DaltDeploymentRepository="folder::$(file_url "$1")"
 }
 
 # Runs the further arguments as a command with its output in the log $2. If it fails, ends the launcher with the message $1.
@@ -327,7 +330,7 @@ announce() { [ -t 2 ] || echo "$1" >&2; }
 package_archives() {
   begin_package
   announce "building the archives, which takes a minute or two"
-  build_with_maven -Parchive -pl dev/distribution -am package
+  build_release -Parchive -pl dev/distribution -am package
   stage_archives
   deliver
 }
@@ -344,7 +347,7 @@ package_npm() {
   require --npm "$(missing_for_npm)"
   begin_package
   announce "building the npm package, which takes a few minutes"
-  build_with_maven -Pnpm -pl hosts/wasm -am package
+  build_release -Pnpm -pl hosts/wasm -am package
   stage_npm
   deliver
 }
@@ -354,7 +357,7 @@ begin_native_package() {
   require_library_tools
   begin_package
   announce "building the jars of the native library, which takes a minute or two"
-  build_with_maven -Pnative -pl hosts/native -am package
+  build_release -Pnative -pl hosts/native -am package
   for platform in $platforms; do build_library "$platform"; done
 }
 
@@ -427,7 +430,7 @@ install_libraries() {
     maven_lines=$'\n'"  <repository><id>ibid</id><url>$(file_url "$folder")</url></repository>"
     gradle_repository="maven(uri(\"$(file_url "$folder")\"))"
   else
-    build_with_maven -Plibraries -pl $LIBRARY_MODULES -am install
+    build_release -Plibraries -pl $LIBRARY_MODULES -am install
     folder=$(sed -n 's|^\[INFO\] Installing .* to \(.*\)/io/ibid/ibid/.*|\1|p' "$home/build.log")
   fi
   cat <<END

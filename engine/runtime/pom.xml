@@ -15,6 +15,8 @@
     <!-- The names of local variables would take ibid-lite beyond its 8 MB. Stack traces keep their files and lines. -->
     <maven.compiler.debuglevel>source,lines</maven.compiler.debuglevel>
     <ibid.test.jvms>1</ibid.test.jvms>
+    <!-- Only a release names its commit. Otherwise each commit would change this jar, and all that is built from it. -->
+    <ibid.commit/>
   </properties>
 
   <dependencies>
@@ -25,6 +27,9 @@
   </dependencies>
 
   <build>
+    <resources>
+      <resource><directory>src/main/resources</directory><filtering>true</filtering></resource>
+    </resources>
     <plugins>
       <plugin><groupId>org.moditect</groupId><artifactId>moditect-maven-plugin</artifactId></plugin>
       <!-- Rewrites the classes for JDK 17, and fails if they use what it or Android's API 26 lacks. -->
@@ -60,25 +65,6 @@
               <includePluginDependencies>true</includePluginDependencies>
               <includeProjectDependencies>false</includeProjectDependencies>
               <arguments><argument>${project.build.directory}/${project.build.finalName}.jar</argument></arguments>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <!-- Which commit this is, for system:system_info. -->
-      <plugin>
-        <groupId>io.github.git-commit-id</groupId>
-        <artifactId>git-commit-id-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>commit</id>
-            <goals><goal>revision</goal></goals>
-            <configuration>
-              <generateGitPropertiesFile>true</generateGitPropertiesFile>
-              <generateGitPropertiesFilename>${project.build.outputDirectory}/io/ibid/runtime/version/release.properties</generateGitPropertiesFilename>
-              <includeOnlyProperties><includeOnlyProperty>^git.commit.id$</includeOnlyProperty></includeOnlyProperties>
-              <commitIdGenerationMode>flat</commitIdGenerationMode>
-              <failOnNoGitDirectory>false</failOnNoGitDirectory>
-              <useNativeGit>false</useNativeGit>
             </configuration>
           </execution>
         </executions>

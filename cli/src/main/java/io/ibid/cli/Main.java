@@ -15,10 +15,9 @@ import io.ibid.cli.admin.RevocationsCommand;
 import io.ibid.cli.admin.StatusCommand;
 import io.ibid.cli.admin.SubscriptionsCommand;
 import io.ibid.cli.admin.UndoCommand;
-import io.ibid.cli.checkout.BenchCommand;
+import io.ibid.cli.checkout.DeveloperCommands;
 import io.ibid.cli.checkout.InstallCommand;
 import io.ibid.cli.checkout.PackageCommand;
-import io.ibid.cli.checkout.SimulateCommand;
 import io.ibid.cli.checkout.TestCommand;
 import io.ibid.cli.config.Configuration;
 import io.ibid.cli.data.BackupCommand;
@@ -107,9 +106,9 @@ import picocli.CommandLine.UnmatchedArgumentException;
             CompletionCommand.class
         })
 public final class Main implements Runnable {
-    /** The commands that need the sources, the build, the benchmarks or the simulator. */
-    private static final List<Class<?>> CHECKOUT_COMMANDS = List.of(
-            PackageCommand.class, InstallCommand.class, TestCommand.class, SimulateCommand.class, BenchCommand.class);
+    /** The commands that need the sources and the build. */
+    private static final List<Class<?>> CHECKOUT_COMMANDS =
+            List.of(PackageCommand.class, InstallCommand.class, TestCommand.class);
 
     @CommandLine.Option(
             names = {"-V", "--version"},
@@ -153,6 +152,7 @@ public final class Main implements Runnable {
         line.setCommandName(Installation.CURRENT.program());
         if (Installation.CURRENT == Installation.CHECKOUT) {
             CHECKOUT_COMMANDS.forEach(line::addSubcommand);
+            DeveloperCommands.addTo(line);
         }
         line.addSubcommand(HelpCommand.class);
         Stream.of("serve", "peer")
@@ -213,8 +213,10 @@ public final class Main implements Runnable {
         if (line.getParent() != null) {
             return "unexpected argument '" + word + "'; quote an argument that contains blanks";
         }
-        if (CHECKOUT_COMMANDS.stream()
-                .anyMatch(type -> type.getAnnotation(Command.class).name().equals(word))) {
+        if (List.of(DeveloperCommands.SIMULATE, DeveloperCommands.BENCH).contains(word)
+                || CHECKOUT_COMMANDS.stream()
+                        .anyMatch(
+                                type -> type.getAnnotation(Command.class).name().equals(word))) {
             return "the command '" + word + "' needs a checkout of Ibid's sources; run ./ibid " + word + " there";
         }
         List<String> similar = problem.getSuggestions();

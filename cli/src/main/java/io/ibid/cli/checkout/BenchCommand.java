@@ -18,8 +18,8 @@ import picocli.CommandLine.Spec;
 
 /** {@code ./ibid bench}: benchmarks Ibid against other systems. */
 @Command(
-        name = "bench",
-        description = "Benchmark Ibid against other systems, alternating with them in the same run.",
+        name = DeveloperCommands.BENCH,
+        description = DeveloperCommands.BENCH_SUMMARY,
         footerHeading = "%nExample:%n",
         footer = "  ./ibid bench store")
 public final class BenchCommand implements Callable<Integer> {

@@ -36,9 +36,9 @@ import picocli.CommandLine.Spec;
  * cuts.
  */
 @Command(
-        name = "simulate",
+        name = DeveloperCommands.SIMULATE,
         description = {
-            "Simulate peers under lost connections, crashes and power cuts, and check the invariants of sync.",
+            DeveloperCommands.SIMULATE_SUMMARY,
             "The seed determines the whole run, so it can be replayed. If an invariant is violated, the command prints"
                     + " the seed, the invariant and the end of the trace, and exits with 1."
         },

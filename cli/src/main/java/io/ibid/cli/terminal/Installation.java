@@ -8,9 +8,11 @@ public enum Installation {
     /** An unpacked archive of {@code ./ibid package}. */
     ARCHIVE("ibid");
 
-    /** The installation of this process. Only a checkout has the benchmarks on its class path. */
-    public static final Installation CURRENT =
-            Installation.class.getResource("/io/ibid/bench/Bench.class") == null ? ARCHIVE : CHECKOUT;
+    /** The installation of this process. The launcher of a checkout names it, and tests have the benchmarks on their class path. */
+    public static final Installation CURRENT = System.getProperty("ibid.checkout") == null
+                    && Installation.class.getResource("/io/ibid/bench/Bench.class") == null
+            ? ARCHIVE
+            : CHECKOUT;
 
     private final String program;
 

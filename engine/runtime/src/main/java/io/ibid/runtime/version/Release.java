@@ -32,17 +32,17 @@ public final class Release {
     }
 
     /**
-     * Returns the commit of this build as 40 hexadecimal digits, or {@code unknown} if it was not built from a checkout
-     * of the repository.
+     * Returns the commit of this build as 40 hexadecimal digits, or {@code unknown}. The jar of a release contains it,
+     * and the launcher of a checkout passes it as a property.
      */
     public static String commit() {
         try (InputStream in = Release.class.getResourceAsStream("release.properties")) {
-            if (in == null) {
-                return UNKNOWN;
-            }
             Properties properties = new Properties();
-            properties.load(in);
-            return properties.getProperty("git.commit.id", UNKNOWN);
+            if (in != null) {
+                properties.load(in);
+            }
+            String released = properties.getProperty("commit", "");
+            return released.isEmpty() ? System.getProperty("ibid.commit", UNKNOWN) : released;
         } catch (IOException e) {
             throw new UncheckedIOException("Cannot read the version from Ibid's jar", e);
         }
