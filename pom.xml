@@ -122,10 +122,8 @@
     <ibid.target>target</ibid.target>
     <!-- -Dibid.warnings=-Xdoclint:none lists the warnings of all modules in one run instead of stopping at the first. -->
     <ibid.warnings>-Werror</ibid.warnings>
-    <!-- The test sources that Error Prone skips. ./ibid test adds those that it has passed in an earlier commit. -->
-    <ibid.tests.unchecked>.*/target/.*</ibid.tests.unchecked>
-    <!-- The options that select Error Prone's checks, besides NullAway, for all main sources. -->
-    <errorprone.main>${errorprone.off} ${errorprone.absent}</errorprone.main>
+    <!-- The sources that Error Prone skips. ./ibid test names those that have passed it, and those that the run leaves out. -->
+    <ibid.unchecked>.*/target/.*</ibid.unchecked>
     <ibid.tags.excluded>long</ibid.tags.excluded>
     <!-- Two JVMs share the test classes of a module: much of their time is waiting. Tests that hold answers to milliseconds are tagged `alone`. -->
     <ibid.test.jvms>2</ibid.test.jvms>
@@ -259,7 +257,6 @@
         <plugin><artifactId>maven-site-plugin</artifactId><version>3.21.0</version></plugin>
         <plugin><artifactId>maven-source-plugin</artifactId><version>3.4.0</version></plugin>
         <plugin><artifactId>maven-surefire-plugin</artifactId><version>3.6.1</version></plugin>
-        <plugin><groupId>io.github.git-commit-id</groupId><artifactId>git-commit-id-maven-plugin</artifactId><version>9.0.2</version></plugin>
         <plugin><groupId>com.diffplug.spotless</groupId><artifactId>spotless-maven-plugin</artifactId><version>3.11.0</version></plugin>
         <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.6.2</version></plugin>
         <!-- Adds the module descriptor to the finished jar, so that the compiler and the tests stay on the class path. -->
@@ -355,7 +352,7 @@
       <id>checked</id>
       <activation><property><name>!fast</name></property></activation>
       <!-- They bring a formatter and Spring, which ./ibid shall not have to fetch when it builds itself. -->
-      <modules><module>.mvn/format</module><module>sdks/kotlin-extensions</module><module>sdks/kotlin</module><module>sdks/android</module><module>hosts/wasm</module><module>hosts/native</module><module>sdks/scenarios</module><module>examples</module><module>examples/android-tests</module><module>dev/distribution</module><module>dev/acceptance</module></modules>
+      <modules><module>.mvn/format</module><module>sdks/kotlin-extensions</module><module>sdks/kotlin</module><module>sdks/android</module><module>hosts/wasm</module><module>hosts/native</module><module>sdks/scenarios</module><module>examples</module><module>examples/android-tests</module><module>dev/distribution</module><module>dev/acceptance</module><module>dev/suite</module></modules>
       <build>
         <plugins>
           <plugin>
@@ -376,7 +373,7 @@
                 <id>default-compile</id>
                 <configuration>
                   <compilerArgs combine.children="append">
-                    <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/.* ${errorprone.main} -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:ExcludedFieldAnnotations=${nullaway.injected}</arg>
+                    <arg>-Xplugin:ErrorProne -XepExcludedPaths:${ibid.unchecked} ${errorprone.off} ${errorprone.absent} -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:ExcludedFieldAnnotations=${nullaway.injected}</arg>
                   </compilerArgs>
                 </configuration>
               </execution>
@@ -385,7 +382,7 @@
                 <id>default-testCompile</id>
                 <configuration>
                   <compilerArgs combine.children="append">
-                    <arg>-Xplugin:ErrorProne -XepExcludedPaths:${ibid.tests.unchecked} -Xep:NullAway:OFF ${errorprone.off} ${errorprone.absent}</arg>
+                    <arg>-Xplugin:ErrorProne -XepExcludedPaths:${ibid.unchecked} -Xep:NullAway:OFF ${errorprone.off} ${errorprone.absent}</arg>
                   </compilerArgs>
                 </configuration>
               </execution>
@@ -395,31 +392,28 @@
       </build>
     </profile>
     <profile>
-      <!-- ./ibid test names the changed sources in ibid.changed. NullAway still reads all main sources, because its findings depend on other files.
-           The other checks take twice as long as javac and NullAway together, so they read only the changed ones, in a compilation of their own. -->
-      <id>changed</id>
-      <activation><property><name>ibid.changed</name></property></activation>
-      <properties><errorprone.main>-XepDisableAllChecks</errorprone.main></properties>
+      <!-- ./ibid test leaves this stamp only in the modules that are up to date. Maven must still visit them, to find their jars. -->
+      <id>up-to-date</id>
+      <activation><property><name>ibid.stamped</name><value>target</value></property><file><exists>${basedir}/target/built.stamp</exists></file></activation>
+      <properties>
+        <maven.resources.skip>true</maven.resources.skip>
+        <maven.main.skip>true</maven.main.skip>
+        <maven.test.skip>true</maven.test.skip>
+        <maven.antrun.skip>true</maven.antrun.skip>
+        <mdep.skip>true</mdep.skip>
+        <exec.skip>true</exec.skip>
+        <moditect.skip>true</moditect.skip>
+      </properties>
       <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-compiler-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>check-changed</id>
-                <goals><goal>compile</goal></goals>
-                <configuration>
-                  <includes>${ibid.changed}</includes>
-                  <outputDirectory>${project.build.directory}/changed-classes</outputDirectory>
-                  <compilerArgs combine.children="append">
-                    <arg>-implicit:none</arg>
-                    <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/.* -Xep:NullAway:OFF ${errorprone.off} ${errorprone.absent}</arg>
-                  </compilerArgs>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.jetbrains.kotlin</groupId>
+              <artifactId>kotlin-maven-plugin</artifactId>
+              <executions><execution><id>compile</id><phase>none</phase></execution></executions>
+            </plugin>
+          </plugins>
+        </pluginManagement>
       </build>
     </profile>
     <profile>
@@ -524,8 +518,6 @@
       <activation><property><name>ibid.quick</name></property></activation>
       <properties>
         <ibid.tags.excluded>long | slow</ibid.tags.excluded>
-        <!-- A new commit id in the runtime's jar would make every later module compile again. -->
-        <maven.gitcommitid.skip>true</maven.gitcommitid.skip>
       </properties>
     </profile>
     <profile>

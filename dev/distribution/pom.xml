@@ -12,6 +12,7 @@
   <description>The archives of `./ibid package`, and tests of what users install.</description>
 
   <properties>
+    <ibid.reads>docs examples CHANGELOG.md LICENSE</ibid.reads>
     <ibid.test.jvms>1</ibid.test.jvms>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>

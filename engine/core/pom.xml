@@ -12,6 +12,7 @@
   <description>Ibid's engine: merging, storage, queries and the sync protocol. Internal; applications depend on ibid-peer or ibid-lite.</description>
 
   <properties>
+    <ibid.reads>dev/distribution/src/archive/licenses/Unicode.txt</ibid.reads>
     <ibid.versioned>io/ibid/core/platform/JdkIntrinsics.class</ibid.versioned>
     <!-- The names of local variables would take ibid-lite beyond its 8 MB. Stack traces keep their files and lines. -->
     <maven.compiler.debuglevel>source,lines</maven.compiler.debuglevel>

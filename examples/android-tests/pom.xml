@@ -12,6 +12,7 @@
   <description>The main code is a phone: the example without its screen, under Robolectric. The tests start it as a process.</description>
 
   <properties>
+    <ibid.reads>examples/android</ibid.reads>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
     <ibid.test.jvms>1</ibid.test.jvms>

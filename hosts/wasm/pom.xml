@@ -12,7 +12,6 @@
 
   <properties>
     <teavm>0.16.0</teavm>
-    <ibid.wasm.skip>false</ibid.wasm.skip>
     <!-- With names, the stack traces and profiles of the Wasm are readable, and its file is twice as large. -->
     <ibid.wasm.names>false</ibid.wasm.names>
     <!-- Users get this module as Wasm in the npm package. -->
@@ -47,7 +46,6 @@
             <phase>process-classes</phase>
             <goals><goal>exec</goal></goals>
             <configuration>
-              <skip>${ibid.wasm.skip}</skip>
               <executable>${java.home}/bin/java</executable>
               <arguments>
                 <argument>@${project.basedir}/compiler.options</argument>
@@ -69,7 +67,7 @@
     <profile>
       <id>quick</id>
       <activation><property><name>ibid.quick</name></property></activation>
-      <properties><ibid.wasm.skip>true</ibid.wasm.skip></properties>
+      <properties><exec.skip>true</exec.skip></properties>
     </profile>
   </profiles>
 </project>

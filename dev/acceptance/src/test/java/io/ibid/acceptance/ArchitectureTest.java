@@ -8,6 +8,7 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.library.cycle_detection.CycleDetector;
 import com.tngtech.archunit.library.cycle_detection.Edge;
 import io.ibid.testkit.Checkout;
+import io.ibid.testkit.Reads;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * {@code PeerArchitectureTest} add the rules that keep effects out of the engine, and in their own packages.
  */
 @Tag("slow")
+@Reads({"*pom.xml", "*/src/main"})
 class ArchitectureTest {
     /**
      * A module with main code.
@@ -67,6 +69,7 @@ class ArchitectureTest {
             new Module("dev/testbed", "testbed", "sdks/java-rocksdb"),
             new Module("dev/bench", "bench", "dev/simulation", "dev/testbed", "server/cluster", "server/postgres"),
             new Module("dev/testkit", "testkit"),
+            new Module("dev/suite", "suite"),
             new Module("dev/backport", "backport"));
 
     /** Ditto's API fixes the packages of its classes, so these modules hold packages that are named after others. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ibid.testkit.Checkout;
 import io.ibid.testkit.Command;
 import io.ibid.testkit.Programs;
+import io.ibid.testkit.Reads;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * pattern in a lambda whose body is one call of a void method. Give such a lambda a block.
  */
 @Tag("slow")
+@Reads({}) // only the sources of its class path, on which every test depends
 class OldestCompilerTest {
     private static final String CLASS_PATH = System.getProperty("java.class.path");
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.threshold.Threshold;
 import io.ibid.testkit.Checkout;
+import io.ibid.testkit.Reads;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,6 +14,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** A tiny value is drawn from the threshold's name, and reports print only the name. */
+@Reads("*/src/main/java")
 class ThresholdNamesTest {
     @Test
     void names_are_unique_across_modules() throws Exception {

@@ -3,6 +3,7 @@ package io.ibid.acceptance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.testkit.Checkout;
+import io.ibid.testkit.Reads;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,6 +12,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.spi.ToolProvider;
 
 /** The archive's launcher over the classes of this build, for tests that run before the archive is made. */
+@Reads("dev/distribution/src/archive")
 public final class UnpackedArchive {
     private static final Path SOURCES = Checkout.ROOT.resolve("dev/distribution/src/archive");
 

@@ -2,6 +2,7 @@ package io.ibid.distribution;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.testkit.Reads;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -16,6 +17,7 @@ import java.util.stream.Stream;
  * The checkout that is tested. The tests take programs and settings from its documentation, so that they test what
  * users copy.
  */
+@Reads({"docs", "dev/targets"})
 final class Project {
     static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
     static final String VERSION = Objects.requireNonNull(System.getProperty("ibid.version"), "set by pom.xml");

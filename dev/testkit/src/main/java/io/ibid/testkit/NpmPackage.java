@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** Builds the npm package for the tests of several modules, which may run side by side. */
+@Reads({"hosts/wasm/target/wasm", "LICENSE", "dev/distribution/src/archive/licenses"})
 public final class NpmPackage {
     public static final Path SOURCES = Checkout.ROOT.resolve("sdks/js");
 

@@ -3,6 +3,7 @@ package io.ibid.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.testkit.Checkout;
+import io.ibid.testkit.Reads;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -15,6 +16,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** House rules that can be read off the source files of all modules. */
+@Reads("*/src/*.java")
 class SourceTest {
     private static final Pattern VAGUE_TYPE =
             Pattern.compile("(Abstract|Default)[A-Z].*|.*(Impl|Utils?|Helpers?|Managers?)");

@@ -4,10 +4,12 @@ import io.ibid.testkit.Checkout;
 import io.ibid.testkit.Command;
 import io.ibid.testkit.NativeLibrary;
 import io.ibid.testkit.Programs;
+import io.ibid.testkit.Reads;
 import java.io.IOException;
 import java.nio.file.Path;
 
 /** Compiles C programs against the library. */
+@Reads(".clang-format")
 public final class CPrograms {
     public static final Path MODULE = Checkout.ROOT.resolve("hosts/native");
 

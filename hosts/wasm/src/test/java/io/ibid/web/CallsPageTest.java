@@ -6,6 +6,7 @@ import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.runtime.calls.Calls;
 import io.ibid.testkit.Checkout;
+import io.ibid.testkit.Reads;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Test;
 
 /** Keeps the reference and {@code docs/internals/web.md} equal to the calls of the Wasm host. */
 @Tag("slow")
+@Reads({"docs/reference/calls.md", "docs/internals/calls.md", "docs/internals/web.md"})
 class CallsPageTest {
     private static final Pattern ROW =
             Pattern.compile("^\\| `([a-zA-Z]+\\.[a-zA-Z]+)` \\| (?:request|watch) \\|", Pattern.MULTILINE);

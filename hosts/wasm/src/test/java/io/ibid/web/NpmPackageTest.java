@@ -7,6 +7,7 @@ import io.ibid.testkit.Checkout;
 import io.ibid.testkit.Command;
 import io.ibid.testkit.NpmPackage;
 import io.ibid.testkit.Programs;
+import io.ibid.testkit.Reads;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,6 +24,23 @@ import org.opentest4j.TestAbortedException;
 
 /** Packs the npm package, and runs its linter, its type check and each file of its JavaScript tests. */
 @Tag("slow")
+@Reads({
+    "cli/src/test/resources/io/ibid/cli/types",
+    "engine/calls/src/test/resources",
+    "dev/bench/web",
+    "dev/bench/native/peers",
+    "examples/web",
+    "examples/inspections",
+    "examples/tasks",
+    "docs/reference/javascript.md",
+    "docs/guide/attachments.md",
+    "docs/guide/logins.md",
+    "docs/guide/reading-and-writing.md",
+    "docs/guide/subscriptions.md",
+    "docs/guide/testing.md",
+    "docs/guide/undelivered.md",
+    "docs/guide/web.md"
+})
 class NpmPackageTest {
     private static final boolean IS_LONG = Boolean.getBoolean("ibid.long");
     private static final Path SOURCES = NpmPackage.SOURCES;

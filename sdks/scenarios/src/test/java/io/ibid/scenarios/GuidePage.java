@@ -1,6 +1,7 @@
 package io.ibid.scenarios;
 
 import io.ibid.testkit.Checkout;
+import io.ibid.testkit.Reads;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -8,6 +9,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /** A page of the manual, whose code blocks the tests compile and run. */
+@Reads("docs/guide/testing.md")
 public record GuidePage(Path file) {
     /** Returns the page of a platform, such as {@code go}. */
     public static GuidePage of(String platform) {

@@ -4,6 +4,7 @@ import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.ibid.testkit.Checkout;
+import io.ibid.testkit.Reads;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.file.Files;
@@ -13,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 
 /** An SDK, and the way to build its driver. */
+@Reads({"sdks/packaging.sh", "LICENSE"})
 public abstract class Sdk {
     private static final Path DRIVERS = Checkout.ROOT.resolve("sdks/scenarios/target/drivers");
     private static final Map<Class<?>, DriverProgram> BUILT = new HashMap<>();

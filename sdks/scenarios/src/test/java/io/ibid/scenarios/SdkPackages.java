@@ -3,12 +3,14 @@ package io.ibid.scenarios;
 import io.ibid.runtime.version.Release;
 import io.ibid.testkit.Checkout;
 import io.ibid.testkit.Command;
+import io.ibid.testkit.Reads;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 
 /** Runs the {@code package.sh} of an SDK. */
+@Reads("sdks/*/package.sh")
 public final class SdkPackages {
     private SdkPackages() {}
 

@@ -3,6 +3,7 @@ package io.ibid.acceptance.commands;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.testkit.Command;
+import io.ibid.testkit.Reads;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +17,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The launcher of a checkout. A script stands in for Maven and for Java where a test gets that far. */
+@Reads({
+    "ibid",
+    ".ci/test.sh",
+    "dev/suite/src/main",
+    "dev/distribution/package.sh",
+    "dev/distribution/src/archive/libexec"
+})
 class LauncherTest {
     private record Ended(int code, String out, String err) {}
 
@@ -144,6 +152,23 @@ class LauncherTest {
         }
         assertThat(run(environment, launcher, "package", "--out").err()).startsWith("error: --out needs a value");
         assertThat(launcher.resolveSibling(".ibid")).doesNotExist();
+    }
+
+    @Test
+    void the_simulator_is_built_only_for_a_command_that_needs_it() throws Exception {
+        Path jdk = fakeJdk(21);
+        Map<String, String> environment = withFakeMaven(jdk, Map.of());
+        Path maven = jdk.resolve("bin/mvn");
+        Files.writeString(maven, Files.readString(maven) + "[ $1 = --version ] || echo \"$*\" >>builds\n");
+        Path launcher = fakeCheckout();
+
+        for (String command : List.of("status", "--help", "simulate", "bench", "status")) {
+            run(environment, launcher, command);
+        }
+
+        assertThat(Files.readAllLines(launcher.resolveSibling("builds")))
+                .map(arguments -> arguments.contains("-Dibid.productOnly"))
+                .containsExactly(true, false);
     }
 
     @Test

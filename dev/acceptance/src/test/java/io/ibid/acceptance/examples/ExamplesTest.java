@@ -3,6 +3,7 @@ package io.ibid.acceptance.examples;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.peer.transport.tls.SharedKey;
+import io.ibid.testkit.Checkout;
 import io.ibid.testkit.Command;
 import io.ibid.testkit.FreePort;
 import io.ibid.testkit.Programs;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The examples work as their pages describe, when started by the commands on those pages. */
 @Tag("slow")
 class ExamplesTest {
-    private static final Path EXAMPLES = root().resolve("examples");
+    private static final Path EXAMPLES = Checkout.ROOT.resolve("examples");
     private static final int LINES_MAX = 200;
 
     @TempDir
@@ -30,17 +31,6 @@ class ExamplesTest {
     private final List<Example> started = new java.util.ArrayList<>();
     private int firstPort;
     private int secondPort;
-
-    private static Path root() {
-        Path folder = Path.of("").toAbsolutePath();
-        while (!Files.isRegularFile(folder.resolve("ibid"))) {
-            folder = folder.getParent();
-            if (folder == null) {
-                throw new AssertionError("the tests run inside the project's folder");
-            }
-        }
-        return folder;
-    }
 
     @BeforeEach
     void choosePorts() throws IOException {

@@ -14,6 +14,7 @@ import io.ibid.testbed.LocalPostgres;
 import io.ibid.testkit.Command;
 import io.ibid.testkit.FreePort;
 import io.ibid.testkit.Programs;
+import io.ibid.testkit.Reads;
 import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
  * for the page's browsers.
  */
 @Tag("long")
+@Reads({"docs/operations/postgres.md", "examples"})
 final class PostgresManualTest {
     private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
     private static final Pattern BLOCK =

@@ -7,6 +7,7 @@ import io.ibid.core.value.Value;
 import io.ibid.runtime.calls.Calls;
 import io.ibid.runtime.calls.TransportFields;
 import io.ibid.testkit.Checkout;
+import io.ibid.testkit.Reads;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Keeps {@code docs/reference/calls.md} equal to the calls of the native library. */
 @Tag("slow")
+@Reads({"hosts/native/src/main", "engine/calls/src/main"})
 class CallsReferenceTest {
     private static final Pattern ROW =
             Pattern.compile("^\\| `([a-zA-Z]+\\.[a-zA-Z]+)` \\| (?:request|watch) \\|", Pattern.MULTILINE);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ibid.testkit.Command;
 import io.ibid.testkit.Programs;
+import io.ibid.testkit.Reads;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code compile.sh} with scripts that stand in for Maven, the JDK and GraalVM. Every path has a space. */
 @Tag("slow")
+@Reads(".clang-format")
 class CompileScriptTest {
     /** Writes its arguments as the object file. */
     private static final String BUILDER = """

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ibid.testkit.Checkout;
+import io.ibid.testkit.Reads;
 import java.io.IOException;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Member;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Test;
 
 /** Compares what the image's builder is told with the sources that it compiles, without building an image. */
 @Tag("slow")
+@Reads({"engine/*/src/main", "hosts/*/src/main", "sdks/java/src/main"})
 class MetadataTest {
     private static final List<String> ENGINE = List.of("engine/core", "engine/runtime", "engine/calls");
     private static final List<String> HOSTS = List.of("hosts/jvm", "hosts/bluez", "hosts/native", "sdks/java");

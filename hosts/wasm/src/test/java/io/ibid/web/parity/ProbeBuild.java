@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ibid.testkit.Checkout;
 import io.ibid.testkit.Command;
 import io.ibid.testkit.Programs;
+import io.ibid.testkit.Reads;
 import io.ibid.web.compiler.WasmCompiler;
 import io.ibid.web.parity.probe.Probe;
 import io.ibid.web.parity.probe.Transcript;
@@ -23,6 +24,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The cases, compiled once with the options of the product, and the two runtimes that run them. */
+@Reads({"engine/core/target/test-classes", "dev/simulation/target/test-classes"})
 final class ProbeBuild implements AutoCloseable {
     static final Path FOLDER = Path.of("target/parity").toAbsolutePath();
 

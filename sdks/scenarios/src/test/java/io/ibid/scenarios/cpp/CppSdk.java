@@ -6,6 +6,7 @@ import io.ibid.testkit.Checkout;
 import io.ibid.testkit.Command;
 import io.ibid.testkit.NativeLibrary;
 import io.ibid.testkit.Programs;
+import io.ibid.testkit.Reads;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** The C++ SDK. It is compiled once, into its package and with AddressSanitizer, and its tests build on that. */
+@Reads({"sdks/cpp", "examples/cpp", "docs/guide/cpp.md"})
 public final class CppSdk extends Sdk {
     /** Checking through calls, not inline, makes the compiler faster. */
     static final String OPTIONS =

@@ -6,12 +6,14 @@ import io.ibid.scenarios.ScenarioSuite;
 import io.ibid.testkit.Checkout;
 import io.ibid.testkit.Command;
 import io.ibid.testkit.Programs;
+import io.ibid.testkit.Reads;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Reads({"examples/cpp", "dev/bench/native/reads/cpp", ".clang-format"})
 final class CppTest extends ScenarioSuite {
     private static final List<String> FOLDERS =
             List.of("sdks/cpp/include", "sdks/cpp/src", "sdks/cpp/test", "examples/cpp", "dev/bench/native/reads/cpp");

@@ -6,6 +6,7 @@ import io.ibid.scenarios.Sdk;
 import io.ibid.testkit.Command;
 import io.ibid.testkit.NativeLibrary;
 import io.ibid.testkit.Programs;
+import io.ibid.testkit.Reads;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 
 /** The .NET SDK. Its one build also runs the analyzers, and compiles the example, the benchmark and the guide. */
+@Reads({"sdks/csharp", "examples/csharp", "docs/guide/csharp.md"})
 public final class CsharpSdk extends Sdk {
     /** With these, .NET uses no network and leaves no server running. */
     static final Map<String, String> QUIET = Map.of(

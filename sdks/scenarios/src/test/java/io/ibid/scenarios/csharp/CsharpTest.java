@@ -9,11 +9,13 @@ import io.ibid.testkit.Checkout;
 import io.ibid.testkit.Command;
 import io.ibid.testkit.FreePort;
 import io.ibid.testkit.Programs;
+import io.ibid.testkit.Reads;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The build of the driver fails at any warning of the analyzers, and at a public member without documentation. */
+@Reads({"examples/csharp", "dev/bench/native/reads/csharp", ".editorconfig"})
 final class CsharpTest extends ScenarioSuite {
     CsharpTest() {
         super(new CsharpSdk());

@@ -5,11 +5,13 @@ import io.ibid.scenarios.Sdk;
 import io.ibid.testkit.Command;
 import io.ibid.testkit.NativeLibrary;
 import io.ibid.testkit.Programs;
+import io.ibid.testkit.Reads;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
 /** The Dart SDK. */
+@Reads({"sdks/dart", "examples/dart", "docs/guide/dart.md"})
 public final class DartSdk extends Sdk {
     /** Keeps the tool from sending analytics, and from asking for them. */
     static final Map<String, String> QUIET = Map.of("DASH__SUPPRESS_ANALYTICS", "true", "CI", "true");

@@ -5,11 +5,13 @@ import io.ibid.scenarios.Sdk;
 import io.ibid.testkit.Command;
 import io.ibid.testkit.NativeLibrary;
 import io.ibid.testkit.Programs;
+import io.ibid.testkit.Reads;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
 /** The Go SDK. */
+@Reads({"sdks/go", "examples/go", "docs/guide/go.md"})
 public final class GoSdk extends Sdk {
     /**
      * The default tests build with the race detector, so that Go compiles its standard library only once. The Go of

@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ibid.scenarios.ScenarioSuite;
 import io.ibid.testkit.Checkout;
 import io.ibid.testkit.Command;
+import io.ibid.testkit.Reads;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Reads({"examples/go", "dev/bench/native/reads/go"})
 final class GoTest extends ScenarioSuite {
     private static final String STATICCHECK = "honnef.co/go/tools/cmd/staticcheck@v0.8.2";
     private static final String OLDEST_GO = "go1.24.0";

@@ -8,6 +8,7 @@ import io.ibid.testkit.Command;
 import io.ibid.testkit.NativeLibrary;
 import io.ibid.testkit.NpmPackage;
 import io.ibid.testkit.Programs;
+import io.ibid.testkit.Reads;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.Set;
 
 /** The npm package with {@code @ibid/native}, in Node. */
+@Reads({"sdks/node", "docs/guide/node.md"})
 public final class NodeSdk extends Sdk {
     public NodeSdk() {
         super("node");

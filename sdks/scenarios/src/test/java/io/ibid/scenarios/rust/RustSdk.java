@@ -6,11 +6,13 @@ import io.ibid.testkit.Checkout;
 import io.ibid.testkit.Command;
 import io.ibid.testkit.NativeLibrary;
 import io.ibid.testkit.Programs;
+import io.ibid.testkit.Reads;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
 /** The Rust SDK. Its build copies the library that pkg-config names into the folder of its programs. */
+@Reads({"sdks/rust", "examples/rust", "docs/guide/rust.md"})
 public final class RustSdk extends Sdk {
     /** All of Cargo's commands share this folder, so that each dependency is built once. */
     static final Path TARGET = Checkout.ROOT.resolve("sdks/scenarios/target/cargo");

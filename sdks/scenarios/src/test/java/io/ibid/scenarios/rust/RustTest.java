@@ -17,6 +17,7 @@ import io.ibid.testkit.Command;
 import io.ibid.testkit.FreePort;
 import io.ibid.testkit.NativeLibrary;
 import io.ibid.testkit.Programs;
+import io.ibid.testkit.Reads;
 import io.ibid.testkit.Wait;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Reads({"examples/rust", "dev/bench/native/reads/rust"})
 final class RustTest extends ScenarioSuite {
     private static final String VERSION = Release.VERSION;
 

@@ -5,11 +5,13 @@ import io.ibid.scenarios.Sdk;
 import io.ibid.testkit.Command;
 import io.ibid.testkit.NativeLibrary;
 import io.ibid.testkit.Programs;
+import io.ibid.testkit.Reads;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
 /** The Swift SDK. Its tools and programs run through {@code toolchain.sh}, since Swift may be in a chroot. */
+@Reads({"sdks/swift", "examples/swift", "docs/guide/swift.md"})
 public final class SwiftSdk extends Sdk {
     public SwiftSdk() {
         super("swift");

@@ -6,6 +6,7 @@ import io.ibid.peer.transport.tls.SharedKey;
 import io.ibid.scenarios.ScenarioSuite;
 import io.ibid.testkit.Checkout;
 import io.ibid.testkit.NativeLibrary;
+import io.ibid.testkit.Reads;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("long")
+@Reads({"examples/swift", "dev/bench/native/reads/swift"})
 final class SwiftTest extends ScenarioSuite {
     private final SwiftSdk swift = new SwiftSdk();
 

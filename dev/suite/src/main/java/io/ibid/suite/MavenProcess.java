@@ -1,0 +1,59 @@
+package io.ibid.suite;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/** One Maven in the background, with its own log. */
+record MavenProcess(String name, Process process, Path logFile, long startedNanos) {
+    static final int USUAL_PRIORITY = 0;
+    static final int LOW_PRIORITY = 10;
+
+    private static final Pattern CLASS_ENDED = Pattern.compile("] Tests run: (\\d+), .* -- in ");
+    private static final Pattern MODULE = Pattern.compile("] --- .* @ (\\S+) ---");
+
+    static MavenProcess start(Workspace workspace, String name, int niceness, List<String> arguments)
+            throws IOException {
+        List<String> command = new ArrayList<>(List.of(
+                "nice", "-n", String.valueOf(niceness), workspace.maven().toString(), "-B", "-Dstyle.color=never"));
+        command.addAll(workspace.options().forMaven());
+        command.addAll(arguments);
+        Path log = workspace.home("test/" + name + ".log");
+        Process process = new ProcessBuilder(command)
+                .directory(workspace.root().toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile())
+                .start();
+        process.getOutputStream().close();
+        return new MavenProcess(name, process, log, System.nanoTime());
+    }
+
+    String log() throws IOException {
+        return LocalSystem.read(logFile);
+    }
+
+    /** Returns whether Maven has done all of its work. Tests may have failed, but none of their JVMs has crashed. */
+    boolean hasSucceeded() throws IOException {
+        return process.exitValue() == 0 && !log().contains("SurefireBooterForkException");
+    }
+
+    long seconds() {
+        return Duration.ofNanos(System.nanoTime() - startedNanos).toSeconds();
+    }
+
+    int testsSoFar() throws IOException {
+        return CLASS_ENDED
+                .matcher(log())
+                .results()
+                .mapToInt(match -> Integer.parseInt(match.group(1)))
+                .sum();
+    }
+
+    /** Returns the artifact of each goal that Maven has begun, in order. */
+    List<String> artifacts() throws IOException {
+        return MODULE.matcher(log()).results().map(match -> match.group(1)).toList();
+    }
+}
