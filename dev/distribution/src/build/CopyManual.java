@@ -1,3 +1,4 @@
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,7 +50,7 @@ final class CopyManual {
 
     /** Enters no folder that is left out, because another module's build may be writing there. */
     private static void collect(Path root, Path path, List<Path> files) throws IOException {
-        if (LEFT_OUT.matcher(path.toString()).matches()) {
+        if (LEFT_OUT.matcher(withSlashes(path)).matches()) {
             return;
         }
         if (Files.isRegularFile(root.resolve(path))) {
@@ -70,10 +71,14 @@ final class CopyManual {
             }
             Path linked = page.resolveSibling(link.group(2)).normalize();
             boolean isShipped = files.stream().anyMatch(file -> file.startsWith(linked));
-            String source = link.group(1).contains(linked.toString()) ? "" : "`" + linked + "` ";
+            String source = link.group(1).contains(withSlashes(linked)) ? "" : "`" + withSlashes(linked) + "` ";
             return Matcher.quoteReplacement(
                     isShipped ? link.group() : link.group(1) + " (" + source + "in the sources)");
         });
+    }
+
+    private static String withSlashes(Path path) {
+        return path.toString().replace(File.separatorChar, '/');
     }
 
     private static List<Path> walk(Path folder) throws IOException {

@@ -16,10 +16,13 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Closed instances leak no resources, as counted by the operating system. */
 @Tag("slow")
+@EnabledOnOs(value = OS.LINUX, disabledReason = "The counts come from /proc")
 class LeakAcceptanceTest {
     private static final Path SELF = Path.of("/proc/self");
 

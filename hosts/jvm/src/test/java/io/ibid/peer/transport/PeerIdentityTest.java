@@ -41,6 +41,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The remote peers that a peer accepts on its TCP links, and their roles. */
@@ -167,6 +168,9 @@ class PeerIdentityTest {
         assertThat(transports).containsOnly("tls");
         Path saved = directory.resolve("till/ditto_auth/logins");
         assertThat(Files.readString(saved)).doesNotContain("secret token");
+        if (OS.WINDOWS.isCurrentOs()) {
+            return; // A file inherits the access rights of its folder there.
+        }
         for (Path file : List.of(saved, directory.resolve("server").resolve(CertificateAuthority.FILE))) {
             assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
                     .isEqualTo("rw-------");
