@@ -535,5 +535,30 @@
       <id>native</id>
       <modules><module>hosts/native</module></modules>
     </profile>
+    <profile>
+      <!-- A release's software bill of materials, for all modules of the build that users get. -->
+      <id>sbom</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-maven-plugin</artifactId>
+            <version>2.9.3</version>
+            <inherited>false</inherited>
+            <configuration>
+              <outputName>ibid-${project.version}.cdx</outputName>
+              <outputFormat>json</outputFormat>
+              <schemaVersion>1.6</schemaVersion>
+              <projectType>application</projectType>
+              <includeProvidedScope>false</includeProvidedScope>
+              <excludeArtifactId>ibid-testkit,ibid-backport</excludeArtifactId>
+              <!-- The command line and the native library are released, though not in the Maven repository. -->
+              <skipNotDeployed>false</skipNotDeployed>
+              <skipAttach>true</skipAttach>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
   </profiles>
 </project>

@@ -13,7 +13,7 @@ Usage: ./ibid package [--out DIR] [--all | --maven | --npm | --native | --sdk NA
 Build files of a release, and print their paths. By default these are ibid-VERSION.tar.gz
 and ibid-VERSION.zip, which hold the command line, the server, the manual and the examples.
   --out DIR    The folder for the files, created when absent. Default: the current folder.
-  --all        Build every file of a release, and SHA256SUMS. Needs all that the others need.
+  --all        Build every file of a release, its SBOM and SHA256SUMS. Needs all that the others need.
   --maven      Build the Maven repository of the libraries for Java, Kotlin and Android.
   --npm        Build the package for browsers and Node. Needs Node and npm.
   --native     Build the library for C. Needs a C compiler. On Linux x64 it is a native image, which
@@ -210,7 +210,7 @@ build_release() { build_with_maven -Dibid.commit="$(checkout_commit)" "$@"; }
 
 # Builds with the further arguments for Maven, and writes the libraries into a Maven repository in the folder $1.
 deploy_with_maven() {
-  build_release "${@:2}" deploy -Dmaven.install.skip=true -DaltDeploymentRepository="folder::$(file_url "$1")"
+  build_release deploy "${@:2}" -Dmaven.install.skip=true -DaltDeploymentRepository="folder::$(file_url "$1")"
 }
 
 # Runs the further arguments as a command with its output in the log $2. If it fails, ends the launcher with the message $1.
@@ -399,10 +399,12 @@ package_all() {
   require_library_tools
   begin_package
   steps=$((3 + $(wc -w <<<"$platforms") + $(sdk_names | wc -l)))
-  next_step "building the archives, the libraries and the Wasm"
-  deploy_with_maven "$home/package/ibid-maven" -Parchive,libraries,npm,native -pl dev/distribution,hosts/wasm,hosts/native,$LIBRARY_MODULES -am
+  next_step "building the archives, the libraries, the Wasm and the SBOM"
+  deploy_with_maven "$home/package/ibid-maven" -Parchive,libraries,npm,native,sbom -pl dev/distribution,hosts/wasm,hosts/native,$LIBRARY_MODULES -am \
+    cyclonedx:makeAggregateBom
   stage_archives
   stage_repository
+  stage "$root/target/fast/ibid-$version.cdx.json"
   next_step "building the npm package"
   stage_npm
   for platform in $platforms; do

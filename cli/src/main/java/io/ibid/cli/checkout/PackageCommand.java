@@ -26,7 +26,7 @@ public final class PackageCommand implements Callable<Integer> {
     @SuppressWarnings("UnusedVariable") // the launcher reads it
     private @Nullable Path out;
 
-    @Option(names = "--all", description = "Build every file of a release, and SHA256SUMS.")
+    @Option(names = "--all", description = "Build every file of a release, its SBOM and SHA256SUMS.")
     @SuppressWarnings("UnusedVariable") // the launcher reads it
     private boolean all;
 

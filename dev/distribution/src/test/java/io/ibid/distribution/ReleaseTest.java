@@ -3,6 +3,8 @@ package io.ibid.distribution;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ibid.testkit.Programs;
 import java.io.File;
 import java.io.IOException;
@@ -56,9 +58,22 @@ class ReleaseTest {
         String page = Files.readString(archive.home().resolve("docs/guide/install.md"));
         assertThat(release.toFile().list())
                 .filteredOn(name -> !name.equals("SHA256SUMS"))
-                .hasSize(13)
+                .hasSize(14)
                 .allMatch(name -> verified.contains(name + ": OK"))
                 .allMatch(name -> name.endsWith(".zip") || page.contains("`" + name + "`"));
+    }
+
+    @Test
+    void the_sbom_has_every_jar_of_the_archive_and_no_library_of_the_tests() throws Exception {
+        JsonNode sbom = new ObjectMapper()
+                .readTree(release.resolve(Archive.NAME + ".cdx.json").toFile());
+        assertThat(sbom.get("components"))
+                .map(library -> library.get("name").asText() + "-"
+                        + library.get("version").asText() + ".jar")
+                .contains(archive.home().resolve("lib").toFile().list())
+                .anyMatch(jar -> jar.startsWith("conscrypt-android-"))
+                .anyMatch(jar -> jar.startsWith("teavm-classlib-"))
+                .noneMatch(jar -> jar.matches("(junit|robolectric|ibid-testkit)-.*"));
     }
 
     @Test

@@ -208,6 +208,7 @@ class LauncherTest {
                 .containsExactlyInAnyOrder(
                         "ibid-1.2.tar.gz",
                         "ibid-1.2.zip",
+                        "ibid-1.2.cdx.json",
                         "ibid-maven-1.2.tar.gz",
                         "ibid-sdk-1.2.tgz",
                         "ibid-native-1.2-linux-x64.tar.gz",
@@ -216,13 +217,13 @@ class LauncherTest {
                         "zig",
                         "SHA256SUMS");
         Command verification = Command.of("sha256sum", "-c", "SHA256SUMS").in(out);
-        assertThat(verification.output()).hasLineCount(8);
+        assertThat(verification.output()).hasLineCount(9);
 
         writeScript(launcher.resolveSibling("sdks/go/package.sh"), "echo newer >\"$IBID_OUT/go\"");
         writeScript(launcher.resolveSibling("sdks/zig/package.sh"), "exit 1");
         assertThat(run(environment, launcher, release).code()).isEqualTo(1);
-        assertThat(out.toFile().list()).hasSize(9);
-        assertThat(verification.output()).hasLineCount(8);
+        assertThat(out.toFile().list()).hasSize(10);
+        assertThat(verification.output()).hasLineCount(9);
     }
 
     @Test
@@ -331,6 +332,7 @@ class LauncherTest {
             echo maven >>builds
             mkdir -p dev/distribution/target/fast hosts/native/target/fast .ibid/package/ibid-maven sdks/js/target
             touch dev/distribution/target/fast/ibid-1.2.tar.gz dev/distribution/target/fast/ibid-1.2.zip
+            case "$*" in *deploy*,sbom*cyclonedx:*) mkdir -p target/fast && touch target/fast/ibid-1.2.cdx.json ;; esac
             touch hosts/native/target/fast/classpath""");
         writeScript(
                 programs.resolve("node"), "[ \"$1\" = --version ] && echo v22.12.0 || touch target/ibid-sdk-1.2.tgz");
