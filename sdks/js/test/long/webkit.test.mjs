@@ -4,21 +4,9 @@ import { test } from 'node:test';
 import { allBrowsers, launch, until } from '../support/harness.mjs';
 import { addPhoto, awaitCondition, openNotes, photoHashInTab, photoHashOnServer } from '../support/notes.mjs';
 import { startServer } from '../support/server.mjs';
-import { deleteStore, hasNote, open, writeNote } from '../support/storage.mjs';
+import { deleteStore, hasNote, open, probeOpfs, writeNote } from '../support/storage.mjs';
 
 const needsWebKit = { skip: !allBrowsers.includes('webkit') };
-
-/** Tries OPFS without the package. Returns the name of the error, or null. */
-function probeOpfs() {
-  async function openFile() {
-    const root = await navigator.storage.getDirectory();
-    const file = await root.getFileHandle('probe', { create: true });
-    (await file.createSyncAccessHandle()).close();
-  }
-  const script = `(${openFile})().then(() => postMessage(null), ({ name }) => postMessage(name))`;
-  const worker = new Worker(URL.createObjectURL(new Blob([script])));
-  return new Promise((resolve) => worker.addEventListener('message', ({ data }) => resolve(data)));
-}
 
 for (const [title, options, expectedError] of [
   ['without the storage API', {}, 'TypeError'],

@@ -1,4 +1,4 @@
-// Runs functions against the packed package, in Node, Chromium, Firefox or WebKit:
+// Runs functions against the packed package, in Node, Chromium, Firefox or WebKit, or through safaridriver or chromedriver:
 //
 //   const runtime = await launch(t, 'chromium');
 //   const tab = await runtime.tab();
@@ -12,6 +12,7 @@ import { existsSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { until } from './project/scenario.mjs';
 import { findProgram, isNative, project, serve, temporaryFolder } from './project.mjs';
+import { WebDriverBrowser } from './webdriver.mjs';
 import { WebKitBrowser } from './webkit.mjs';
 
 export { until } from './project/scenario.mjs';
@@ -132,7 +133,7 @@ class NodeTab extends Tab {
 
 class BrowserRuntime {
   directory = temporaryFolder();
-  /** Puppeteer's or a `WebKitBrowser`, from the first tab on. */
+  /** Puppeteer's, a `WebKitBrowser` or a `WebDriverBrowser`, from the first tab on. */
   browser;
   #launching;
 
@@ -150,10 +151,12 @@ class BrowserRuntime {
     return tab;
   }
 
-  /** Kills all processes of the browser. The next tab starts it again, with the same profile. */
+  /** Kills all processes of the browser. The next tab starts it again, with the same profile. WebDriver can only close it. */
   async kill() {
-    const child = (await this.#launching)?.process();
+    const browser = await this.#launching;
     this.#launching = undefined;
+    if (browser instanceof WebDriverBrowser) return browser.close();
+    const child = browser?.process();
     if (child) {
       await kill(child, -child.pid);
       // Puppeteer removes its preferences from Firefox's profile after the exit, which would race with the next launch.
@@ -164,6 +167,7 @@ class BrowserRuntime {
 
   async #launch() {
     if (this.name === 'webkit') return new WebKitBrowser(this.directory, this.options);
+    if (this.name === 'safaridriver') return WebDriverBrowser.launch(this.name, { browserName: 'safari' });
     const { default: puppeteer } = await import('puppeteer-core');
     const isFirefox = this.name === 'firefox';
     const profile = join(this.directory, 'profile');
@@ -180,6 +184,10 @@ class BrowserRuntime {
       '--host-resolver-rules=MAP insecure.test 127.0.0.1, MAP * ~NOTFOUND, EXCLUDE localhost, EXCLUDE 127.0.0.1',
       ...(process.getuid?.() === 0 ? ['--no-sandbox'] : []),
     ];
+    if (this.name === 'chromedriver') {
+      const args = [...chromiumArgs, '--headless', `--user-data-dir=${profile}`];
+      return WebDriverBrowser.launch(this.name, { 'goog:chromeOptions': { binary: findProgram('chromium'), args } });
+    }
     return puppeteer.launch({
       browser: isFirefox ? 'firefox' : 'chrome',
       executablePath: isFirefox ? findProgram('firefox-esr', 'firefox') : findProgram('chromium'),
@@ -199,11 +207,11 @@ function trust(ca, database) {
 }
 
 class BrowserTab extends Tab {
-  /** `page` is Puppeteer's, or for WebKit has a part of its API. */
+  /** `page` is Puppeteer's, or for WebKit and WebDriver has a part of its API. */
   constructor(page) {
     super();
     this.page = page;
-    page.setDefaultTimeout(LIMIT_MS);
+    page.setDefaultTimeout?.(LIMIT_MS);
     page.on('console', (message) => this.record(message.text()));
     page.on('pageerror', (error) => this.record(`Uncaught ${error?.message}`));
   }

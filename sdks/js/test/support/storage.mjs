@@ -32,6 +32,18 @@ export async function hasNote() {
 
 export const close = () => ditto.close();
 
+/** Tries OPFS without the package. Returns the name of the error, or null. */
+export function probeOpfs() {
+  async function openFile() {
+    const root = await navigator.storage.getDirectory();
+    const file = await root.getFileHandle('probe', { create: true });
+    (await file.createSyncAccessHandle()).close();
+  }
+  const script = `(${openFile})().then(() => postMessage(null), ({ name }) => postMessage(name))`;
+  const worker = new Worker(URL.createObjectURL(new Blob([script])));
+  return new Promise((resolve) => worker.addEventListener('message', ({ data }) => resolve(data)));
+}
+
 /** Each write adds a note and replaces a large one, so that flushes and merges run too. */
 function writeForever(_, first) {
   (async () => {

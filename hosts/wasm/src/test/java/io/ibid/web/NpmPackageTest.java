@@ -93,6 +93,9 @@ class NpmPackageTest {
     @ParameterizedTest(name = "{0}")
     @MethodSource("files")
     void passes(Path file) throws Exception {
+        if (file.endsWith("webdriver.test.mjs")) {
+            Programs.require("chromedriver");
+        }
         List<String> runtimes = new ArrayList<>(List.of("node"));
         TestAbortedException missing = null;
         for (String browser : IS_LONG ? List.of("chromium", "firefox", "webkit") : List.of("chromium")) {
