@@ -5,8 +5,8 @@
   <uses-permission android:name="android.permission.INTERNET" />
   <uses-permission android:name="android.permission.ACCESS_NETWORK_STATE" />
   <uses-permission android:name="android.permission.CHANGE_WIFI_MULTICAST_STATE" />
-  <uses-permission android:name="android.permission.ACCESS_LOCAL_NETWORK" />
   <uses-permission android:name="android.permission.WAKE_LOCK" />
+  <!-- The app declares the permission for the local network. An app that targets API 36 or lower holds it only if no manifest does. -->
 
   <!-- Bluetooth LE -->
   <uses-permission android:name="android.permission.BLUETOOTH" android:maxSdkVersion="30" />

@@ -8,6 +8,8 @@ import io.ibid.android.aware.AwareDriver
 import io.ibid.android.bluetooth.BluetoothDriver
 import io.ibid.kotlin.transports.DittoForegroundService
 import io.ibid.kotlin.transports.DittoSyncPermissions
+import io.ibid.kotlin.transports.declaredPermissions
+import io.ibid.kotlin.transports.localNetworkPermissions
 import io.ibid.peer.engine.ProcessMemory
 import io.ibid.peer.platform.HostedDatabase
 import io.ibid.peer.platform.Platform
@@ -102,7 +104,19 @@ internal class Supervisor(private val application: Application) {
     private fun checkPermissions() {
         val missing = DittoSyncPermissions(application).missingPermissions().toList()
         if (!missing.containsAll(missingPermissions)) isReconnectDue.set(true)
+        warnIfUndeclared(missing - missingPermissions.toSet())
         missingPermissions = missing
+    }
+
+    /** Android denies the request for an undeclared permission without asking the user. */
+    private fun warnIfUndeclared(missing: List<String>) {
+        for (permission in missing.filter { it in application.localNetworkPermissions && it !in application.declaredPermissions }) {
+            log.warn(
+                "Android blocks peers and servers on the local network, and Wi-Fi Aware. To use them, " +
+                    "add <uses-permission android:name=\"{}\" /> to the app's manifest, and request that permission from the user",
+                permission,
+            )
+        }
     }
 
     /**

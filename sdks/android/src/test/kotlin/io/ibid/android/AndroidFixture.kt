@@ -4,11 +4,13 @@ import android.app.Activity
 import android.app.Application
 import android.content.Intent
 import android.net.wifi.WifiManager
+import android.os.Build
 import android.os.PowerManager
 import io.ibid.Ditto
 import io.ibid.DittoConfig
 import io.ibid.kotlin.transports.DittoSyncPermissions
 import io.ibid.testkit.Wait
+import java.io.File
 import java.security.KeyPairGenerator
 import java.security.Security
 import java.util.Base64
@@ -26,10 +28,12 @@ import org.robolectric.shadow.api.Shadow
 import org.robolectric.shadows.ShadowApplication
 import org.robolectric.shadows.ShadowLog
 import org.robolectric.shadows.ShadowLooper
+import org.robolectric.shadows.ShadowPackageManager
 import org.robolectric.shadows.ShadowPowerManager
 import org.robolectric.shadows.ShadowWifiManager
 
 const val NEWEST_API = 37
+const val LOCAL_NETWORK = "android.permission.ACCESS_LOCAL_NETWORK"
 
 /** An app whose process has just started. Its tests run on the main thread, at the oldest API and at the newest. */
 @RunWith(RobolectricTestRunner::class)
@@ -65,6 +69,15 @@ abstract class AndroidFixture {
         Security.removeProvider(keystore.name)
         opened.forEach(Ditto::close)
         settle()
+    }
+
+    /** Merges the library's manifest with that of an app, which declares its [own] permissions. */
+    fun declarePermissions(own: List<String> = listOf(LOCAL_NETWORK), removed: String? = null) {
+        val entry = Regex("""<uses-permission android:name="(.+?)"(?: android:maxSdkVersion="(\d+)")?""")
+        val declared = entry.findAll(File("src/main/AndroidManifest.xml").readText()).map { it.destructured }
+            .filter { (name, lastApi) -> name != removed && Build.VERSION.SDK_INT <= (lastApi.toIntOrNull() ?: NEWEST_API) }
+        Shadow.extract<ShadowPackageManager>(app.packageManager).getInternalMutablePackageInfo(app.packageName).requestedPermissions =
+            (own + declared.map { (name) -> name }).toTypedArray()
     }
 
     fun open(folder: String? = null, configure: DittoConfig.Builder.() -> Unit = {}): Ditto {

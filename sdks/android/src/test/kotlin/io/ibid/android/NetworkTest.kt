@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture
 import java.util.concurrent.atomic.AtomicInteger
 import org.assertj.core.api.Assertions.assertThat
 import org.junit.Test
+import org.robolectric.annotation.Config
 import org.robolectric.shadow.api.Shadow
 import org.robolectric.shadows.ShadowConnectivityManager
 import org.robolectric.shadows.ShadowLog
@@ -109,7 +110,8 @@ class NetworkTest : AndroidFixture() {
     fun a_denied_permission_is_named_and_takes_effect_once_granted() {
         val name = if (Build.VERSION.SDK_INT == NEWEST_API) "ACCESS_LOCAL_NETWORK" else "CHANGE_WIFI_MULTICAST_STATE"
         val permission = "android.permission.$name"
-        shadowApp.denyPermissions(permission, "android.permission.ACCESS_LOCAL_NETWORK")
+        declarePermissions()
+        shadowApp.denyPermissions(permission, LOCAL_NETWORK)
         assertThat(DittoSyncPermissions(app).missingPermissions()).containsExactly(permission)
         open().startSync()
         val activity = showActivity().resume().pause()
@@ -120,7 +122,38 @@ class NetworkTest : AndroidFixture() {
         activity.resume()
         settle()
         waitUntil { multicastLocks == 1 }
+    }
+
+    @Test
+    @Config(sdk = [NEWEST_API])
+    fun the_library_leaves_an_older_target_its_implicit_access_to_the_local_network() {
         app.applicationInfo.targetSdkVersion = 36
+        declarePermissions(own = emptyList())
         assertThat(DittoSyncPermissions(app).requiredPermissions()).noneMatch { "LOCAL_NETWORK" in it }
+        open().startSync()
+        waitUntil { multicastLocks == 1 }
+        assertThat(logcat()).doesNotContain(LOCAL_NETWORK)
+    }
+
+    @Test
+    @Config(sdk = [NEWEST_API])
+    fun an_older_target_that_declares_the_local_network_must_request_it() {
+        app.applicationInfo.targetSdkVersion = 36
+        declarePermissions()
+        shadowApp.denyPermissions(LOCAL_NETWORK)
+        assertThat(DittoSyncPermissions(app).missingPermissions()).containsExactly(LOCAL_NETWORK)
+        open().startSync()
+        waitUntil { LOCAL_NETWORK in logcat() }
+    }
+
+    @Test
+    @Config(sdk = [NEWEST_API])
+    fun the_log_has_the_line_that_the_manifest_lacks_also_without_discovery() {
+        declarePermissions(own = emptyList())
+        shadowApp.denyPermissions(LOCAL_NETWORK)
+        open().apply { transportConfig = DittoTransportConfig() }.startSync()
+        waitUntil { LOCAL_NETWORK in logcat() }
+        showActivity()
+        assertThat(logcat()).containsOnlyOnce("""<uses-permission android:name="$LOCAL_NETWORK" />""")
     }
 }

@@ -14,7 +14,6 @@ import io.ibid.kotlin.DittoTransportCondition.Source
 import io.ibid.kotlin.transports.DittoSyncPermissions
 import io.ibid.peer.platform.Host
 import io.ibid.peer.sdk.PublicRadio
-import java.io.File
 import java.util.concurrent.ConcurrentHashMap
 import kotlinx.coroutines.CoroutineScope
 import kotlinx.coroutines.Dispatchers
@@ -41,14 +40,6 @@ class RadioSyncTest : RadioFixture() {
         for (service in listOf(Context.BLUETOOTH_SERVICE, Context.WIFI_AWARE_SERVICE)) {
             Shadow.extract<ShadowContextImpl>(app.baseContext).setSystemService(service, near.getSystemService(service))
         }
-    }
-
-    private fun declarePermissions(removed: String? = null) {
-        val entry = Regex("""<uses-permission android:name="(.+?)"(?: android:maxSdkVersion="(\d+)")?""")
-        val declared = entry.findAll(File("src/main/AndroidManifest.xml").readText()).map { it.destructured }
-            .filter { (name, lastApi) -> name != removed && Build.VERSION.SDK_INT <= (lastApi.toIntOrNull() ?: NEWEST_API) }
-        packages.getInternalMutablePackageInfo(app.packageName).requestedPermissions =
-            declared.map { (name) -> name }.toList().toTypedArray()
     }
 
     /** A database takes its drivers from the host when its sync starts. */

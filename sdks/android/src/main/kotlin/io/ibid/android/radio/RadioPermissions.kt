@@ -12,6 +12,7 @@ import android.content.pm.PackageManager
 import android.os.Build
 import android.provider.Settings
 import io.ibid.kotlin.transports.DittoSyncPermissions
+import io.ibid.kotlin.transports.declaredPermissions
 import io.ibid.kotlin.transports.enforcedApi
 import io.ibid.kotlin.transports.localNetworkPermissions
 import io.ibid.transports.DittoRadio.Problem
@@ -31,13 +32,8 @@ internal class RadioPermissions(private val context: Context) {
     val canUseWifiAware get() = canUse(PackageManager.FEATURE_WIFI_AWARE, wifiAware)
 
     /** An app does without a radio by removing one of its permissions from the manifest. */
-    private fun canUse(feature: String, permissions: List<String>) = with(context.packageManager) {
-        hasSystemFeature(feature) &&
-            getPackageInfo(
-                context.packageName,
-                PackageManager.GET_PERMISSIONS,
-            ).requestedPermissions.orEmpty().toSet().containsAll(permissions)
-    }
+    private fun canUse(feature: String, permissions: List<String>) =
+        context.packageManager.hasSystemFeature(feature) && context.declaredPermissions.containsAll(permissions)
 
     /** Where Android asks for the location permission, it also withholds all results, without an error, while location is off. */
     fun problem(use: String, permissions: List<String>, kind: Problem.Kind = Problem.Kind.NO_SCAN_PERMISSION): Problem? {

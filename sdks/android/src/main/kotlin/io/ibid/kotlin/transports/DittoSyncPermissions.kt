@@ -9,14 +9,25 @@ import io.ibid.android.radio.RadioPermissions
 /** The newest API level whose rules Android applies to this app. */
 internal val Context.enforcedApi get() = minOf(Build.VERSION.SDK_INT, applicationInfo.targetSdkVersion)
 
-private const val LOCAL_NETWORK_API = 37
+/** The permissions of the app's merged manifest, and those that Android adds for an older target. */
+internal val Context.declaredPermissions
+    get() = packageManager.getPackageInfo(packageName, PackageManager.GET_PERMISSIONS).requestedPermissions.orEmpty().toSet()
 
-internal val Context.localNetworkPermissions
-    get() = listOfNotNull("android.permission.ACCESS_LOCAL_NETWORK".takeIf { enforcedApi >= LOCAL_NETWORK_API })
+private const val LOCAL_NETWORK_API = 37
+private const val ACCESS_LOCAL_NETWORK = "android.permission.ACCESS_LOCAL_NETWORK"
+
+/** Android grants this permission implicitly to an app with an older target, unless the app or one of its libraries declares it. */
+internal val Context.localNetworkPermissions: List<String>
+    get() = when {
+        Build.VERSION.SDK_INT < LOCAL_NETWORK_API -> emptyList()
+        enforcedApi >= LOCAL_NETWORK_API || ACCESS_LOCAL_NETWORK in declaredPermissions -> listOf(ACCESS_LOCAL_NETWORK)
+        else -> emptyList()
+    }
 
 /**
- * The permissions that sync needs. The library's manifest declares them. Request the [missingPermissions]. Ibid notices the
- * user's response when an activity resumes, or the app calls `Ditto.refreshPermissions`.
+ * The permissions that sync needs. An app that targets API 37 or higher declares `ACCESS_LOCAL_NETWORK`, and the library's manifest
+ * declares the others. Request the [missingPermissions]. Ibid notices the user's response when an activity resumes, or the app calls
+ * `Ditto.refreshPermissions`.
  */
 class DittoSyncPermissions(private val context: Context) {
     fun requiredPermissions(): List<String> = listOf(
@@ -33,8 +44,8 @@ class DittoSyncPermissions(private val context: Context) {
     fun requiredBluetoothPermissions(): List<String> = with(RadioPermissions(context)) { if (canUseBluetooth) bluetooth else emptyList() }
 
     /**
-     * Returns the permissions for Wi-Fi Aware. Empty if the device lacks it, or the app has removed one of them from
-     * its manifest.
+     * Returns the permissions for Wi-Fi Aware. Empty if the device lacks it, or the app's merged manifest lacks one
+     * of them.
      */
     fun requiredWifiAwarePermissions(): List<String> = with(RadioPermissions(context)) { if (canUseWifiAware) wifiAware else emptyList() }
 
