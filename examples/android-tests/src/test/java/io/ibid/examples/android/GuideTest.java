@@ -46,7 +46,9 @@ class GuideTest {
     void the_guide_and_the_example_declare_the_permission_for_the_local_network() throws IOException {
         String line = "<uses-permission android:name=\"android.permission.ACCESS_LOCAL_NETWORK\" />\n";
         assertThat(blocks("xml")).contains(line);
-        assertThat(EXAMPLE.resolve("app/src/main/AndroidManifest.xml")).content().contains(line);
+        assertThat(EXAMPLE.resolve("app/src/main/AndroidManifest.xml"))
+                .content()
+                .contains(line);
     }
 
     private static List<String> blocks(String language) throws IOException {

@@ -40,6 +40,7 @@ public interface Discovery extends AutoCloseable {
          * Reports that another peer's service was announced, for the first time or again. Nothing about it is verified.
          *
          * @param network the name of the interface that received the announcement
+         * @param attributes may be empty if the service was withdrawn
          * @param ttlMs how long the announcement is valid unless it is repeated; 0 if the service was withdrawn
          */
         void onAnnounced(String network, String name, Map<String, String> attributes, long ttlMs);

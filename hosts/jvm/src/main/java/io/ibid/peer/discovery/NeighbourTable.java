@@ -1,6 +1,5 @@
 package io.ibid.peer.discovery;
 
-import static io.ibid.peer.threshold.DiscoveryThreshold.ANNOUNCED_ADDRESSES;
 import static io.ibid.peer.threshold.DiscoveryThreshold.ANNOUNCEMENT_TTL_MS;
 import static io.ibid.peer.threshold.DiscoveryThreshold.FOREIGN_ANNOUNCEMENTS;
 import static io.ibid.peer.threshold.DiscoveryThreshold.NEIGHBOUR_ANNOUNCEMENTS;
@@ -76,7 +75,7 @@ public final class NeighbourTable implements Discovery.Client {
     @Override
     public synchronized Discovery.Service describe(List<InetAddress> addresses) {
         hasNetworkChanged.set(true);
-        List<InetAddress> announced = addresses.subList(0, ANNOUNCED_ADDRESSES.cap(addresses.size()));
+        List<InetAddress> announced = AnnouncedAddresses.choose(addresses);
         Discovery.Service service = cipher.seal(
                 new Announcement(membership.self(), membership.syncGroup(), port, announced), announcedLegacySecret);
         Set<String> hosts = addresses.stream()
@@ -145,9 +144,24 @@ public final class NeighbourTable implements Discovery.Client {
 
     @Override
     public void onAnnounced(String network, String name, Map<String, String> attributes, long ttlMs) {
-        if (file(new Key(network, name), cipher.open(name, attributes), ANNOUNCEMENT_TTL_MS.cap(ttlMs))) {
+        Key key = new Key(network, name);
+        boolean hasChanged = ttlMs == 0 && attributes.isEmpty()
+                ? withdraw(key)
+                : file(key, cipher.open(name, attributes), ANNOUNCEMENT_TTL_MS.cap(ttlMs));
+        if (hasChanged) {
             onChange.run();
         }
+    }
+
+    /**
+     * Removes a service by its name, and returns whether it was a neighbour's. Demanding its attributes would protect
+     * nothing, because whoever hears the random name can repeat them too.
+     */
+    private synchronized boolean withdraw(Key key) {
+        otherSyncGroups.remove(key.name());
+        otherDatabases.remove(key.name());
+        otherCredentials.remove(key.name());
+        return neighbours.remove(key);
     }
 
     /** Records an announcement in its table, and returns whether the neighbours have changed. */
@@ -227,12 +241,16 @@ public final class NeighbourTable implements Discovery.Client {
          */
         boolean update(K key, V value, long nowMs, long ttlMs) {
             if (ttlMs == 0) {
-                return entries.remove(key) != null;
+                return remove(key);
             }
             if (!entries.containsKey(key) && capacity.isReachedBy(entries.size())) {
                 return false;
             }
             return entries.put(key, new Entry<>(value, nowMs + ttlMs)) == null;
+        }
+
+        boolean remove(K key) {
+            return entries.remove(key) != null;
         }
 
         /** Drops the expired entries, and returns the others in the order in which they were added. */

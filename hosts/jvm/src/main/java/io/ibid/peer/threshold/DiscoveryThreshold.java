@@ -6,14 +6,14 @@ import io.ibid.core.threshold.Threshold;
 public enum DiscoveryThreshold implements Threshold {
     /** Size of a received mDNS packet; a longer one is ignored. */
     MDNS_PACKET_BYTES(Range.limit(1_500)),
-    /** Network interfaces in use; those with an IPv4 address come first. */
+    /** Network interfaces in use; those of containers, and the newest, are left out first. */
     MDNS_INTERFACES(Range.limit(32)),
     /** The longest time between two queries, which is reached while the neighbours do not change. */
     MDNS_QUERY_INTERVAL_MS(Range.limit(60_000)),
-    /** Time for which the queries stay frequent after a service has expired without a goodbye. */
-    MDNS_SEARCH_MS(Range.limit(3_600_000)),
     /** Services of one interface that a query lists as known answers; further ones respond to every query. */
     MDNS_CACHED_SERVICES(Range.limit(1_024)),
+    /** Services of one interface whose TXT record is being queried; further ones wait for their next response. */
+    MDNS_UNRESOLVED_SERVICES(Range.limit(128)),
     /**
      * A jump of the clock between two scans of the interfaces that means the device has slept; discovery then starts
      * afresh.

@@ -24,7 +24,8 @@ final class DiscoveryThresholdTest {
             NeighbourFileTest file = new NeighbourFileTest();
             file.folder = folder;
             file.the_neighbours_heard_longest_ago_are_dropped();
-            new MdnsProtocolTest().the_search_for_a_crashed_peer_ends_after_an_hour();
+            new MdnsProtocolTest().the_search_for_a_vanished_peer_backs_off();
+            new MdnsProtocolTest().many_names_without_a_txt_record_cause_one_query_a_second_for_a_while();
             new MdnsProtocolTest().a_flood_of_names_leaves_queries_small_and_keeps_no_neighbour_out();
             new MdnsDiscoveryTest().malformed_and_oversized_packets_harm_nothing();
             new MdnsDiscoveryTest().after_sleep_the_service_is_published_afresh();

@@ -129,6 +129,34 @@ final class NeighbourTableTest {
     }
 
     @Test
+    void many_addresses_crowd_out_neither_the_link_local_one_nor_a_family() throws Exception {
+        hear(
+                neighbour(
+                        1, "10.0.0.1 10.0.0.2 10.0.0.3 10.0.0.4 10.0.0.5 10.0.0.6 fd00::1 fd00::2 fe80::1".split(" ")),
+                TTL_MS);
+        assertThat(addresses())
+                .hasSize(6)
+                .startsWith("10.0.0.1:4040")
+                .endsWith("[fd00:0:0:0:0:0:0:1]:4040", "[fe80:0:0:0:0:0:0:1%eth0]:4040");
+    }
+
+    @Test
+    void a_goodbye_needs_only_the_name() throws Exception {
+        LanStatus.Census empty = table.census();
+        for (Discovery.Service service : List.of(
+                neighbour(1, "10.0.0.1"),
+                service(new Membership(peer(2), "depot", 0, KEY), "10.0.0.2"),
+                service(new Membership(peer(3), "shop", 7, KEY), "10.0.0.3"),
+                new Discovery.Service("stranger", 4040, Map.of("key", "x")))) {
+            hear(service, TTL_MS);
+            assertThat(table.census()).isNotEqualTo(empty);
+            table.onAnnounced("eth0", service.name(), Map.of(), 0);
+            assertThat(table.census()).isEqualTo(empty);
+        }
+        assertThat(changes).isEqualTo(2);
+    }
+
+    @Test
     void an_announcement_lasts_until_it_is_withdrawn_or_not_repeated() throws Exception {
         Discovery.Service repeated = neighbour(1, "10.0.0.1");
         Discovery.Service withdrawn = neighbour(2, "10.0.0.2");

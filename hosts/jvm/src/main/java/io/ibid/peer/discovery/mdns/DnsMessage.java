@@ -26,8 +26,8 @@ record DnsMessage(int id, int flags, List<Question> questions, List<DnsRecord> a
         }
     }
 
-    static DnsMessage query(Question question, List<DnsRecord> knownAnswers) {
-        return new DnsMessage(0, 0, List.of(question), knownAnswers, List.of());
+    static DnsMessage query(List<Question> questions, List<DnsRecord> knownAnswers) {
+        return new DnsMessage(0, 0, questions, knownAnswers, List.of());
     }
 
     static DnsMessage multicastResponse(List<DnsRecord> answers) {

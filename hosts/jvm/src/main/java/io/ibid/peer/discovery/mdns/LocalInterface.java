@@ -6,7 +6,6 @@ import io.ibid.core.env.Logs;
 import io.ibid.peer.discovery.InterfaceFilter;
 import io.ibid.runtime.sync.LanStatus;
 import java.math.BigInteger;
-import java.net.Inet4Address;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InterfaceAddress;
@@ -14,6 +13,8 @@ import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -29,19 +30,39 @@ record LocalInterface(NetworkInterface device, int index, List<InetAddress> addr
             .thenComparing(address -> address instanceof Inet6Address)
             .thenComparing(InetAddress::getHostAddress);
 
+    /** The usual names of the bridges and ports of containers and virtual machines. */
+    private static final Pattern FOR_GUESTS =
+            Pattern.compile("br-[0-9a-f]{12}|(docker|podman|veth|virbr|vnet|cni|cali|lxc|lxdbr).*");
+
+    /** The limit drops the last interfaces of this order. A machine's own interfaces usually have the lowest indexes. */
+    private static final Comparator<LocalInterface> IMPORTANCE = Comparator.comparing(LocalInterface::isForGuests)
+            .thenComparing(local -> local.addresses.stream().allMatch(InetAddress::isLinkLocalAddress))
+            .thenComparingInt(LocalInterface::index);
+
+    static List<LocalInterface> scan(InterfaceFilter filter) {
+        return scan(filter, omitted -> {});
+    }
+
     /**
      * Returns the interfaces that are up and allowed. They include loopback, so that peers on a machine without a
      * network find each other.
+     *
+     * @param onOmitted receives the names of the interfaces beyond the limit, if there are any
      */
-    static List<LocalInterface> scan(InterfaceFilter filter) {
+    static List<LocalInterface> scan(InterfaceFilter filter, Consumer<List<String>> onOmitted) {
         try {
             List<LocalInterface> usable = NetworkInterface.networkInterfaces()
                     .filter(device -> isUsable(device, filter))
                     .map(LocalInterface::of)
                     .filter(local -> !local.addresses.isEmpty())
-                    .sorted(Comparator.comparing(local -> !local.has(Inet4Address.class)))
+                    .sorted(IMPORTANCE)
                     .toList();
-            return usable.subList(0, MDNS_INTERFACES.cap(usable.size()));
+            int used = MDNS_INTERFACES.cap(usable.size());
+            if (used < usable.size()) {
+                onOmitted.accept(
+                        usable.stream().skip(used).map(LocalInterface::name).toList());
+            }
+            return usable.subList(0, used);
         } catch (SocketException e) { // also when no interface has an address
             log.debug("Cannot list the network interfaces: {}", e.getMessage());
             return List.of();
@@ -74,6 +95,10 @@ record LocalInterface(NetworkInterface device, int index, List<InetAddress> addr
 
     String name() {
         return device.getName();
+    }
+
+    private boolean isForGuests() {
+        return FOR_GUESTS.matcher(name()).matches();
     }
 
     LanStatus.Network status(boolean hearsItself, @Nullable String error) {

@@ -1,5 +1,6 @@
 package io.ibid.peer.discovery.mdns;
 
+import static io.ibid.peer.threshold.DiscoveryThreshold.MDNS_INTERFACES;
 import static io.ibid.peer.threshold.DiscoveryThreshold.SLEEP_GAP_MS;
 
 import io.ibid.core.env.Logs;
@@ -40,6 +41,8 @@ public final class MdnsDiscovery implements Discovery {
     private Map<String, MdnsEndpoint> endpoints = Map.of();
     /** Wall time, because the monotonic clock of some systems stands still during sleep. Discovery thread only. */
     private long lastScanWallMs = System.currentTimeMillis();
+    /** Discovery thread only. */
+    private boolean hasWarnedOfOmitted;
 
     private volatile List<LanStatus.Network> networks;
     private volatile long wantedIntervalMs = SCAN_INTERVAL_MS;
@@ -107,7 +110,7 @@ public final class MdnsDiscovery implements Discovery {
         lastScanWallMs = wallMs;
         boolean replacesAll = isRestartDue.getAndSet(false) || hasSlept;
         Map<String, MdnsEndpoint> current = new LinkedHashMap<>();
-        for (LocalInterface local : LocalInterface.scan(filter)) {
+        for (LocalInterface local : LocalInterface.scan(filter, this::warnOfOmitted)) {
             MdnsEndpoint endpoint = endpoints.get(local.name());
             if (endpoint == null || replacesAll || !endpoint.local().equals(local)) {
                 log.debug("Discovery starts on {} with {}", local.name(), local.addresses());
@@ -122,6 +125,17 @@ public final class MdnsDiscovery implements Discovery {
             }
         });
         endpoints = current;
+    }
+
+    /** Warns only once, because the interfaces of containers come and go all day. */
+    private void warnOfOmitted(List<String> names) {
+        if (!hasWarnedOfOmitted) {
+            hasWarnedOfOmitted = true;
+            log.warn(
+                    "Discovery uses at most {} network interfaces, and leaves out {}; choose them with IBID_LAN_INTERFACES",
+                    MDNS_INTERFACES.intValue(),
+                    names);
+        }
     }
 
     private static long monotonicMs() {

@@ -18,7 +18,7 @@ record MdnsMessage(DnsMessage dns) {
     private static final String TYPE_SUFFIX = "." + SERVICE_TYPE;
     private static final int FLAGS_OFFSET = 2;
 
-    /** The TXT record of a service. It holds all that a peer needs, so the other records are not read. */
+    /** The TXT record of a service. It holds all that a peer needs, so SRV and address records are not read. */
     record TextRecord(String name, Map<String, String> attributes, long ttlMs) {}
 
     /**
@@ -50,8 +50,21 @@ record MdnsMessage(DnsMessage dns) {
 
     /** Returns the names of the services that a query lists as known answers. */
     List<String> knownServices() {
-        return dns.answers().stream()
-                .filter(record ->
+        return services(dns.answers().stream());
+    }
+
+    /** Returns the names of the services that the PTR records of a response announce. */
+    List<String> announcedServices() {
+        return services(records().filter(record -> record.ttlSeconds() > 0));
+    }
+
+    /** Returns the names of the services that the PTR records of a response withdraw. */
+    List<String> withdrawnServices() {
+        return services(records().filter(record -> record.ttlSeconds() == 0));
+    }
+
+    private static List<String> services(Stream<DnsRecord> records) {
+        return records.filter(record ->
                         record.type() == DnsRecord.PTR && record.name().equalsIgnoreCase(SERVICE_TYPE))
                 .map(DnsRecord::target)
                 .filter(MdnsMessage::isService)
@@ -60,11 +73,15 @@ record MdnsMessage(DnsMessage dns) {
     }
 
     List<TextRecord> textRecords() {
-        return Stream.concat(dns.answers().stream(), dns.additionals().stream())
+        return records()
                 .filter(record -> record.type() == DnsRecord.TXT && isService(record.name()))
                 .map(record ->
                         new TextRecord(withoutType(record.name()), record.attributes(), record.ttlSeconds() * 1_000))
                 .toList();
+    }
+
+    private Stream<DnsRecord> records() {
+        return Stream.concat(dns.answers().stream(), dns.additionals().stream());
     }
 
     private static boolean isService(String name) {

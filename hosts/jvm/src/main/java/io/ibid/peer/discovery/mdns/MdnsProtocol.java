@@ -3,8 +3,11 @@ package io.ibid.peer.discovery.mdns;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +19,7 @@ final class MdnsProtocol {
     private final ServiceRecords records;
     private final Consumer<MdnsMessage.TextRecord> onAnnounced;
     private final ServiceCache cache = new ServiceCache();
+    private final UnresolvedServices unresolved = new UnresolvedServices();
     private final MdnsSchedule schedule;
     private boolean hearsItself;
 
@@ -31,13 +35,15 @@ final class MdnsProtocol {
     }
 
     long nextEventMs() {
-        return schedule.nextEventMs();
+        return Math.min(schedule.nextEventMs(), unresolved.nextQueryMs());
     }
 
     /** Returns the packets that must be multicast now. */
     List<byte[]> takeDue(long nowMs) throws IOException {
         List<byte[]> packets = new ArrayList<>();
-        cache.expire(nowMs);
+        if (cache.expire(nowMs)) {
+            schedule.onServiceExpired();
+        }
         if (schedule.takeQuery(nowMs)) {
             packets.add(records.query(cache.knownAnswers(nowMs)));
             if (!cache.isFresh(records.name(), nowMs)) {
@@ -47,6 +53,10 @@ final class MdnsProtocol {
         if (schedule.takeAnnouncement(nowMs)) {
             packets.add(records.announcement());
             cache.update(records.name(), ServiceRecords.TTL_MS, nowMs);
+        }
+        List<DnsMessage.Question> questions = unresolved.takeDue(nowMs);
+        if (!questions.isEmpty()) {
+            packets.add(DnsWriter.encode(DnsMessage.query(questions, List.of())));
         }
         return packets;
     }
@@ -77,7 +87,7 @@ final class MdnsProtocol {
         if (message.dns().isQuery()) {
             onQuery(message, nowMs);
         } else {
-            message.textRecords().forEach(record -> onTextRecord(record, nowMs));
+            onResponse(message, nowMs);
         }
         return null;
     }
@@ -94,8 +104,26 @@ final class MdnsProtocol {
         }
     }
 
+    private void onResponse(MdnsMessage response, long nowMs) {
+        Set<String> resolved = new HashSet<>();
+        for (MdnsMessage.TextRecord record : response.textRecords()) {
+            resolved.add(record.name());
+            onTextRecord(record, nowMs);
+        }
+        for (String name : response.withdrawnServices()) {
+            onTextRecord(new MdnsMessage.TextRecord(name, Map.of(), 0), nowMs);
+        }
+        long queryAtMs = nowMs + schedule.jitterMs(); // the response to another peer's query may come first
+        for (String name : response.announcedServices()) {
+            if (!resolved.contains(name) && !name.equals(records.name()) && !cache.isFresh(name, nowMs)) {
+                unresolved.add(name, queryAtMs);
+            }
+        }
+    }
+
     private void onTextRecord(MdnsMessage.TextRecord record, long nowMs) {
         if (!record.name().equals(records.name())) {
+            unresolved.remove(record.name());
             schedule.onResponseHeard();
             if (cache.update(record.name(), record.ttlMs(), nowMs)) {
                 schedule.onServiceAppeared(nowMs);

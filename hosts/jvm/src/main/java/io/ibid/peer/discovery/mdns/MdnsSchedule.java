@@ -11,7 +11,7 @@ import java.util.function.LongSupplier;
  * <p>A peer queries and announces itself at once, and after 1, 2 and 4 seconds. From then on the peers of a network
  * share their queries, and the interval keeps doubling (RFC 6762, section 5.2). It stops at a minute rather than an
  * hour, because only a query finds the peers behind a switch or an access point that has come back. It returns to five
- * seconds when a service has appeared, and for as long as one is {@linkplain ServiceCache overdue}. Many responses
+ * seconds when a service has appeared or expired, and for as long as one is {@linkplain ServiceCache overdue}. Many responses
  * lengthen that interval.
  */
 final class MdnsSchedule {
@@ -112,6 +112,11 @@ final class MdnsSchedule {
         }
     }
 
+    /** Restarts the backoff, because the network between the peers may have failed, and most outages are short. */
+    void onServiceExpired() {
+        queryIntervalMs = Math.min(queryIntervalMs, SHARED_QUERY_INTERVAL_MS);
+    }
+
     /** Whether the initial queries are over. Only later queries may be replaced by those of other peers, or delayed. */
     private boolean isShared() {
         return queryIntervalMs >= SHARED_QUERY_INTERVAL_MS;
@@ -148,7 +153,7 @@ final class MdnsSchedule {
         return true;
     }
 
-    private long jitterMs() {
+    long jitterMs() {
         return random.nextLong(MIN_JITTER_MS, MAX_JITTER_MS);
     }
 }

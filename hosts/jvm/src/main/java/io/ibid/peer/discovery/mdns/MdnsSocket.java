@@ -8,6 +8,7 @@ import java.net.Inet4Address;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.SocketException;
 import java.net.SocketOption;
 import java.net.StandardProtocolFamily;
 import java.net.StandardSocketOptions;
@@ -27,6 +28,9 @@ final class MdnsSocket {
     static final int PORT = 5353;
 
     private static final Logger log = Logs.of(MdnsSocket.class);
+
+    /** True on Android too. */
+    private static final boolean IS_LINUX = "Linux".equals(System.getProperty("os.name"));
 
     /** RFC 6762, section 11. */
     private static final int HOP_LIMIT = 255;
@@ -99,11 +103,10 @@ final class MdnsSocket {
         DatagramChannel opened = DatagramChannel.open(family.protocol);
         try {
             opened.setOption(StandardSocketOptions.SO_REUSEADDR, true);
-            reusePort(opened);
-            // Android's default wildcard is ::, which an IPv4 channel rejects.
-            InetAddress wildcard = InetAddress.getByAddress(new byte[group.getAddress().length]);
-            opened.bind(new InetSocketAddress(wildcard, PORT))
-                    .setOption(StandardSocketOptions.IP_MULTICAST_IF, local.device())
+            if (!IS_LINUX || !tryBindToGroup(opened, group)) {
+                bindToWildcard(opened, group);
+            }
+            opened.setOption(StandardSocketOptions.IP_MULTICAST_IF, local.device())
                     .setOption(StandardSocketOptions.IP_MULTICAST_TTL, HOP_LIMIT)
                     .setOption(StandardSocketOptions.IP_MULTICAST_LOOP, true)
                     .join(group, local.device());
@@ -113,6 +116,36 @@ final class MdnsSocket {
             opened.close();
             throw e;
         }
+    }
+
+    /**
+     * Binds to the group's address, which leaves unicast packets to the system's responder (RFC 6762, section 15.1). It
+     * omits {@code SO_REUSEPORT}, with which Linux may hand an IPv4 multicast packet to another interface's socket.
+     *
+     * @return false if the system rejects that, for example because a program shares the port only by that option
+     */
+    private boolean tryBindToGroup(DatagramChannel opened, InetAddress group) throws IOException {
+        InetAddress scoped =
+                family == Family.IPV6 ? Inet6Address.getByAddress(null, group.getAddress(), local.index()) : group;
+        try {
+            opened.bind(new InetSocketAddress(scoped, PORT));
+            return true;
+        } catch (SocketException e) {
+            if (error == null) { // a port that stays taken is retried every second
+                log.debug(
+                        "{}: cannot bind to {}, and tries the wildcard: {}",
+                        local.name(),
+                        family.group,
+                        e.getMessage());
+            }
+            return false;
+        }
+    }
+
+    private static void bindToWildcard(DatagramChannel opened, InetAddress group) throws IOException {
+        reusePort(opened);
+        // Android's default wildcard is ::, which an IPv4 channel rejects.
+        opened.bind(new InetSocketAddress(InetAddress.getByAddress(new byte[group.getAddress().length]), PORT));
     }
 
     /** Finds the option by its name, because Android has the constant only from API 33 on. */
@@ -147,7 +180,7 @@ final class MdnsSocket {
     }
 
     /**
-     * Linux hands an IPv6 socket the group's packets from every interface. The scope of the sender's address tells them
+     * Linux may hand an IPv6 socket on the wildcard the group's packets from every interface. The scope of the sender's address tells them
      * apart.
      */
     private boolean isFromThisInterface(InetAddress source) {

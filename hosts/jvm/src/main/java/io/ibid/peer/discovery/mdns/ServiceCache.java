@@ -2,7 +2,6 @@ package io.ibid.peer.discovery.mdns;
 
 import static io.ibid.peer.threshold.DiscoveryThreshold.ANNOUNCEMENT_TTL_MS;
 import static io.ibid.peer.threshold.DiscoveryThreshold.MDNS_CACHED_SERVICES;
-import static io.ibid.peer.threshold.DiscoveryThreshold.MDNS_SEARCH_MS;
 
 import java.util.Comparator;
 import java.util.HashMap;
@@ -12,8 +11,7 @@ import java.util.regex.Pattern;
 
 /**
  * When the services on one interface were last announced, this peer's and foreign ones included. A service is
- * <i>fresh</i> for half of its TTL, and <i>overdue</i> from 80% of it (RFC 6762, sections 7.1 and 5.2). One that
- * expires without a goodbye stays overdue for a while, because the network between the peers may have failed. Times are
+ * <i>fresh</i> for half of its TTL, and <i>overdue</i> from 80% of it (RFC 6762, sections 7.1 and 5.2). Times are
  * monotonic. Not thread-safe.
  */
 final class ServiceCache {
@@ -39,24 +37,26 @@ final class ServiceCache {
 
     private final Map<String, Entry> entries = new HashMap<>();
 
+    static boolean isPlainLabel(String name) {
+        return LABEL.matcher(name).matches();
+    }
+
     /** Adds or renews a service, or removes it if {@code ttlMs} is 0. Returns whether it is new, or had expired. */
     boolean update(String name, long ttlMs, long nowMs) {
         if (ttlMs == 0) {
             entries.remove(name);
             return false;
         }
-        if (!entries.containsKey(name)
-                && (MDNS_CACHED_SERVICES.isReachedBy(entries.size())
-                        || !LABEL.matcher(name).matches())) {
+        if (!entries.containsKey(name) && (MDNS_CACHED_SERVICES.isReachedBy(entries.size()) || !isPlainLabel(name))) {
             return false;
         }
         Entry before = entries.put(name, new Entry(nowMs, ANNOUNCEMENT_TTL_MS.cap(ttlMs)));
         return before == null || before.expiresAtMs() <= nowMs;
     }
 
-    /** Drops the expired services that were searched for long enough. */
-    void expire(long nowMs) {
-        entries.values().removeIf(entry -> MDNS_SEARCH_MS.isExceededBy(nowMs - entry.expiresAtMs()));
+    /** Drops the expired services, and returns whether there were any. */
+    boolean expire(long nowMs) {
+        return entries.values().removeIf(entry -> entry.expiresAtMs() <= nowMs);
     }
 
     boolean isFresh(String name, long nowMs) {

@@ -1,8 +1,8 @@
 package io.ibid.peer.discovery.mdns;
 
 import static io.ibid.peer.discovery.Discovery.SERVICE_TYPE;
-import static io.ibid.peer.threshold.DiscoveryThreshold.ANNOUNCED_ADDRESSES;
 
+import io.ibid.peer.discovery.AnnouncedAddresses;
 import io.ibid.peer.discovery.Discovery;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -33,8 +33,7 @@ final class ServiceRecords {
 
     ServiceRecords(Discovery.Service service, List<InetAddress> addresses) throws IOException {
         this.service = service;
-        this.addresses =
-                addresses.subList(0, ANNOUNCED_ADDRESSES.cap(addresses.size())); // all records must fit one packet
+        this.addresses = AnnouncedAddresses.choose(addresses); // all records must fit one packet
         this.records = records(TTL_SECONDS);
         this.announcement = DnsWriter.encode(DnsMessage.multicastResponse(records));
         this.goodbye = DnsWriter.encode(DnsMessage.multicastResponse(records(0)));
@@ -72,7 +71,8 @@ final class ServiceRecords {
             }
             answers.add(DnsRecord.pointer(SERVICE_TYPE, answer.ttlSeconds(), answer.name() + "." + SERVICE_TYPE));
         }
-        return DnsWriter.encode(DnsMessage.query(new DnsMessage.Question(SERVICE_TYPE, DnsRecord.PTR), answers));
+        return DnsWriter.encode(
+                DnsMessage.query(List.of(new DnsMessage.Question(SERVICE_TYPE, DnsRecord.PTR)), answers));
     }
 
     byte[] announcement() {

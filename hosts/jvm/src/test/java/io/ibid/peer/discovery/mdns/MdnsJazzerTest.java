@@ -28,7 +28,12 @@ class MdnsJazzerTest implements FuzzTarget {
         List<ServiceCache.KnownAnswer> known =
                 List.of(new ServiceCache.KnownAnswer(NAME, 100), new ServiceCache.KnownAnswer(other.name(), 70));
         return List.of(
-                other.announcement(), other.goodbye(), own.goodbye(), other.query(List.of()), other.query(known));
+                other.announcement(),
+                other.goodbye(),
+                own.goodbye(),
+                other.query(List.of()),
+                other.query(known),
+                MdnsProtocolTest.pointer(other.name(), 120));
     }
 
     @Override
@@ -40,7 +45,7 @@ class MdnsJazzerTest implements FuzzTarget {
         } catch (IOException rejected) {
             return false;
         }
-        for (byte[] packet : protocol.takeDue(0)) {
+        for (byte[] packet : protocol.takeDue(1_000)) {
             assertThat(MdnsMessage.parse(packet, NAME)).isNotNull();
         }
         return true;

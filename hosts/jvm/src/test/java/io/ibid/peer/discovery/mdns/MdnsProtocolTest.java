@@ -1,5 +1,6 @@
 package io.ibid.peer.discovery.mdns;
 
+import static io.ibid.peer.discovery.Discovery.SERVICE_TYPE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.peer.discovery.Discovery;
@@ -147,29 +148,102 @@ public final class MdnsProtocolTest {
     @ParameterizedTest
     @ValueSource(ints = {30, 100, 119, 130, 1_000, 3_600})
     @Tag("slow")
-    void peers_find_each_other_within_seconds_of_the_end_of_an_outage_that_no_interface_notices(int seconds)
+    void after_an_outage_that_no_interface_notices_peers_hear_each_other_within_its_length_or_a_minute(int seconds)
             throws IOException {
         start(4);
         run(300_000);
         peers.subList(2, 4).forEach(peer -> peer.segment = 1);
         run(seconds * 1_000L);
         peers.forEach(peer -> peer.segment = 0);
-        run(6_500);
+        run(Math.min(seconds, 60) * 1_000L + 1_500);
 
         assertThat(allKnowEachOther()).isTrue();
     }
 
     @Test
-    public void the_search_for_a_crashed_peer_ends_after_an_hour() throws IOException {
+    public void the_search_for_a_vanished_peer_backs_off() throws IOException {
         start(2);
-        peers.getLast().segment = 1;
-        run(3_600_000);
-        run(60_000);
-        assertThat(queries).hasSizeBetween(11, 12);
+        run(300_000);
+        multicast(0, records("vanished").announcement());
+        run(120_000);
+        run(80_000);
+        assertThat(queries).as("just after its expiry").hasSizeBetween(3, 6);
 
-        run(200_000);
         run(600_000);
-        assertThat(queries).hasSizeLessThan(15);
+        assertThat(queries).as("in the next ten minutes").hasSizeLessThan(15);
+    }
+
+    /** Returns a response without the records that RFC 6763, section 12, only recommends. */
+    static byte[] pointer(String name, int ttlSeconds) throws IOException {
+        return response(DnsRecord.pointer(SERVICE_TYPE, ttlSeconds, name + "." + SERVICE_TYPE));
+    }
+
+    private static byte[] response(DnsRecord record) throws IOException {
+        return DnsWriter.encode(DnsMessage.multicastResponse(List.of(record)));
+    }
+
+    private List<String> askedFor(int type) throws IOException {
+        List<String> names = new ArrayList<>();
+        for (byte[] query : queries) {
+            parse(query).dns().questions().stream()
+                    .filter(question -> question.type() == type)
+                    .forEach(question -> names.add(question.name()));
+        }
+        return names;
+    }
+
+    @Test
+    void a_responder_without_additional_records_is_found_kept_and_withdrawn() throws IOException {
+        Peer peer = new Peer();
+        String instance = "terse." + SERVICE_TYPE;
+        while (nowMs < 600_000) {
+            run(200);
+            if (askedFor(DnsRecord.PTR).contains(SERVICE_TYPE)) {
+                multicast(0, pointer("terse", 4_500));
+            }
+            if (askedFor(DnsRecord.TXT).contains(instance)) {
+                multicast(0, response(DnsRecord.text(instance, 120, Map.of("key", "x"))));
+            }
+            if (nowMs > 200) {
+                assertThat(peer.expiresAtMs.get("terse")).isGreaterThan(nowMs);
+            }
+        }
+        multicast(0, pointer("terse", 0));
+        assertThat(peer.expiresAtMs).containsEntry("terse", nowMs);
+    }
+
+    @Test
+    void only_a_txt_record_that_stays_missing_is_queried_and_only_three_times() throws IOException {
+        start(1);
+        multicast(0, records("known").announcement());
+        for (String name : List.of(
+                "silent",
+                "known",
+                "late",
+                "gone",
+                "no label",
+                peers.getFirst().records.name())) {
+            multicast(0, pointer(name, 120));
+        }
+        multicast(0, records("late").announcement());
+        multicast(0, pointer("gone", 0));
+        run(60_000);
+
+        assertThat(askedFor(DnsRecord.TXT)).hasSize(3).containsOnly("silent." + SERVICE_TYPE);
+    }
+
+    @Test
+    public void many_names_without_a_txt_record_cause_one_query_a_second_for_a_while() throws IOException {
+        start(1);
+        run(70_000);
+        for (int i = 0; i < 200; i++) {
+            multicast(0, pointer("%063d".formatted(i), 120));
+        }
+        run(10_000);
+        assertThat(queries).hasSize(10);
+        run(15_000);
+        run(60_000);
+        assertThat(askedFor(DnsRecord.TXT)).isEmpty();
     }
 
     @Test
