@@ -31,7 +31,8 @@ class HostTest : AndroidFixture() {
     @Test
     fun the_manifest_declares_the_provider_and_the_permissions() {
         assertThat(File("src/main/AndroidManifest.xml").readText())
-            .contains(DittoSyncPermissions(app).requiredPermissions())
+            .contains(DittoSyncPermissions(app).requiredPermissions() - LOCAL_NETWORK)
+            .doesNotContain(LOCAL_NETWORK)
             .contains(ContextProvider::class.java.name)
             .contains("WAKE_LOCK")
             .contains("ACCESS_COARSE_LOCATION\" />") // a limit would not merge with another one of the app

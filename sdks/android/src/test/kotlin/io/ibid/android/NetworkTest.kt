@@ -1,5 +1,6 @@
 package io.ibid.android
 
+import android.content.pm.PackageManager
 import android.net.ConnectivityManager
 import android.os.Build
 import io.ibid.DittoConfig
@@ -14,17 +15,24 @@ import java.net.ServerSocket
 import java.util.concurrent.CompletableFuture
 import java.util.concurrent.atomic.AtomicInteger
 import org.assertj.core.api.Assertions.assertThat
+import org.junit.Before
 import org.junit.Test
 import org.robolectric.annotation.Config
 import org.robolectric.shadow.api.Shadow
 import org.robolectric.shadows.ShadowConnectivityManager
 import org.robolectric.shadows.ShadowLog
 import org.robolectric.shadows.ShadowNetwork
+import org.robolectric.shadows.ShadowPackageManager
 
 class NetworkTest : AndroidFixture() {
     private val connectivity: ShadowConnectivityManager = Shadow.extract(app.getSystemService(ConnectivityManager::class.java))
 
     private fun changeNetwork() = connectivity.networkCallbacks.first().onAvailable(ShadowNetwork.newInstance(7))
+
+    @Before
+    fun removeWifiAware() {
+        Shadow.extract<ShadowPackageManager>(app.packageManager).setSystemFeature(PackageManager.FEATURE_WIFI_AWARE, false)
+    }
 
     @Test
     fun two_devices_find_each_other_and_sync_over_tls_under_one_multicast_lock() {

@@ -34,7 +34,7 @@ record LocalInterface(NetworkInterface device, int index, List<InetAddress> addr
     private static final Pattern FOR_GUESTS =
             Pattern.compile("br-[0-9a-f]{12}|(docker|podman|veth|virbr|vnet|cni|cali|lxc|lxdbr).*");
 
-    /** The limit drops the last interfaces of this order. A machine's own interfaces usually have the lowest indexes. */
+    /** The limit drops the last ones of this order. A machine's own interfaces usually have the lowest indexes. */
     private static final Comparator<LocalInterface> IMPORTANCE = Comparator.comparing(LocalInterface::isForGuests)
             .thenComparing(local -> local.addresses.stream().allMatch(InetAddress::isLinkLocalAddress))
             .thenComparingInt(LocalInterface::index);

@@ -11,8 +11,8 @@ import java.util.function.LongSupplier;
  * <p>A peer queries and announces itself at once, and after 1, 2 and 4 seconds. From then on the peers of a network
  * share their queries, and the interval keeps doubling (RFC 6762, section 5.2). It stops at a minute rather than an
  * hour, because only a query finds the peers behind a switch or an access point that has come back. It returns to five
- * seconds when a service has appeared or expired, and for as long as one is {@linkplain ServiceCache overdue}. Many responses
- * lengthen that interval.
+ * seconds when a service has appeared or expired, and for as long as one is {@linkplain ServiceCache overdue}. Many
+ * responses lengthen that interval.
  */
 final class MdnsSchedule {
     private static final long FIRST_QUERY_INTERVAL_MS = 1_000;

@@ -180,8 +180,8 @@ final class MdnsSocket {
     }
 
     /**
-     * Linux may hand an IPv6 socket on the wildcard the group's packets from every interface. The scope of the sender's address tells them
-     * apart.
+     * Linux may hand an IPv6 socket on the wildcard the group's packets from every interface. The scope of the
+     * sender's address tells them apart.
      */
     private boolean isFromThisInterface(InetAddress source) {
         if (source instanceof Inet6Address ipv6) {

@@ -20,7 +20,7 @@ import java.nio.channels.Selector;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The process that {@link MdnsLinuxTest} runs on a virtual host. Its argument names a step, which fails by throwing. */
+/** The process that {@link MdnsLinuxTest} runs on a virtual host. Its argument names a step, which throws to fail. */
 final class MdnsHost {
     /** Linux picks a socket by the sender's port, so each packet comes from another one. */
     private static final int PACKETS = 20;
