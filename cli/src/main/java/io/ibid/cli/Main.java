@@ -126,8 +126,14 @@ public final class Main implements Runnable {
     public static void main(String... arguments) {
         ForwardProxy.allowConfiguredPassword();
         ClassCacheRenewal.schedule();
-        int code = run(Console.stdout(), Console.stderr(), WindowsArguments.orElse(arguments));
-        System.exit(code);
+        PrintWriter err = Console.stderr();
+        try {
+            System.exit(run(Console.stdout(), err, WindowsArguments.orElse(arguments)));
+        } catch (CommandFailure truncatedArguments) {
+            Console.error(err, sentence(truncatedArguments));
+            err.flush();
+            System.exit(truncatedArguments.exitCode());
+        }
     }
 
     /** Runs one command inside this process, and returns its exit code. */

@@ -1,5 +1,6 @@
 package io.ibid.cli.terminal;
 
+import io.ibid.transfer.message.CommandFailure;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -8,6 +9,9 @@ import java.util.stream.Collectors;
  * Passes arguments in an environment variable, with the quoting of Microsoft's C runtime. {@code java.exe} reads its
  * command line in the system's code page, and silently replaces all other characters, also those of an INSERT. It reads
  * the environment in Unicode.
+ *
+ * <p>Unlike the C runtime, this class rejects unbalanced quotes. {@code cmd.exe} truncates the arguments of a batch file
+ * at a line break, also within quotes, and the first line of a DELETE may be a valid statement.
  */
 public final class WindowsArguments {
     /** Set by {@code ibid.bat} and by {@link ChildJvm}. */
@@ -15,7 +19,11 @@ public final class WindowsArguments {
 
     private WindowsArguments() {}
 
-    /** Returns the arguments in the variable, unless the command line has some. */
+    /**
+     * Returns the arguments in the variable, unless the command line has some.
+     *
+     * @throws CommandFailure if the variable seems to be truncated
+     */
     public static String[] orElse(String[] given) {
         String line = System.getenv(VARIABLE);
         return line == null || given.length > 0 ? given : split(line).toArray(String[]::new);
@@ -43,6 +51,7 @@ public final class WindowsArguments {
     private static int readWord(String line, int start, StringBuilder word) {
         boolean isQuoted = false;
         int backslashes = 0;
+        int lengthAtLastQuote = 0;
         int at = start;
         while (at < line.length() && (isQuoted || !isBlank(line.charAt(at)))) {
             char next = line.charAt(at++);
@@ -55,10 +64,25 @@ public final class WindowsArguments {
                 word.append(line.charAt(at++));
             } else {
                 isQuoted = !isQuoted;
+                lengthAtLastQuote = word.length();
             }
             backslashes = next == '\\' ? backslashes + 1 : 0;
         }
+        // PowerShell does not escape the quote in SET size = '5"', which then seems to close a truncated statement.
+        boolean isClosedWithinString = line.charAt(start) == '"'
+                && word.indexOf("'", lengthAtLastQuote) >= 0
+                && line.substring(at).isBlank();
+        if (isQuoted || isClosedWithinString) {
+            throw truncated();
+        }
         return at;
+    }
+
+    /** The message quotes no argument, which may be a secret. */
+    private static CommandFailure truncated() {
+        return CommandFailure.usage("the last argument lacks its closing quote, so nothing was run. cmd.exe truncates"
+                + " a command at a line break: write the statement on one line, or pipe it into `ibid shell`."
+                + " Within quotes, write a quote as \"\" and a final backslash as \\\\");
     }
 
     private static boolean isBlank(char character) {
