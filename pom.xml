@@ -55,7 +55,7 @@
     <assertj>3.27.7</assertj>
     <awaitility>4.3.0</awaitility>
     <aws-client>0.1.24</aws-client>
-    <aws-sdk>2.61.4</aws-sdk>
+    <aws-sdk>2.61.7</aws-sdk>
     <axe>4.11.1</axe>
     <bouncycastle>1.84</bouncycastle>
     <conscrypt>2.9.0</conscrypt>
@@ -104,7 +104,7 @@
     <nullaway>0.14.3</nullaway>
     <openapi-generator>7.27.0</openapi-generator>
     <palantir>2.103.0</palantir>
-    <pgjdbc>42.7.8</pgjdbc>
+    <pgjdbc>42.7.15</pgjdbc>
     <checker.qual>3.49.5</checker.qual>
     <picocli>4.7.7</picocli>
     <re2j>1.8</re2j>

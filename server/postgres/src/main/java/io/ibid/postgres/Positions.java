@@ -14,6 +14,7 @@ import java.sql.Savepoint;
 import java.util.Collection;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.UnaryOperator;
 
 /** The connector's own rows in PostgreSQL's schema {@code ibid}, and its claim on the slot. Immutable. */
@@ -85,10 +86,11 @@ record Positions(String slot) {
     void takeOver(Connection sql, Checkpoint stored) throws SQLException {
         requireContinued(sql, stored);
         Slots.State state = Slots.state(sql, slot);
-        if (state == null || state.isLost()) {
-            throw new Halt(
-                    "the replication slot " + slot + (state == null ? " is gone" : " has lost its log"),
-                    state == null ? "" : "consider a larger max_slot_wal_keep_size");
+        if (state == null) {
+            throw new Halt("the replication slot " + slot + " is gone", "");
+        }
+        if (state.isLost()) {
+            throw invalidated(Objects.requireNonNullElse(state.invalidationReason(), "wal_removed"));
         }
         if (state.confirmedLsn() > stored.lsn()) {
             throw new Halt("the replication slot " + slot + " has passed transactions that this server lacks", "");
@@ -97,6 +99,16 @@ record Positions(String slot) {
                 sql,
                 "SELECT count(pg_terminate_backend(active_pid)) FROM pg_replication_slots WHERE slot_name = ?",
                 slot);
+    }
+
+    private Halt invalidated(String reason) {
+        String subject = "the replication slot " + slot;
+        return switch (reason) {
+            case "wal_removed" -> new Halt(subject + " has lost its log", "consider a larger max_slot_wal_keep_size");
+            case "idle_timeout" ->
+                new Halt(subject + " was idle for too long", "consider a larger idle_replication_slot_timeout");
+            default -> new Halt("PostgreSQL has invalidated " + subject + " for the reason " + reason, "");
+        };
     }
 
     /** Locks the position and moves it. Returns false if PostgreSQL is not at the checkpoint. */

@@ -2,12 +2,15 @@ package io.ibid.postgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ibid.core.value.Value;
 import io.ibid.postgres.table.ConnectorSettings;
 import io.ibid.postgres.table.SetupSql;
 import io.ibid.postgres.table.Sql;
+import io.ibid.postgres.wal.Copy;
 import io.ibid.server.feed.Connector;
+import io.ibid.server.feed.Connectors;
 import io.ibid.server.http.Fields;
 import io.ibid.server.routing.Role;
 import io.ibid.testbed.LocalPostgres;
@@ -136,6 +139,54 @@ class HostingTest extends ConnectorFixture {
         assertThatThrownBy(() ->
                         connectors.create(request(LocalPostgres.USER, "postgres", "?sslmode=verify-ca"), Role.ADMIN))
                 .hasMessageContaining("without a CA");
+    }
+
+    @Test
+    void no_timeout_of_the_role_ends_a_session_or_a_copy() throws Exception {
+        String timeouts =
+                "SELECT name FROM pg_settings WHERE name ~ '^(statement|lock|transaction|idle.*session)_timeout'";
+        sql("CREATE ROLE limited LOGIN REPLICATION PASSWORD 'secret'");
+        for (String timeout : sql(timeouts)) {
+            sql("ALTER ROLE limited SET " + timeout + " = '1h'");
+        }
+        String active = timeouts + " AND setting <> '0'";
+        ConnectorSettings settings = ConnectorSettings.parse(new Fields(request("limited", "postgres", "")));
+        try (Connection plain = settings.connect();
+                Connection replication = settings.connectForReplication()) {
+            for (Connection connection : List.of(plain, replication)) {
+                assertThat(Sql.strings(connection, active))
+                        .containsOnly("statement_timeout", "lock_timeout", "idle_in_transaction_session_timeout");
+            }
+            Copy.beginLater(plain);
+            assertThat(Sql.strings(plain, active)).isEmpty();
+        }
+    }
+
+    @Tag("long")
+    @Test
+    void a_slot_that_was_idle_for_too_long_halts_with_the_name_of_that_timeout() throws Exception {
+        assumeTrue(sql.getMetaData().getDatabaseMajorVersion() >= 18, "the timeout needs PostgreSQL 18");
+        sql(STOCK);
+        connect("stock");
+        connectors.close();
+        postgres.sql("postgres", "ALTER SYSTEM SET idle_replication_slot_timeout = '1s'; SELECT pg_reload_conf()");
+        try {
+            waiting()
+                    .untilValue(
+                            () -> sql("CHECKPOINT; SELECT wal_status FROM pg_replication_slots"),
+                            List.of("lost")::equals);
+        } finally {
+            postgres.sql("postgres", "ALTER SYSTEM RESET idle_replication_slot_timeout; SELECT pg_reload_conf()");
+        }
+        sql("INSERT INTO stock VALUES (1, 0, 'tea')");
+        connectors = new Connectors(database, () -> allowed);
+
+        awaitState(Connector.State.HALTED);
+        assertThat(Objects.requireNonNull(progress().problem()).remedy())
+                .contains("idle_replication_slot_timeout")
+                .doesNotContain("max_slot_wal_keep_size");
+        connectors.resync("shop", Connector.Keep.POSTGRES);
+        awaitDocuments("SELECT note FROM stock", "{'note':'tea'}");
     }
 
     @Test

@@ -9,6 +9,7 @@ import java.net.URLEncoder;
 import java.security.GeneralSecurityException;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.Properties;
 import java.util.regex.Matcher;
@@ -38,6 +39,14 @@ final class Address {
     private static final String SESSION = """
             SET TimeZone = 'UTC'; SET DateStyle = 'ISO, YMD'; SET IntervalStyle = 'postgres';
             SET extra_float_digits = 3; SET bytea_output = 'hex'; SET array_nulls = on; SET jit = off""";
+
+    /**
+     * Turns off the timeouts that would end a healthy session, in the versions that have them. A copy, a large push and
+     * the decoding of a large commit are one transaction each, and other connections are idle meanwhile.
+     */
+    private static final String NO_SESSION_TIMEOUTS = """
+            SELECT set_config(name, '0', false) FROM pg_settings
+            WHERE name IN ('transaction_timeout', 'idle_session_timeout')""";
 
     private final String url;
     private final String user;
@@ -116,14 +125,29 @@ final class Address {
     }
 
     Connection connect(boolean forReplication) throws SQLException {
-        String jdbcUrl = "jdbc:postgresql://" + hostAndPort + "/" + URLEncoder.encode(database, UTF_8);
-        Connection connection = StartupZone.connect(
-                () -> Objects.requireNonNull(new Driver().connect(jdbcUrl, properties(forReplication))));
+        Connection connection = StartupZone.connect(() -> logIn(forReplication));
         try {
-            Sql.execute(connection, SESSION + "; " + SearchPath.START);
+            Sql.execute(connection, SESSION + "; " + SearchPath.START + "; " + NO_SESSION_TIMEOUTS);
             return connection;
         } catch (SQLException e) {
             connection.close();
+            throw e;
+        }
+    }
+
+    private Connection logIn(boolean forReplication) throws SQLException {
+        String jdbcUrl = "jdbc:postgresql://" + hostAndPort + "/" + URLEncoder.encode(database, UTF_8);
+        try {
+            return Objects.requireNonNull(new Driver().connect(jdbcUrl, properties(forReplication)));
+        } catch (SQLException e) {
+            // The driver has no SQLSTATE of its own for this failure.
+            if (String.valueOf(e.getMessage()).toLowerCase(Locale.ROOT).startsWith("channel binding is required")) {
+                throw new SQLException(
+                        e.getMessage() + " (channel_binding=require needs TLS with an RSA or ECDSA certificate, and"
+                                + " scram-sha-256 in pg_hba.conf; if PostgreSQL has those, a proxy intercepts the connection)",
+                        e.getSQLState(),
+                        e);
+            }
             throw e;
         }
     }

@@ -29,7 +29,8 @@ public final class Copy {
     static final int BATCH_ROWS = 2_000;
     static final int BATCH_BYTES = 4 << 20;
 
-    private static final String NO_TIMEOUTS = "SET statement_timeout = 0; SET idle_in_transaction_session_timeout = 0";
+    private static final String NO_TIMEOUTS =
+            "SET statement_timeout = 0; SET lock_timeout = 0; SET idle_in_transaction_session_timeout = 0";
     private static final String SERIALIZATION_FAILURE = "40001";
 
     /** The catalog's table shows the snapshot's file, and the function today's. */

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /** Inspects and drops the replication slots of a connection's database. */
 public final class Slots {
     private static final String SLOT =
-            " FROM pg_catalog.pg_replication_slots WHERE slot_name = ? AND database = current_database()";
+            " FROM pg_catalog.pg_replication_slots s WHERE slot_name = ? AND database = current_database()";
     private static final String BLOCKERS = """
             SELECT CASE blocker WHEN 0 THEN 'a prepared transaction'
               ELSE concat('the process ', blocker, ' of the role ' || usename, ' in the database ' || datname,
@@ -26,9 +26,14 @@ public final class Slots {
 
     /**
      * @param retainedBytes the WAL that PostgreSQL keeps for the slot
-     * @param isLost whether PostgreSQL has removed WAL that the slot needs
+     * @param isLost whether PostgreSQL has invalidated the slot
+     * @param invalidationReason null if the slot is valid, and before PostgreSQL 17
      */
-    public record State(long confirmedLsn, long retainedBytes, boolean isLost) {
+    public record State(
+            long confirmedLsn,
+            long retainedBytes,
+            boolean isLost,
+            @Nullable String invalidationReason) {
         public boolean isBeingCreated() {
             return confirmedLsn == 0;
         }
@@ -38,9 +43,10 @@ public final class Slots {
     public static @Nullable State state(Connection connection, String slot) throws SQLException {
         List<State> found = Sql.query(
                 connection,
-                "SELECT confirmed_flush_lsn - '0/0', pg_catalog.pg_current_wal_lsn() - restart_lsn, wal_status = 'lost'"
+                "SELECT confirmed_flush_lsn - '0/0', pg_catalog.pg_current_wal_lsn() - restart_lsn, wal_status = 'lost',"
+                        + " pg_catalog.to_jsonb(s) ->> 'invalidation_reason'"
                         + SLOT,
-                row -> new State(row.getLong(1), row.getLong(2), row.getBoolean(3)),
+                row -> new State(row.getLong(1), row.getLong(2), row.getBoolean(3), row.getString(4)),
                 slot);
         return found.isEmpty() ? null : found.getFirst();
     }

@@ -50,8 +50,6 @@ final class UnsentValues implements AutoCloseable {
         if (sql == null) {
             sql = settings.connect();
             connection = sql;
-            Sql.execute(
-                    sql, "SELECT set_config(name, '0', false) FROM pg_settings WHERE name = 'idle_session_timeout'");
         }
         while (xid != visibleXid) {
             visibleXid = Sql.exists(sql, IS_RUNNING, Long.toString(xid)) ? -1 : xid;
