@@ -1,5 +1,6 @@
 package io.ibid.cluster.objects.store;
 
+import java.util.concurrent.FutureTask;
 import static io.ibid.cluster.objects.store.ObjectThreshold.OBJECT_REQUEST_MS;
 import static io.ibid.cluster.objects.store.ObjectThreshold.OBJECT_RETRY_MS;
 import static io.ibid.cluster.objects.store.ObjectThreshold.S3_REWRITE_MS;
@@ -273,6 +274,32 @@ public class S3StoreTest {
                     .isInstanceOfSatisfying(
                             IbidException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.CLUSTER_UNAVAILABLE));
         }
+    }
+
+    @Test
+    void anInterruptReleasesTheThreadOfAStalledWrite() throws Exception {
+        try (ServerSocket silent = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
+                S3Store stalled = at(silent.getLocalPort())) {
+            silent.setSoTimeout(Wait.LIMIT_MS);
+            FutureTask<Void> write = new FutureTask<>(() -> stalled.put("a", new byte[16 << 20]), null);
+            Thread writer = Thread.ofPlatform().daemon().start(write);
+            try (Socket accepted = silent.accept()) {
+                accepted.getInputStream().skipNBytes(64 << 10);
+                write.cancel(true);
+                assertThat(writer.join(Wait.LIMIT)).isTrue();
+            }
+        }
+    }
+
+    @Test
+    void aTruncatedObjectIsATransientFailure() {
+        server.createContext("/data/ibid/cut", exchange -> {
+            exchange.sendResponseHeaders(200, 10);
+            exchange.getResponseBody().write(new byte[5]);
+            exchange.getResponseBody().flush();
+            exchange.close();
+        });
+        assertThatThrownBy(() -> store.get("cut")).isInstanceOf(TransientFailure.class);
     }
 
     @Test
