@@ -1,5 +1,6 @@
 package io.ibid.cluster.objects.store;
 
+import java.util.Locale;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import java.net.URI;
@@ -65,7 +66,7 @@ public record S3Bucket(
             }
             if (path.group(1).equals("/" + bucket)) {
                 // Writes would succeed under other keys, which no listing finds.
-                throw invalid("the S3 endpoint must not include the bucket; remove /" + bucket + " from it");
+                throw invalid("the S3 endpoint's path must not include the bucket; remove /" + bucket + " from it");
             }
             boolean hasPort = uri.getPort() >= 0 && uri.getPort() != (isTls ? 443 : 80);
             return uri.getScheme() + "://" + uri.getHost() + (hasPort ? ":" + uri.getPort() : "") + path.group(1);
@@ -80,14 +81,20 @@ public record S3Bucket(
 
     /**
      * Returns the bucket's URL, with a final {@code /}. For AWS the bucket's name is part of the host name, unless
-     * AWS's certificate would not cover that host.
+     * AWS's certificate would not cover that host. For another provider it is part of the path, unless the endpoint
+     * {@link #mayBeVirtualHosted}.
      */
     String url() {
         if (endpoint != null) {
-            return endpoint + "/" + name + "/";
+            return mayBeVirtualHosted() ? endpoint + "/" : endpoint + "/" + name + "/";
         }
         String host = "s3." + region + (region.startsWith("cn-") ? ".amazonaws.com.cn" : ".amazonaws.com");
         return name.matches("[a-z0-9-]+") ? "https://" + name + "." + host + "/" : "https://" + host + "/" + name + "/";
+    }
+
+    /** Whether the endpoint's host begins with the bucket's name. That can be a coincidence, as in backup.example.com. */
+    boolean mayBeVirtualHosted() {
+        return endpoint != null && URI.create(endpoint).getHost().toLowerCase(Locale.ROOT).startsWith(name + ".");
     }
 
     @Override

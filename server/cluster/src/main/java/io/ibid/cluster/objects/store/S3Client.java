@@ -1,5 +1,7 @@
 package io.ibid.cluster.objects.store;
 
+import java.util.List;
+import java.util.ArrayList;
 import com.github.davidmoten.aws.lw.client.Client;
 import com.github.davidmoten.aws.lw.client.Credentials;
 import com.github.davidmoten.aws.lw.client.HttpMethod;
@@ -71,6 +73,9 @@ final class S3Client implements AutoCloseable {
     /** How far the server's clock is ahead of this machine's, once the server has rejected a signature for that. */
     private final AtomicLong skewMs = new AtomicLong();
 
+    /** The bucket's URL, or null until {@link #detectUrl} has succeeded. */
+    private volatile @Nullable String knownUrl;
+
     /** What a status 403 without a known code means. */
     private enum Denial {
         /** The request needs a basic permission, so the credentials may have been revoked. */
@@ -82,6 +87,7 @@ final class S3Client implements AutoCloseable {
     S3Client(S3Bucket bucket, S3Credentials.Source credentials) {
         this.bucket = bucket;
         this.credentials = credentials;
+        this.knownUrl = bucket.mayBeVirtualHosted() ? null : bucket.url();
     }
 
     S3Response get(String key) {
@@ -108,7 +114,7 @@ final class S3Client implements AutoCloseable {
     /** Sends a {@code ListObjectsV2} with further parameters. */
     S3Response list(String prefix, Map<String, String> parameters) {
         return call("list " + prefix, Denial.RENEWS_CREDENTIALS, s3 -> {
-            Request request = s3.url(bucket.url()).query("list-type", "2").query("prefix", bucket.prefix() + prefix);
+            Request request = listing(s3, url(), prefix);
             parameters.forEach(request::query);
             return request;
         });
@@ -116,11 +122,47 @@ final class S3Client implements AutoCloseable {
 
     /** Reads a part of the bucket's configuration, such as {@code lifecycle}. */
     S3Response configuration(String name) {
-        return call("read ?" + name, Denial.IS_FINAL, s3 -> s3.url(bucket.url()).query(name, ""));
+        return call("read ?" + name, Denial.IS_FINAL, s3 -> s3.url(url()).query(name, ""));
+    }
+
+    private Request listing(Client s3, String url, String prefix) {
+        return s3.url(url).query("list-type", "2").query("prefix", bucket.prefix() + prefix);
     }
 
     private Request object(Client s3, String key) {
-        return s3.url(bucket.url() + bucket.prefix() + key);
+        return s3.url(url() + bucket.prefix() + key);
+    }
+
+    private String url() {
+        String url = knownUrl;
+        if (url == null) {
+            url = detectUrl();
+            knownUrl = url;
+        }
+        return url;
+    }
+
+    /**
+     * Chooses between the virtual-hosted and the path-style URL, by which of them lists objects. A write to the wrong
+     * one could succeed, under another key or in another bucket.
+     */
+    private String detectUrl() {
+        List<String> reasons = new ArrayList<>();
+        boolean isRetryable = false;
+        for (String url : List.of(bucket.url(), bucket.url() + bucket.name() + "/")) {
+            try {
+                S3Response response = call("list " + url, Denial.RENEWS_CREDENTIALS, s3 -> listing(s3, url, "").query("max-keys", "1"));
+                if (response.isOk() && response.xml("ListBucketResult") != null) {
+                    return url;
+                }
+                reasons.add(describe("list " + url, response.isOk() ? "the response is no listing" : response.reason()));
+            } catch (TransientFailure e) {
+                reasons.add(String.valueOf(e.getMessage()));
+                isRetryable = true;
+            }
+        }
+        String message = String.join("; ", reasons);
+        throw isRetryable ? new TransientFailure(message, null) : new IbidException(ErrorCode.STORE_BACKEND, message);
     }
 
     private S3Response call(String operation, Denial denial, Function<Client, Request> request) {

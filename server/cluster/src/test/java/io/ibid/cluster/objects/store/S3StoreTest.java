@@ -309,6 +309,51 @@ public class S3StoreTest {
         assertThatThrownBy(() -> store.get("a")).hasMessageEndingWith("cannot connect");
     }
 
+    /** The host 127.0.0.1 begins with this bucket's name, and needs no DNS. */
+    private S3Store namedLikeItsHost() {
+        return new S3Store(S3Bucket.of("s3://127/ibid", "auto", "http://127.0.0.1:" + server.getAddress().getPort()), S3Credentials.fixed("id", "secret", "t"));
+    }
+
+    @Test
+    void aBucketInTheEndpointsHostIsLeftOutOfThePath() {
+        try (S3Store hosted = namedLikeItsHost()) {
+            replyWithPage("");
+            reply(200, "");
+            reply(200, "");
+            hosted.put("a", new byte[1]);
+            hosted.delete("a");
+        }
+        assertThat(requests.getFirst()).startsWith("GET /?list-type=2&prefix=ibid%2F");
+        assertThat(requests).hasSize(3).endsWith("PUT /ibid/a t", "DELETE /ibid/a t");
+        assertThat(S3Bucket.of("s3://data", "auto", "https://data.oss.example").url()).isEqualTo("https://data.oss.example/");
+        assertThat(S3Bucket.of("s3://data", "auto", "https://database.example").url()).isEqualTo("https://database.example/data/");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {200, 403, 502})
+    void aHostThatBeginsWithTheBucketsNameByCoincidenceKeepsThePathStyle(int statusOfRoot) {
+        try (S3Store hosted = namedLikeItsHost()) {
+            reply(statusOfRoot, statusOfRoot == 200 ? "<ListAllMyBucketsResult/>" : "");
+            replyWithPage("");
+            reply(200, "");
+            hosted.put("a", new byte[1]);
+        }
+        assertThat(requests.getLast()).isEqualTo("PUT /127/ibid/a t");
+    }
+
+    @Test
+    void nothingIsWrittenWhileTheStyleOfAnEndpointIsUnknown() {
+        try (S3Store hosted = namedLikeItsHost()) {
+            reply(503, "");
+            reply(404, error("NoSuchKey"));
+            assertThatThrownBy(() -> hosted.put("a", new byte[1])).isInstanceOf(TransientFailure.class);
+            reply(403, error("AccessDenied"));
+            reply(404, error("NoSuchKey"));
+            assertThatThrownBy(() -> hosted.get("a")).isNotInstanceOf(TransientFailure.class).hasMessageContaining("403 AccessDenied");
+        }
+        assertThat(requests).hasSize(4).allMatch(request -> request.contains("list-type"));
+    }
+
     @Test
     void awsGetsTheBucketInTheHostUnlessItsNameHasDots() {
         assertThat(S3Bucket.of("s3://data", "eu-west-1", null).url())
