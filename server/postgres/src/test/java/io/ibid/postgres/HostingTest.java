@@ -142,6 +142,16 @@ class HostingTest extends ConnectorFixture {
     }
 
     @Test
+    void a_password_may_have_more_scram_iterations_than_the_driver_allows_by_default() throws Exception {
+        sql("CREATE ROLE hardened LOGIN PASSWORD 'SCRAM-SHA-256$100001:c2FsdHNhbHRzYWx0$"
+                + "WlKSub+jbA9+aUJaDmJL6IbjgEpHw664xNiO1XNqffg=:tq3RomQ7hTOfhQSXL69Qcs2dKLzewBJaBX01vPQp/gc='");
+        try (Connection connection = ConnectorSettings.parse(new Fields(request("hardened", "postgres", "")))
+                .connect()) {
+            assertThat(Sql.strings(connection, "SELECT current_user")).containsExactly("hardened");
+        }
+    }
+
+    @Test
     void no_timeout_of_the_role_ends_a_session_or_a_copy() throws Exception {
         String timeouts =
                 "SELECT name FROM pg_settings WHERE name ~ '^(statement|lock|transaction|idle.*session)_timeout'";

@@ -35,6 +35,9 @@ final class Address {
     private static final int CONNECT_SECONDS = 10;
     private static final int RESPONSE_SECONDS = 300;
 
+    /** Bounds the work that a server can demand for a login. The driver's own 100,000 would lock hardened roles out. */
+    private static final int SCRAM_ITERATIONS_MAX = 10_000_000;
+
     /** Fixes the text format of values, whatever the defaults of the database and of this JVM are. */
     private static final String SESSION = """
             SET TimeZone = 'UTC'; SET DateStyle = 'ISO, YMD'; SET IntervalStyle = 'postgres';
@@ -166,6 +169,7 @@ final class Address {
         PGProperty.BINARY_TRANSFER_DISABLE.set(properties, "POINT,BOX");
         PGProperty.GSS_ENC_MODE.set(properties, "disable");
         PGProperty.JAAS_LOGIN.set(properties, false);
+        PGProperty.SCRAM_MAX_ITERATIONS.set(properties, SCRAM_ITERATIONS_MAX);
         parameters.applyTo(properties);
         if (ca != null) {
             PGProperty.SSL_FACTORY.set(properties, CaSocketFactory.class.getName());
