@@ -1,10 +1,10 @@
 package io.ibid.cluster.objects.store;
 
-import java.util.Locale;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -94,7 +94,8 @@ public record S3Bucket(
 
     /** Whether the endpoint's host begins with the bucket's name. That can be a coincidence, as in backup.example.com. */
     boolean mayBeVirtualHosted() {
-        return endpoint != null && URI.create(endpoint).getHost().toLowerCase(Locale.ROOT).startsWith(name + ".");
+        return endpoint != null
+                && URI.create(endpoint).getHost().toLowerCase(Locale.ROOT).startsWith(name + ".");
     }
 
     @Override

@@ -1,7 +1,5 @@
 package io.ibid.cluster.objects.store;
 
-import java.util.List;
-import java.util.ArrayList;
 import com.github.davidmoten.aws.lw.client.Client;
 import com.github.davidmoten.aws.lw.client.Credentials;
 import com.github.davidmoten.aws.lw.client.HttpMethod;
@@ -27,7 +25,9 @@ import java.time.Duration;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
+import java.util.ArrayList;
 import java.util.Base64;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -151,11 +151,15 @@ final class S3Client implements AutoCloseable {
         boolean isRetryable = false;
         for (String url : List.of(bucket.url(), bucket.url() + bucket.name() + "/")) {
             try {
-                S3Response response = call("list " + url, Denial.RENEWS_CREDENTIALS, s3 -> listing(s3, url, "").query("max-keys", "1"));
+                S3Response response = call(
+                        "list " + url,
+                        Denial.RENEWS_CREDENTIALS,
+                        s3 -> listing(s3, url, "").query("max-keys", "1"));
                 if (response.isOk() && response.xml("ListBucketResult") != null) {
                     return url;
                 }
-                reasons.add(describe("list " + url, response.isOk() ? "the response is no listing" : response.reason()));
+                reasons.add(
+                        describe("list " + url, response.isOk() ? "the response is no listing" : response.reason()));
             } catch (TransientFailure e) {
                 reasons.add(String.valueOf(e.getMessage()));
                 isRetryable = true;

@@ -1,6 +1,5 @@
 package io.ibid.cluster.objects.store;
 
-import java.util.concurrent.FutureTask;
 import static io.ibid.cluster.objects.store.ObjectThreshold.OBJECT_REQUEST_MS;
 import static io.ibid.cluster.objects.store.ObjectThreshold.OBJECT_RETRY_MS;
 import static io.ibid.cluster.objects.store.ObjectThreshold.S3_REWRITE_MS;
@@ -32,6 +31,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -311,7 +311,12 @@ public class S3StoreTest {
 
     /** The host 127.0.0.1 begins with this bucket's name, and needs no DNS. */
     private S3Store namedLikeItsHost() {
-        return new S3Store(S3Bucket.of("s3://127/ibid", "auto", "http://127.0.0.1:" + server.getAddress().getPort()), S3Credentials.fixed("id", "secret", "t"));
+        return new S3Store(
+                S3Bucket.of(
+                        "s3://127/ibid",
+                        "auto",
+                        "http://127.0.0.1:" + server.getAddress().getPort()),
+                S3Credentials.fixed("id", "secret", "t"));
     }
 
     @Test
@@ -325,8 +330,10 @@ public class S3StoreTest {
         }
         assertThat(requests.getFirst()).startsWith("GET /?list-type=2&prefix=ibid%2F");
         assertThat(requests).hasSize(3).endsWith("PUT /ibid/a t", "DELETE /ibid/a t");
-        assertThat(S3Bucket.of("s3://data", "auto", "https://data.oss.example").url()).isEqualTo("https://data.oss.example/");
-        assertThat(S3Bucket.of("s3://data", "auto", "https://database.example").url()).isEqualTo("https://database.example/data/");
+        assertThat(S3Bucket.of("s3://data", "auto", "https://data.oss.example").url())
+                .isEqualTo("https://data.oss.example/");
+        assertThat(S3Bucket.of("s3://data", "auto", "https://database.example").url())
+                .isEqualTo("https://database.example/data/");
     }
 
     @ParameterizedTest
@@ -349,7 +356,9 @@ public class S3StoreTest {
             assertThatThrownBy(() -> hosted.put("a", new byte[1])).isInstanceOf(TransientFailure.class);
             reply(403, error("AccessDenied"));
             reply(404, error("NoSuchKey"));
-            assertThatThrownBy(() -> hosted.get("a")).isNotInstanceOf(TransientFailure.class).hasMessageContaining("403 AccessDenied");
+            assertThatThrownBy(() -> hosted.get("a"))
+                    .isNotInstanceOf(TransientFailure.class)
+                    .hasMessageContaining("403 AccessDenied");
         }
         assertThat(requests).hasSize(4).allMatch(request -> request.contains("list-type"));
     }
