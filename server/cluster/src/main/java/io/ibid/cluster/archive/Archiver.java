@@ -113,6 +113,9 @@ final class Archiver implements DatabaseArchive, AutoCloseable {
             }
         } catch (InterruptedException e) {
             error = "the archiver was interrupted";
+        } catch (AssertionError bug) {
+            error = "a bug has stopped the archiver; report it, and restart the server: " + bug.getMessage();
+            LOG.error("Archiving the database {} has failed: {}", databaseId, error, bug);
         } finally {
             shipper.close();
         }

@@ -2,6 +2,7 @@ package io.ibid.cluster.archive;
 
 import io.ibid.core.env.Backoff;
 import io.ibid.core.env.Blobs;
+import io.ibid.core.env.CheckedPhase;
 import io.ibid.core.storage.Batch;
 import io.ibid.peer.runtime.backup.BackupSource;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
@@ -24,8 +25,7 @@ import org.slf4j.LoggerFactory;
  * Decides what one database uploads: the spool's files as segments, a base after a gap and at intervals, and the
  * descriptor of its generation. A round that fails can be repeated. It needs neither the database's loop nor its write
  * lock, so a writer may wait for it. Confined to the archiver's thread, but any thread may call {@link #lastBase} and
- * {@link #newestChain}, and
- * the checks of the chain run on the archive's upkeep thread.
+ * {@link #newestChain}, and the checks of the chain run on the archive's upkeep thread.
  */
 final class Shipper {
     private static final Logger LOG = LoggerFactory.getLogger(Shipper.class);
@@ -39,7 +39,17 @@ final class Shipper {
     /** In place of the time of an event, makes its repetition due. */
     private static final long NEVER = Long.MIN_VALUE;
 
-    private sealed interface Phase {
+    private sealed interface Phase extends CheckedPhase<Phase> {
+        @Override
+        default boolean canBecome(Phase next) {
+            return switch (next) {
+                case Starting starting -> false;
+                case NeedsBase needsBase -> true;
+                case Resuming resuming -> this instanceof Shipping;
+                case Shipping shipping -> this instanceof NeedsBase || this instanceof Resuming;
+            };
+        }
+
         /** The archive lacks a state that the spool continues. */
         record NeedsBase() implements Phase {}
 
@@ -54,7 +64,7 @@ final class Shipper {
             /** The descriptor as it was last written. */
             Generation generation;
 
-            /** The state that the segments have reached. */
+            /** The state that the segments have reached. Its write never falls, though its time may. */
             Stamp reached;
 
             /** How many segments the generation has. */
@@ -75,6 +85,26 @@ final class Shipper {
                 this.generation = generation;
                 this.reached = generation.start().stamp();
                 this.base = base;
+            }
+
+            void onSegment(Stamp end) {
+                if (end.write() <= reached.write()) {
+                    throw new AssertionError("a segment cannot end at write " + end.write() + ": " + this);
+                }
+                reached = end;
+                segments++;
+            }
+
+            /** Asserts that the segments end exactly at a state which the archive is about to claim. */
+            void assertReached(Stamp claimed, String claim) {
+                if (claimed.write() != reached.write()) {
+                    throw new AssertionError(claim + " would name write " + claimed.write() + ": " + this);
+                }
+            }
+
+            @Override
+            public String toString() {
+                return "generation " + generation.id() + " reached=" + reached.write() + " segments=" + segments;
             }
         }
     }
@@ -143,7 +173,7 @@ final class Shipper {
         if (isRetry && phase instanceof Phase.Shipping shipping) {
             chainCheckedMs = NEVER; // the archive may return from an outage as an older copy
             claim(); // the operator may have chosen to start a new archive
-            boolean unused = isStillArchived(shipping);
+            recoverIfArchiveLost(shipping);
         }
         switch (phase) {
             case Phase.Starting(RecordingStorage.State state) -> beginAfterGap(state);
@@ -163,6 +193,17 @@ final class Shipper {
         if (phase instanceof Phase.NeedsBase && hasBaseBackoffPassed()) {
             claim(); // before the snapshot, which an outage must not keep open
             beginAfterGap(storage.cutForBase());
+        }
+    }
+
+    private void transitionTo(Phase next) {
+        phase = phase.transitionTo(next, this);
+    }
+
+    /** Asserts that the generation is neither closed nor superseded, since a restore could miss its further writes. */
+    private void assertOpen(Phase.Shipping shipping) {
+        if (phase != shipping || shipping.generation.isClosed()) {
+            throw new AssertionError("the " + shipping + " would grow after its end: " + this);
         }
     }
 
@@ -193,7 +234,7 @@ final class Shipper {
     }
 
     private void beginAfterGap(RecordingStorage.State state) {
-        phase = new Phase.NeedsBase();
+        transitionTo(new Phase.NeedsBase());
         try {
             claim();
             beginWithBase("", state, null);
@@ -241,7 +282,7 @@ final class Shipper {
         descriptorWrittenMs = ArchiveClock.monotonicMs();
         saveShipped(new Spool.Shipped(generation.id(), start.position(), start.timeUs()));
         Phase.Shipping shipping = new Phase.Shipping(generation, base);
-        phase = shipping;
+        transitionTo(shipping);
         publish(shipping);
         hasBegun = true;
         return shipping;
@@ -286,7 +327,7 @@ final class Shipper {
             if (shipping.base == null) {
                 needBase();
             }
-        } else if (isStillArchived(shipping)) {
+        } else if (!recoverIfArchiveLost(shipping)) {
             writeDescriptor(shipping, shipping.reached, true, false);
             shipping.upload = null;
             shipping.base = shipping.generation;
@@ -314,10 +355,11 @@ final class Shipper {
         boolean isClosing = isLast && shipping.upload == null;
         boolean isDescriptorDue = isClosing || isDescriptorDue(shipping.generation, cut);
         // An idle round makes no request.
-        if ((cut.write() > before || isDescriptorDue) && !isStillArchived(shipping)) {
+        if ((cut.write() > before || isDescriptorDue) && recoverIfArchiveLost(shipping)) {
             return;
         }
         if (shipping.base != null) {
+            shipping.assertReached(cut, "a confirmation");
             progress.advance(cut);
         }
         if (isDescriptorDue) {
@@ -365,6 +407,8 @@ final class Shipper {
     }
 
     private void writeDescriptor(Phase.Shipping shipping, Stamp end, boolean hasBase, boolean isClosed) {
+        assertOpen(shipping);
+        shipping.assertReached(end, "the descriptor");
         long keysMs = keysModifiedMs();
         Generation updated = shipping.generation.updated(boundAt(end), hasBase, isClosed, readKeys());
         files.write(updated);
@@ -399,12 +443,13 @@ final class Shipper {
         boolean isHandedOver = false;
         try {
             if (uploadThrough(shipping, state.cut())) {
+                shipping.assertReached(state.cut(), "the start of the next generation");
                 // A descriptor whose request fails may still arrive, and would hide further segments of this
                 // generation.
-                phase = new Phase.Resuming(new Spool.Shipped(
+                transitionTo(new Phase.Resuming(new Spool.Shipped(
                         shipping.generation.id(),
                         state.cut().position(),
-                        state.cut().timeUs()));
+                        state.cut().timeUs())));
                 beginWithBase(shipping.generation.id(), state, shipping.base);
                 isHandedOver = true;
             }
@@ -444,11 +489,11 @@ final class Shipper {
             onGap(shipping, "the spool lacks write " + (shipping.reached.write() + 1));
             return false;
         }
+        assertOpen(shipping);
         storage.makeDurable(file.last());
         try (Destination.Permit permit = session.destination().permitSegment(isCancelled)) {
             Spool.Shipped shipped = Segment.upload(file, cipher, blobs, files, shipping.generation.id());
-            shipping.reached = new Stamp(shipped.position(), shipped.timeUs());
-            shipping.segments++;
+            shipping.onSegment(new Stamp(shipped.position(), shipped.timeUs()));
             saveShipped(shipped);
             publish(shipping);
             supervisor.onSegment(files.key(), shipped.write());
@@ -459,18 +504,21 @@ final class Shipper {
         }
     }
 
-    /** Checks that nobody has emptied or replaced the archive, which would make further segments useless. */
-    private boolean isStillArchived(Phase.Shipping shipping) {
+    /**
+     * Ends the generation and requests a new base if somebody has emptied or replaced the archive, which makes further
+     * segments useless. Returns whether it did.
+     */
+    private boolean recoverIfArchiveLost(Phase.Shipping shipping) {
         String id = shipping.generation.id();
-        boolean isThere = files.hasDescriptor(id);
-        if (!isThere) {
-            onArchiveLost(
-                    shipping.base,
-                    chainOf(shipping),
-                    "the descriptor " + files.name(DatabaseFiles.DESCRIPTORS, id) + " is missing");
-            rewriteLostDescriptor(shipping.generation);
+        if (files.hasDescriptor(id)) {
+            return false;
         }
-        return isThere;
+        onArchiveLost(
+                shipping.base,
+                chainOf(shipping),
+                "the descriptor " + files.name(DatabaseFiles.DESCRIPTORS, id) + " is missing");
+        rewriteLostDescriptor(shipping.generation);
+        return true;
     }
 
     /**
@@ -531,7 +579,7 @@ final class Shipper {
 
     /** If the lost object is this generation's own descriptor, that is written again for the retention. */
     private void onChainBroken(Phase.Shipping shipping, ChainEnd chain, String cause) {
-        if (isStillArchived(shipping)) {
+        if (!recoverIfArchiveLost(shipping)) {
             onArchiveLost(shipping.base, chain, cause);
         }
     }
@@ -567,7 +615,7 @@ final class Shipper {
 
     private void needBase() {
         close();
-        phase = new Phase.NeedsBase();
+        transitionTo(new Phase.NeedsBase());
         newestChain = null;
         storage.abandonSpool();
     }
@@ -620,5 +668,10 @@ final class Shipper {
         } else if (phase instanceof Phase.Shipping shipping && shipping.upload != null) {
             shipping.upload.cancel();
         }
+    }
+
+    @Override
+    public String toString() {
+        return "shipper of " + files.id() + " " + phase.name() + " written=" + storage.written();
     }
 }

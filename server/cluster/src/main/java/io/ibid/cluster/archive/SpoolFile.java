@@ -82,7 +82,12 @@ record SpoolFile(
                 }
             }
         });
-        return Objects.requireNonNull(end.get());
+        Position found = Objects.requireNonNull(end.get());
+        if (found.write() != last) {
+            throw new DamagedException(
+                    path, new IOException("it ends with write " + found.write() + " instead of " + last));
+        }
+        return found;
     }
 
     /** Visits the pieces of its writes, and returns the time of the last one. */

@@ -26,6 +26,7 @@ import io.ibid.server.database.DatabaseArchive;
 import io.ibid.server.database.RestorePoint;
 import io.ibid.testkit.Wait;
 import io.ibid.testkit.WindowsRules;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -358,6 +359,46 @@ final class ArchiveTest {
         }
         assertThat(files("bases")).hasSize(2);
         assertThat(restoredOrders(null)).containsExactly(1);
+    }
+
+    /** Its records have valid checksums, so only their positions show the damage. */
+    @Test
+    void a_spool_file_with_other_writes_than_its_name_says_gets_a_new_base() throws Exception {
+        try (ArchivedServer server = serve("data")) {
+            server.flush();
+            isGone = true;
+            server.order(MAIN, 1);
+        }
+        isGone = false;
+        Path folder = root.resolve("data/shop/ditto_replication/archive");
+        ByteArrayOutputStream earlier = new ByteArrayOutputStream();
+        for (Path file : spoolFiles(folder)) {
+            Files.copy(file, earlier);
+        }
+        try (ArchivedServer server = serve("data")) {
+            server.flush();
+            isGone = true;
+            server.order(MAIN, 2);
+        }
+        isGone = false;
+        for (Path file : spoolFiles(folder)) {
+            try (OutputStream out = Files.newOutputStream(file)) {
+                for (int copy = 0; copy < 20; copy++) { // so that the file is not too short
+                    earlier.writeTo(out);
+                }
+            }
+        }
+        try (ArchivedServer server = serve("data")) {
+            server.flush();
+        }
+        assertThat(restoredOrders(null)).containsExactly(1, 2);
+        assertThat(files("bases")).hasSize(2);
+    }
+
+    private static List<Path> spoolFiles(Path folder) throws IOException {
+        try (Stream<Path> spool = Files.list(folder)) {
+            return spool.filter(path -> !path.endsWith("shipped")).toList();
+        }
     }
 
     @Test
