@@ -4,6 +4,7 @@ import io.ibid.core.threshold.Ablation;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -38,8 +39,8 @@ public enum Rule {
     SPLITLANE(Invariants.ORDER),
     HALFUNIT(Invariants.WHOLE),
     OBSEARLY(Invariants.WHOLE),
-    NOECHO(Invariants.AGREEMENT),
-    ECHOMEM(Invariants.AGREEMENT),
+    SKIP_REPAIRS(Invariants.AGREEMENT),
+    DROP_QUEUED_REPAIRS(Invariants.AGREEMENT),
     OLDTOKEN(Invariants.AGREEMENT),
     NOANCHOR(Invariants.AGREEMENT),
     ANCHORACK(Invariants.AGREEMENT),
@@ -53,7 +54,7 @@ public enum Rule {
     EARLYSEND(Invariants.DURABLE),
     EARLYACK(Invariants.DURABLE),
     SAMEACK(Invariants.DURABLE),
-    ECHOLEAK(Invariants.FORBIDDEN),
+    REPAIR_OUT_OF_SCOPE(Invariants.FORBIDDEN),
     NOSCOPE(Invariants.FORBIDDEN),
     NOPERM(Invariants.FORBIDDEN),
     NOWRITE(Invariants.FORBIDDEN),
@@ -88,6 +89,10 @@ public enum Rule {
         }
     }
 
+    /** The names that rules had up to release 0.5.0, which the command line still accepts. */
+    private static final Map<String, Rule> FORMER_NAMES =
+            Map.of("noecho", SKIP_REPAIRS, "echomem", DROP_QUEUED_REPAIRS, "echoleak", REPAIR_OUT_OF_SCOPE);
+
     private final Invariants group;
 
     Rule(Invariants group) {
@@ -96,12 +101,15 @@ public enum Rule {
 
     /** Returns the rule's name on the command line. */
     public String text() {
-        return name().toLowerCase(Locale.ROOT);
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
     /** Returns the rule with this command-line name. */
     public static Optional<Rule> of(String text) {
-        return Arrays.stream(values()).filter(rule -> rule.text().equals(text)).findFirst();
+        return Arrays.stream(values())
+                .filter(rule -> rule.text().equals(text))
+                .findFirst()
+                .or(() -> Optional.ofNullable(FORMER_NAMES.get(text)));
     }
 
     /** Whether only a {@link TeamRun} can miss the rule. */

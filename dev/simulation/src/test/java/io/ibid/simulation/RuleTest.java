@@ -89,4 +89,12 @@ class RuleTest {
                 .toList();
         assertThat(Arrays.stream(Rule.values()).map(Enum::name)).containsExactlyInAnyOrderElementsOf(switches);
     }
+
+    @Test
+    void a_renamed_rule_is_found_by_its_former_name_too() {
+        assertThat(Rule.of("drop-queued-repairs")).contains(Rule.DROP_QUEUED_REPAIRS);
+        assertThat(Rule.of("echomem")).contains(Rule.DROP_QUEUED_REPAIRS);
+        assertThat(Rule.of("noecho")).contains(Rule.SKIP_REPAIRS);
+        assertThat(Rule.of("echoleak")).contains(Rule.REPAIR_OUT_OF_SCOPE);
+    }
 }

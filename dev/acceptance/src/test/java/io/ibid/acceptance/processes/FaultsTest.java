@@ -59,22 +59,22 @@ class FaultsTest {
 
     @Test
     @Tag("long")
-    void a_middle_that_stands_still_longer_than_its_remote_peers_wait_goes_on_where_it_was() throws Exception {
+    void a_relay_resumes_after_a_pause_that_outlasts_the_keepalive_timeout() throws Exception {
         whileAllWrite(chain -> frozen(chain, FROZEN_MS));
     }
 
     @Test
     @Tag("long")
-    void a_middle_that_stands_still_for_a_minute_goes_on_where_it_was() throws Exception {
+    void a_relay_resumes_after_a_pause_of_a_minute() throws Exception {
         whileAllWrite(chain -> frozen(chain, 60_000));
     }
 
     private static void frozen(Chain chain, long ms) throws Exception {
-        Child middle = chain.member(Role.MIDDLE);
+        Child relay = chain.member(Role.MIDDLE);
         Thread.sleep(500); // all have begun
-        middle.freeze();
+        relay.freeze();
         Thread.sleep(ms);
-        middle.thaw();
+        relay.thaw();
     }
 
     @Test
@@ -147,7 +147,7 @@ class FaultsTest {
 
     @Test
     @Tag("long")
-    void a_peer_whose_disk_is_full_says_so_keeps_what_it_has_and_goes_on_when_there_is_room() throws Exception {
+    void a_peer_whose_disk_is_full_reports_it_keeps_its_data_and_resumes_when_there_is_space() throws Exception {
         try (Team team = new Team(folder)) {
             Child server = team.server("server");
             String[] arguments = {

@@ -60,7 +60,7 @@ public final class Bias {
                 evictPercent = 0;
                 deletePercent = 0;
             }
-            case NOTAG, NOSCOPE, ECHOLEAK -> scopesPerSecond = random.nextDouble(0.5, 3);
+            case NOTAG, NOSCOPE, REPAIR_OUT_OF_SCOPE -> scopesPerSecond = random.nextDouble(0.5, 3);
             case SPLITLANE -> {
                 subscriptionChangesPerSecond = random.nextDouble(2, 6);
                 evictPercent = 0;

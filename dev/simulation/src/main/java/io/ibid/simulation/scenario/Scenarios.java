@@ -35,8 +35,8 @@ public final class Scenarios {
     /** Returns the scenario that exercises this rule, or null if random runs do. */
     public static @Nullable Scenario of(Ablation rule) {
         return switch (rule) {
-            case NOECHO -> driver -> zombie(driver, false);
-            case ECHOMEM -> driver -> zombie(driver, true);
+            case SKIP_REPAIRS -> driver -> zombie(driver, false);
+            case DROP_QUEUED_REPAIRS -> driver -> zombie(driver, true);
             case OLDTOKEN -> Scenarios::longAbsence;
             case NOANCHOR -> driver -> deletionWithoutServer(driver, false);
             case ANCHORACK -> driver -> deletionWithoutServer(driver, true);

@@ -16,25 +16,38 @@ import io.ibid.core.store.image.UndeliveredBlobTable;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
-import io.ibid.core.sync.SyncEngine;
+import io.ibid.core.sync.progress.Deliveries;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Gives the attachments the state of document delivery, as sync and presence know it. Confined to the loop. */
 final class BlobDestinations implements Destinations {
     private final boolean isServer;
-    private final SyncEngine sync;
+    private final Deliveries deliveries;
+    private final Supplier<Login> login;
+    private final Predicate<DocumentKey> mayReceive;
+    private final Predicate<DocumentKey> mayWrite;
     private final Supplier<PresenceGraph> presence;
     private @Nullable PresenceGraph searched;
     private SortedMap<PeerKey, Integer> relays = new TreeMap<>();
 
-    BlobDestinations(boolean isServer, SyncEngine sync, Supplier<PresenceGraph> presence) {
+    BlobDestinations(
+            boolean isServer,
+            Deliveries deliveries,
+            Supplier<Login> login,
+            Predicate<DocumentKey> mayReceive,
+            Predicate<DocumentKey> mayWrite,
+            Supplier<PresenceGraph> presence) {
         this.isServer = isServer;
-        this.sync = sync;
+        this.deliveries = deliveries;
+        this.login = login;
+        this.mayReceive = mayReceive;
+        this.mayWrite = mayWrite;
         this.presence = presence;
     }
 
@@ -45,12 +58,12 @@ final class BlobDestinations implements Destinations {
 
     @Override
     public boolean isExpected(String collection) {
-        return sync.deliveries().isExpected(collection);
+        return deliveries.isExpected(collection);
     }
 
     @Override
     public boolean endsAtPeer(String collection) {
-        return sync.deliveries().endsAt(false, collection);
+        return deliveries.endsAt(false, collection);
     }
 
     @Override
@@ -59,7 +72,7 @@ final class BlobDestinations implements Destinations {
         Record record = now.record(key);
         return now.retained().copies(key).stream().noneMatch(copy -> mayHaveAddedToken(now, copy, entry))
                 && (record == null
-                        || sync.deliveries().isSettled(record, entry.commit() > 0 ? entry.commit() : record.commit()));
+                        || deliveries.isSettled(record, entry.commit() > 0 ? entry.commit() : record.commit()));
     }
 
     /**
@@ -74,7 +87,7 @@ final class BlobDestinations implements Destinations {
             return true;
         }
         Suspension suspension = now.retained().suspension(copy.user(), entry.document());
-        long deliveredUpTo = suspension == null ? sync.deliveries().settledUpTo(entry.document()) : suspension.after();
+        long deliveredUpTo = suspension == null ? deliveries.settledUpTo(entry.document()) : suspension.after();
         return entry.commit() > deliveredUpTo
                 && !Absences.of(now.image(), copy.user()).contains(entry.commit());
     }
@@ -84,26 +97,25 @@ final class BlobDestinations implements Destinations {
         Record record = now.record(entry.document());
         return record != null
                 && entry.version().isDroppedBy(record, entry.id())
-                && !new OwnChanges(now, sync.deliveries()).isUndelivered(record);
+                && !new OwnChanges(now, deliveries).isUndelivered(record);
     }
 
     @Override
     public boolean mayRead(Published now, DocumentKey document) {
-        LoginTable.User last = sync.access().login().equals(Login.NONE) ? LoginTable.present(now.image()) : null;
+        LoginTable.User last = login.get().equals(Login.NONE) ? LoginTable.present(now.image()) : null;
         return last == null
-                ? sync.access().mayReceive(document)
+                ? mayReceive.test(document)
                 : Permissions.parse(last.permissions()).mayRead(document.collection(), document.id());
     }
 
     @Override
     public boolean isUserPresent(Published now) {
-        return isServer()
-                || LoginTable.isPresent(now.image(), sync.access().login().userId());
+        return isServer() || LoginTable.isPresent(now.image(), login.get().userId());
     }
 
     @Override
     public boolean mayWrite(DocumentKey document) {
-        return sync.access().login().grant().permissions().mayWrite(document.collection(), document.id());
+        return mayWrite.test(document);
     }
 
     @Override

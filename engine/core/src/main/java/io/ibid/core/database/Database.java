@@ -144,7 +144,12 @@ public final class Database {
                 writer,
                 () -> parameters.current().get(Catalogue.ENABLE_ATTACHMENT_PERMISSION_CHECKS),
                 new BlobDestinations(
-                        config.sync().isServer(), sync, () -> presence().graph()));
+                        config.sync().isServer(),
+                        sync.deliveries(),
+                        sync.access()::login,
+                        sync.access()::mayReceive,
+                        sync.access()::loginMayWrite,
+                        () -> presence().graph()));
         publisher.listen(attachments::onCommit);
         writer.whenWritten(commit -> ForbiddenDataErasure.eraseDocuments(
                 commit, sync.access().login().grant().permissions(), env.durable()));

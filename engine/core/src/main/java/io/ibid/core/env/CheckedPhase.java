@@ -39,10 +39,10 @@ public interface CheckedPhase<P extends CheckedPhase<P>> {
         if (!canBecome(next)) {
             throw new AssertionError("illegal transition from " + name() + " to " + next.name() + ": " + owner);
         }
-        if (isOnHotPath()) {
-            LOG.trace("{} -> {}", owner, next.name());
-        } else {
+        if (!isOnHotPath()) {
             LOG.debug("{} -> {}", owner, next.name());
+        } else if (LOG.isTraceEnabled()) {
+            LOG.trace("{} -> {}", owner, next.name());
         }
         return next;
     }

@@ -66,6 +66,10 @@ public final class VersionSigner {
 
     /** @param record must come from the snapshot */
     public VersionSignature sign(Published snapshot, Record record, Order order) {
+        if (record.commit() > snapshot.commitId()) {
+            throw new AssertionError(record.key() + " of commit " + record.commit()
+                    + " is not from the snapshot of commit " + snapshot.commitId());
+        }
         requestsSinceBatch++;
         CacheKey key = new CacheKey(record.key(), order);
         Signed signed = cache.get(key);

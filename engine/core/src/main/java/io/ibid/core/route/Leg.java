@@ -88,6 +88,10 @@ final class Leg {
     }
 
     void consumed(int bytes) {
+        if (bytes > uncreditedBytes - consumedBytes) {
+            throw new AssertionError("circuit " + number + " would give credit for " + bytes + " bytes, but holds "
+                    + (uncreditedBytes - consumedBytes));
+        }
         consumedBytes += bytes;
         peer.schedule(this);
     }

@@ -69,9 +69,9 @@ public enum Ablation {
     /** After an absence, the sender does not ask which documents the receiver holds. */
     NOHELD,
     /** A remote peer that is behind on a document gets no repair, unless it subscribes to the document. */
-    NOECHO,
+    SKIP_REPAIRS,
     /** Queued repairs are discarded when the link closes. */
-    ECHOMEM,
+    DROP_QUEUED_REPAIRS,
     /** Tokens older than a discarded tombstone stay valid. */
     OLDTOKEN,
     /** Tombstones are discarded before the server has them. */
@@ -93,7 +93,7 @@ public enum Ablation {
     /** A unit is decided without a check of its sender's sets under the write lock. */
     UNGATEDWRITE,
     /** Repairs are sent regardless of the sync scope. */
-    ECHOLEAK,
+    REPAIR_OUT_OF_SCOPE,
     /** The stored lease of the clock is ignored at start. */
     NOLEASE,
     /**

@@ -340,6 +340,10 @@ final class OutgoingOffers {
             release(entry); // a salvage has dropped the damaged blob
             return;
         }
+        if (!hasCapacity()) {
+            throw new AssertionError(
+                    "the blob " + entry.id() + " would be offered beside " + pending.size() + " others");
+        }
         Offered offered = new Offered(entry, peer);
         if (pending.put(entry.reference(), offered) != null) {
             throw new AssertionError("the blob " + entry.id() + " was offered again before its receipt");

@@ -7,6 +7,7 @@ import io.ibid.core.attachment.store.Inventory;
 import io.ibid.core.attachment.store.TreeHash;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.channel.ChannelLink;
+import io.ibid.core.env.CheckedPhase;
 import io.ibid.core.env.Logs;
 import io.ibid.core.store.image.ReferenceTrust.Reference;
 import io.ibid.core.store.record.AttachmentId;
@@ -34,11 +35,25 @@ import org.slf4j.Logger;
 final class AttachmentSender {
     private static final Logger LOG = Logs.of(AttachmentSender.class);
 
-    private enum Phase {
+    private enum Phase implements CheckedPhase<Phase> {
         IDLE,
         /** A worker reads chunks or hashes. Only one does at a time, so that the responses keep their order. */
         READING,
-        CLOSED
+        CLOSED;
+
+        @Override
+        public boolean canBecome(Phase next) {
+            return switch (next) {
+                case IDLE -> this == READING;
+                case READING -> this == IDLE;
+                case CLOSED -> true;
+            };
+        }
+
+        @Override
+        public boolean isOnHotPath() {
+            return true;
+        }
     }
 
     private final ChannelLink link;
@@ -102,6 +117,9 @@ final class AttachmentSender {
         }
 
         byte[] next(int most) {
+            if (rest() <= 0) {
+                throw new AssertionError("all " + sent + " bytes of a chunk of " + chunk.id() + " are sent already");
+            }
             int count = Math.min(most, rest());
             byte[] next = count == chunk.length() ? frame : BlobCodec.data(chunk, sent, count);
             sent += count;
@@ -397,15 +415,12 @@ final class AttachmentSender {
     }
 
     private void offload(AttachmentId id, Runnable work, Runnable then) {
-        if (phase != Phase.IDLE) {
-            throw new AssertionError("a read for " + link.peerKey() + " begins in the phase " + phase);
-        }
-        phase = Phase.READING;
+        phase = phase.transitionTo(Phase.READING, this);
         inventory.env.offload().run(work, failure -> {
             if (phase == Phase.CLOSED) {
                 return;
             }
-            phase = Phase.IDLE;
+            phase = phase.transitionTo(Phase.IDLE, this);
             if (failure == null) {
                 then.run();
             } else {
@@ -425,7 +440,7 @@ final class AttachmentSender {
     }
 
     void close() {
-        phase = Phase.CLOSED;
+        phase = phase.transitionTo(Phase.CLOSED, this);
         wants.clear();
         jobs.clear();
     }
@@ -440,5 +455,10 @@ final class AttachmentSender {
             from = chunks.nextSetBit(end);
         }
         return ranges;
+    }
+
+    @Override
+    public String toString() {
+        return "attachments to " + link.peerKey() + " " + phase + " requests=" + jobs.size() + " ready=" + ready.size();
     }
 }

@@ -196,6 +196,11 @@ public final class Access {
         return isPeerInfo(key.collection()) || login.grant().permissions().mayRead(key.collection(), key.id());
     }
 
+    /** Returns whether the write rules of this peer's own login cover the document. No collection is exempt. */
+    public boolean loginMayWrite(DocumentKey key) {
+        return login.grant().permissions().mayWrite(key.collection(), key.id());
+    }
+
     /** Returns false if this peer's own login allows it to receive no document of the collection. */
     public boolean mayReceiveSome(String collection) {
         return isPeerInfo(collection) || login.grant().permissions().mayReadSome(collection);

@@ -29,7 +29,11 @@ final class EntryBuffer {
      * An item of STAGED that replaces {@code bytes} encoded bytes at this position. A run replaces none, since it is
      * never encoded.
      */
-    record Reference(long position, int bytes, boolean isPiece, int index) {}
+    record Reference(long position, int bytes, boolean isPiece, int index) {
+        long end() {
+            return position + (isPiece ? bytes : 1);
+        }
+    }
 
     /** The positions of a {@link Message.Checkpoint}. */
     record ScanProgress(long commit, DocumentKey document, Message.@Nullable ScanPosition checked) {}
@@ -99,6 +103,9 @@ final class EntryBuffer {
     }
 
     void append(DocumentKey key, PlainFields plain, byte[] signature) {
+        if (!held.isEmpty()) {
+            throw new AssertionError("the entry of " + key + " would overtake held entries: " + this);
+        }
         onEncoded(out.lane(lane).signed(signature).append(key, plain));
     }
 
@@ -136,7 +143,7 @@ final class EntryBuffer {
                     .orElse(null);
             if (offered != null) {
                 remote.use(offered);
-                references.add(new Reference(end++, 0, false, offered.index()));
+                addReference(new Reference(end++, 0, false, offered.index()));
                 for (int i = 0; i < offered.run().entries(); i++) {
                     addCheckpoint(removeHeld().scan);
                 }
@@ -187,11 +194,19 @@ final class EntryBuffer {
             for (Piece piece : out.lane(lane).piecesOfLast(bytes)) {
                 Integer index = remote.usePiece(piece.hash());
                 if (index != null) {
-                    references.add(new Reference(end + piece.offset(), piece.length(), true, index));
+                    addReference(new Reference(end + piece.offset(), piece.length(), true, index));
                 }
             }
         }
         end += bytes;
+    }
+
+    private void addReference(Reference next) {
+        Reference last = references.peekLast();
+        if (next.position < (last == null ? start : last.end())) {
+            throw new AssertionError("a REUSE at " + next.position + " overlaps earlier content: " + this);
+        }
+        references.add(next);
     }
 
     // ---- checkpoints
@@ -213,6 +228,10 @@ final class EntryBuffer {
             }
             checkpoints.add(new Checkpoint(end, scan));
         }
+    }
+
+    boolean hasCheckpoint() {
+        return checkpoints != null && !checkpoints.isEmpty();
     }
 
     void discardCheckpoints() {
@@ -250,7 +269,7 @@ final class EntryBuffer {
     /** Called when a CHUNK takes so many of the {@link #sendableBytes} from the {@link LaneWriter}. */
     void onTaken(int bytes) {
         if (bytes > sendableBytes()) {
-            throw new AssertionError("a CHUNK would overtake a REUSE, or the end of lane " + lane);
+            throw new AssertionError("a CHUNK would overtake a REUSE, or the end: " + this);
         }
         start += bytes;
     }
@@ -258,11 +277,16 @@ final class EntryBuffer {
     /** Removes the next reference, and the bytes that it stands for. All bytes before it must be sent. */
     Reference takeReference() {
         if (sendableBytes() != 0) {
-            throw new AssertionError("a REUSE would overtake " + sendableBytes() + " bytes of lane " + lane);
+            throw new AssertionError("a REUSE would overtake " + sendableBytes() + " bytes: " + this);
         }
         Reference reference = references.remove();
         out.lane(lane).skip(reference.bytes);
-        start += reference.isPiece ? reference.bytes : 1;
+        start = reference.end();
         return reference;
+    }
+
+    @Override
+    public String toString() {
+        return "lane " + lane + " taken=" + start + " encoded=" + end + " held=" + held.size();
     }
 }

@@ -53,13 +53,15 @@ final class HeldInquiry {
     }
 
     private final SendContext context;
+    private final SendUnit unit;
     private @Nullable Request pending;
 
     /** Identifies a request to its timeout, which outlasts the response and must not keep the candidates in memory. */
     private long requests;
 
-    HeldInquiry(SendContext context) {
+    HeldInquiry(SendContext context, SendUnit unit) {
         this.context = context;
+        this.unit = unit;
     }
 
     boolean isPending() {
@@ -69,7 +71,11 @@ final class HeldInquiry {
     /** Asks about the lane's candidates of one collection. No CUT may be unanswered. */
     void ask(SendLane lane) {
         if (pending != null) {
-            throw new AssertionError("a HELD request about " + pending.collection + " is still pending");
+            throw new AssertionError(
+                    "a HELD request about " + pending.collection + " is still pending: " + context.session());
+        }
+        if (unit.isAwaitingResponse()) {
+            throw new AssertionError("a HELD request would precede the response to a CUT: " + context.session());
         }
         Request request = new Request(lane, lane.candidates().takeFirstCollection());
         pending = request;
@@ -226,13 +232,22 @@ final class HeldInquiry {
             return size == 0 && unanswered == 0;
         }
 
+        private void assertSettled(String event) {
+            if (!areSettled() || awaitsFilter()) {
+                throw new AssertionError(event + " would pass " + (size + unanswered)
+                        + " HELD candidates and the filters of " + requested + ": " + context.session());
+            }
+        }
+
         void nextPage() {
+            assertSettled("a new page");
             pageSize = 0;
             doublings = Math.min(doublings + 1, DOUBLINGS_MAX);
         }
 
         /** Drops the filters. From a CUT on, all departures are tracked. */
         void onCut() {
+            assertSettled("a CUT");
             filters.clear();
             pageSize = 0;
         }

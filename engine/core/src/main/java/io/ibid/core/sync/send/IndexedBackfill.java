@@ -1,5 +1,6 @@
 package io.ibid.core.sync.send;
 
+import io.ibid.core.env.CheckedPhase;
 import io.ibid.core.env.Logs;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.query.data.Source;
@@ -40,12 +41,24 @@ final class IndexedBackfill {
      */
     record Shortlist(SortedSet<String> collections, long commit, List<ChangeEntry> entries) {}
 
-    private sealed interface Phase {}
+    private sealed interface Phase extends CheckedPhase<Phase> {
+        @Override
+        default boolean canBecome(Phase next) {
+            return switch (next) {
+                case Planning planning -> false;
+                case Asking asking -> this instanceof Planning;
+                case Listing listing -> this instanceof Asking;
+                case Ready ready -> this instanceof Listing;
+                case Closed closed -> true;
+            };
+        }
+    }
 
     /** The lane has not scanned yet, so the collections are not chosen. */
     private record Planning() implements Phase {}
 
-    private record Asking() implements Phase {}
+    /** @param queries the collections to list, each with the queries that may narrow its list, if any */
+    private record Asking(SortedMap<String, List<SubscriptionQuery>> queries) implements Phase {}
 
     private record Listing() implements Phase {}
 
@@ -57,9 +70,6 @@ final class IndexedBackfill {
     private final HeldInquiry.Candidates candidates;
     private final long baseline;
     private final boolean isResumed;
-
-    /** The collections to list, each with the queries that may narrow its list; none if only the permissions do. */
-    private final SortedMap<String, List<SubscriptionQuery>> queries = new TreeMap<>();
 
     /** Volatile, because the listing reads it off the loop. */
     private volatile Phase phase = new Planning();
@@ -88,35 +98,37 @@ final class IndexedBackfill {
         if (!(phase instanceof Planning)) {
             return true;
         }
-        phase = new Asking();
+        Asking asking = new Asking(new TreeMap<>());
+        transitionTo(asking);
         subscriptions.unpinnedQueries().forEach((collection, ofCollection) -> {
             if (subscriptions.since(collection) == 0 && context.access().isInScope(context.remote(), collection)) {
-                plan(collection, ofCollection, snapshot);
+                plan(asking, collection, ofCollection, snapshot);
             }
         });
-        return !queries.isEmpty();
+        return !asking.queries.isEmpty();
     }
 
-    private void plan(String collection, List<SubscriptionQuery> ofCollection, Published snapshot) {
+    private void plan(Asking asking, String collection, List<SubscriptionQuery> ofCollection, Published snapshot) {
         Source source = snapshot.source(ReadSettings.SHOWN);
         IdLookup readable = context.readable().lookupIfLarge(snapshot, collection);
         if (!isResumed
                 && ofCollection.stream().allMatch(query -> query.mayUse(source.indexes()))
                 && SyncThreshold.INDEXED_BACKFILL_DOCUMENTS.isExceededBy(
                         readable == null ? source.count(collection) : readable.estimate())) {
-            queries.put(collection, ofCollection);
+            asking.queries.put(collection, ofCollection);
             candidates.requestFilter(collection);
         } else if (readable != null) {
-            queries.put(collection, List.of());
+            asking.queries.put(collection, List.of());
         }
     }
 
     /** Returns the shortlist, or null while the lane must wait. The end of the wait wakes the pump. */
     @Nullable
     Shortlist poll(Published snapshot) {
-        if (phase instanceof Asking && !candidates.awaitsFilter()) {
-            queries.replaceAll((collection, narrowing) -> candidates.isNothingHeld(collection) ? narrowing : List.of());
-            startListing(snapshot.acquire());
+        if (phase instanceof Asking asking && !candidates.awaitsFilter()) {
+            asking.queries.replaceAll(
+                    (collection, narrowing) -> candidates.isNothingHeld(collection) ? narrowing : List.of());
+            startListing(asking.queries, snapshot.acquire());
         }
         return phase instanceof Ready(Shortlist shortlist) ? shortlist : null;
     }
@@ -128,10 +140,16 @@ final class IndexedBackfill {
 
     /** Returns the shortlist's memory to the quota, or cancels a listing that has not begun. */
     void close() {
-        if (phase instanceof Ready(Shortlist shortlist)) {
+        Phase last = phase;
+        transitionTo(new Closed()); // first, so that a retry after a full heap releases nothing twice
+        if (last instanceof Ready(Shortlist shortlist)) {
             context.host().shortlists().release(shortlist.entries().size());
         }
-        phase = new Closed();
+    }
+
+    private void transitionTo(Phase next) {
+        Phase last = phase;
+        phase = last.transitionTo(next, this);
     }
 
     private static Shortlist nothingListed() {
@@ -139,12 +157,12 @@ final class IndexedBackfill {
     }
 
     /** If the store cannot be read, the scan meets the same failure and reports it. */
-    private void startListing(Published snapshot) {
-        phase = new Listing();
+    private void startListing(SortedMap<String, List<SubscriptionQuery>> queries, Published snapshot) {
+        transitionTo(new Listing());
         AtomicReference<Shortlist> result = new AtomicReference<>(nothingListed());
         Runnable listing = () -> {
             if (phase instanceof Listing) {
-                result.set(list(snapshot));
+                result.set(list(queries, snapshot));
             }
         };
         context.env().offload().run(listing, failure -> {
@@ -157,13 +175,13 @@ final class IndexedBackfill {
         if (phase instanceof Listing) {
             boolean fits =
                     context.host().shortlists().tryReserve(shortlist.entries().size());
-            phase = new Ready(fits ? shortlist : nothingListed());
+            transitionTo(new Ready(fits ? shortlist : nothingListed()));
             context.wake().run();
         }
     }
 
     /** Runs off the loop. */
-    private Shortlist list(Published snapshot) {
+    private Shortlist list(SortedMap<String, List<SubscriptionQuery>> queries, Published snapshot) {
         SortedSet<String> collections = new TreeSet<>();
         List<ChangeEntry> entries = new ArrayList<>();
         queries.forEach((collection, ofCollection) -> {
@@ -183,5 +201,10 @@ final class IndexedBackfill {
                 context.remote().peerKey(),
                 entries.size());
         return new Shortlist(collections, snapshot.commitId(), entries);
+    }
+
+    @Override
+    public String toString() {
+        return "indexed backfill to " + context.remote().peerKey() + " " + phase.name() + " baseline=" + baseline;
     }
 }

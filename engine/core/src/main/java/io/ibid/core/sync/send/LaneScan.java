@@ -36,13 +36,17 @@ final class LaneScan implements AutoCloseable {
         boolean isSuperseded() {
             return change.commit() > commit;
         }
+
+        /** Compares this step with a position, in the order of the scan. */
+        private int compareTo(long otherCommit, DocumentKey document) {
+            return commit == otherCommit ? change.key().compareTo(document) : Long.compare(commit, otherCommit);
+        }
     }
 
     private record Source(Step first, Supplier<@Nullable Step> rest) {}
 
-    private static final Comparator<Source> NEXT_FIRST = Comparator.comparingLong(
-                    (Source source) -> source.first.commit)
-            .thenComparing(source -> source.first.change.key());
+    private static final Comparator<Source> NEXT_FIRST =
+            (one, other) -> one.first.compareTo(other.first.commit, other.first.change.key());
 
     private final Published snapshot;
     private final long baseline;
@@ -51,6 +55,10 @@ final class LaneScan implements AutoCloseable {
 
     /** The source of the last step. It is not read ahead, since its next document may be large. */
     private Supplier<@Nullable Step> current = () -> null;
+
+    // The position of the last step; the document is null before the first.
+    private long lastCommit;
+    private @Nullable DocumentKey lastDocument;
 
     /** @param baseline 0 for none */
     LaneScan(Published snapshot, long baseline) {
@@ -91,10 +99,7 @@ final class LaneScan implements AutoCloseable {
     }
 
     private static boolean isAfter(Step step, long commit, @Nullable DocumentKey document) {
-        return step.commit > commit
-                || (step.commit == commit
-                        && document != null
-                        && step.change.key().compareTo(document) > 0);
+        return document == null ? step.commit > commit : step.compareTo(commit, document) > 0;
     }
 
     private void add(Supplier<@Nullable Step> steps) {
@@ -107,6 +112,20 @@ final class LaneScan implements AutoCloseable {
     /** Returns the next step, or null at the end. */
     @Nullable
     Step next() {
+        Step step = takeFirst();
+        if (step == null) {
+            return null;
+        }
+        if (lastDocument != null && step.compareTo(lastCommit, lastDocument) < 0) {
+            throw new AssertionError("a scan goes back from " + lastDocument + " of commit " + lastCommit + " to "
+                    + step.change.key() + " of commit " + step.commit);
+        }
+        lastCommit = step.commit;
+        lastDocument = step.change.key();
+        return step;
+    }
+
+    private @Nullable Step takeFirst() {
         if (waiting.isEmpty()) {
             return current.get();
         }

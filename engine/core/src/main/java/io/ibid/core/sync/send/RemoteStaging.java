@@ -29,18 +29,20 @@ final class RemoteStaging {
      */
     private static final int ALIKE_RUNS_MAX = 8;
 
-    private enum Phase implements CheckedPhase<Phase> {
-        NONE,
-        OFFERED,
+    private sealed interface Phase extends CheckedPhase<Phase> {
+        record None() implements Phase {}
+
+        record Offered(UnusedContent content) implements Phase {}
+
         /** The remote peer frees everything when it acknowledges the unanswered CUT. */
-        SUSPENDED;
+        record Suspended(UnusedContent content) implements Phase {}
 
         @Override
-        public boolean canBecome(Phase next) {
+        default boolean canBecome(Phase next) {
             return switch (this) {
-                case NONE -> next == OFFERED;
-                case OFFERED -> next == SUSPENDED;
-                case SUSPENDED -> next == OFFERED || next == NONE;
+                case None none -> next instanceof Offered;
+                case Offered offered -> next instanceof Suspended;
+                case Suspended suspended -> next instanceof Offered || next instanceof None;
             };
         }
     }
@@ -48,20 +50,29 @@ final class RemoteStaging {
     /** @param index its position in STAGED */
     record OfferedRun(int index, Message.Run run) {}
 
-    private Phase phase = Phase.NONE;
-    /** The unused runs by {@link Message.Run#first}. */
-    private final Map<Integer, List<OfferedRun>> runs = new TreeMap<>();
-    /** The positions in STAGED of the unused pieces. */
-    private final Map<ContentHash, Deque<Integer>> pieces = new TreeMap<>();
+    /**
+     * The items of STAGED that no entry has used yet.
+     *
+     * @param runs by {@link Message.Run#first}
+     * @param pieces their positions in STAGED
+     */
+    private record UnusedContent(
+            Map<Integer, List<OfferedRun>> runs, Map<ContentHash, Deque<Integer>> pieces, OptionalLong baseline) {
+        @Override
+        public String toString() {
+            return "runs=" + runs.size() + " pieces=" + pieces.size();
+        }
+    }
 
-    private OptionalLong baseline = OptionalLong.empty();
+    private Phase phase = new Phase.None();
 
     void on(Message.Staged staged) {
-        if (phase != Phase.NONE) {
+        if (!(phase instanceof Phase.None)) {
             throw new ProtocolException("a second STAGED");
         }
-        phase = phase.transitionTo(Phase.OFFERED, this);
-        baseline = staged.runs().isEmpty() ? OptionalLong.empty() : OptionalLong.of(staged.baseline());
+        Map<Integer, List<OfferedRun>> runs = new TreeMap<>();
+        Map<ContentHash, Deque<Integer>> pieces = new TreeMap<>();
+        OptionalLong baseline = staged.runs().isEmpty() ? OptionalLong.empty() : OptionalLong.of(staged.baseline());
         for (int i = 0; i < staged.runs().size(); i++) {
             List<OfferedRun> alike = runs.computeIfAbsent(staged.runs().get(i).first(), first -> new ArrayList<>(1));
             alike.add(new OfferedRun(i, staged.runs().get(i)));
@@ -74,37 +85,58 @@ final class RemoteStaging {
             pieces.computeIfAbsent(staged.pieces().get(i), first -> new ArrayDeque<>(1))
                     .add(i);
         }
+        phase = phase.transitionTo(new Phase.Offered(new UnusedContent(runs, pieces, baseline)), this);
     }
 
     /** Returns whether the remote peer keeps staged changes until a CUT shows that the transfer is over. */
     boolean awaitsCut() {
-        return phase == Phase.OFFERED;
+        return phase instanceof Phase.Offered;
     }
 
     /** Returns the baseline under which the staged runs were sent, which may be 0; empty if none are kept. */
     OptionalLong baseline() {
-        return phase == Phase.NONE ? OptionalLong.empty() : baseline;
+        return switch (phase) {
+            case Phase.None none -> OptionalLong.empty();
+            case Phase.Offered offered -> offered.content().baseline;
+            case Phase.Suspended suspended -> suspended.content().baseline;
+        };
     }
 
     /** The unused runs that begin with this version. */
     List<OfferedRun> runsFrom(DocumentKey key, VersionVector vv) {
-        return phase == Phase.OFFERED && !runs.isEmpty()
-                ? runs.getOrDefault(ContentHash.ofVersion(key, vv), List.of())
+        return phase instanceof Phase.Offered offered && !offered.content().runs.isEmpty()
+                ? offered.content().runs.getOrDefault(ContentHash.ofVersion(key, vv), List.of())
                 : List.of();
     }
 
+    /** Uses a run, which can be done only once. */
     void use(OfferedRun offered) {
-        runs.computeIfPresent(
-                offered.run().first(), (first, alike) -> alike.remove(offered) && alike.isEmpty() ? null : alike);
+        Map<Integer, List<OfferedRun>> runs = usableContent().runs;
+        List<OfferedRun> alike = runs.get(offered.run().first());
+        if (alike == null || !alike.remove(offered)) {
+            throw new AssertionError("run " + offered.index() + " of STAGED would be reused twice: " + this);
+        }
+        if (alike.isEmpty()) {
+            runs.remove(offered.run().first());
+        }
+    }
+
+    private UnusedContent usableContent() {
+        if (phase instanceof Phase.Offered offered) {
+            return offered.content();
+        }
+        throw new AssertionError("an entry would reuse changes that the remote peer may have freed: " + this);
     }
 
     boolean hasPieces() {
-        return phase == Phase.OFFERED && !pieces.isEmpty();
+        return phase instanceof Phase.Offered offered
+                && !offered.content().pieces.isEmpty();
     }
 
     /** Uses a piece with this hash, and returns its position in STAGED; null if there is none. */
     @Nullable
     Integer usePiece(ContentHash hash) {
+        Map<ContentHash, Deque<Integer>> pieces = usableContent().pieces;
         Deque<Integer> positions = pieces.get(hash);
         if (positions != null && positions.size() == 1) {
             pieces.remove(hash);
@@ -113,27 +145,26 @@ final class RemoteStaging {
     }
 
     void onCut(boolean leavesBackfillOpen) {
-        if (phase == Phase.OFFERED && !leavesBackfillOpen) {
-            phase = phase.transitionTo(Phase.SUSPENDED, this);
+        if (phase instanceof Phase.Offered offered && !leavesBackfillOpen) {
+            phase = phase.transitionTo(new Phase.Suspended(offered.content()), this);
         }
     }
 
     void onNeed() {
-        if (phase == Phase.SUSPENDED) {
-            phase = phase.transitionTo(Phase.OFFERED, this);
+        if (phase instanceof Phase.Suspended suspended) {
+            phase = phase.transitionTo(new Phase.Offered(suspended.content()), this);
         }
     }
 
     void onAck() {
-        if (phase == Phase.SUSPENDED) {
-            phase = phase.transitionTo(Phase.NONE, this);
-            runs.clear();
-            pieces.clear();
+        if (phase instanceof Phase.Suspended) {
+            phase = phase.transitionTo(new Phase.None(), this);
         }
     }
 
     @Override
     public String toString() {
-        return "remote staging " + phase + " runs=" + runs.size() + " pieces=" + pieces.size();
+        return "remote staging " + phase.name()
+                + (phase instanceof Phase.Offered offered ? " " + offered.content() : "");
     }
 }

@@ -95,6 +95,12 @@ final class RemoteSubscription {
         phase = phase.transitionTo(next, this);
     }
 
+    private void assertPhase(Phase expected, String action) {
+        if (phase != expected) {
+            throw new AssertionError(this + " cannot " + action);
+        }
+    }
+
     // ---- transitions
 
     /** Accepts the commit of the resume token. */
@@ -106,15 +112,14 @@ final class RemoteSubscription {
 
     /** Discards the parked position, because the resume token was rejected. */
     void reset(long head) {
-        if (phase != Phase.NEW) {
-            throw new AssertionError(this + " cannot be reset");
-        }
+        assertPhase(Phase.NEW, "be reset");
         since = 0;
         originTrustedAfter = head;
     }
 
     /** Follows {@link #reset} if the token covered this subscription, and only filter tags have changed. */
     void keep(KeptPosition position) {
+        assertPhase(Phase.NEW, "keep the position of a token");
         if (query == null) {
             kept = position;
         } else if (position.covers(query.collection())) {
@@ -143,6 +148,7 @@ final class RemoteSubscription {
 
     /** Continues an interrupted backfill, which needs no reconciliation. */
     void resumeBackfill() {
+        assertPhase(Phase.NEW, "resume a backfill");
         transitionTo(Phase.BACKFILLING);
     }
 
@@ -151,11 +157,15 @@ final class RemoteSubscription {
      *     if it has none
      */
     void finishReconciliation(long commit) {
+        assertPhase(Phase.RECONCILING, "finish a reconciliation");
         transitionTo(commit > 0 ? Phase.RECONCILED : Phase.BACKFILLING);
         since = commit;
     }
 
     void onCut(long commit) {
+        if (commit < since) {
+            throw new AssertionError(this + " cannot go back to commit " + commit);
+        }
         if (phase != Phase.LIVE) {
             transitionTo(Phase.LIVE);
         }

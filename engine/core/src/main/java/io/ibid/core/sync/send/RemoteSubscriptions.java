@@ -77,6 +77,10 @@ final class RemoteSubscriptions {
         return QueryTable.find(all, RemoteSubscription::id, id);
     }
 
+    List<RemoteSubscription> all() {
+        return all;
+    }
+
     List<RemoteSubscription> withoutLane() {
         return all.stream()
                 .filter(subscription -> subscription.phase() == RemoteSubscription.Phase.NEW)

@@ -26,7 +26,7 @@ final class RepairQueue {
     private final StoreId remote;
 
     // A repair is first in {@code unsent}, and then in {@code sent}. The CUT moves it to {@code closed}, and the ACK
-    // removes it from the store.
+    // removes it from the store. A document that needs another repair meanwhile is in several of them.
     private final Set<DocumentKey> unsent = new TreeSet<>();
     private final Set<DocumentKey> sent = new TreeSet<>();
     private List<DocumentKey> closed = new ArrayList<>();
@@ -111,7 +111,12 @@ final class RepairQueue {
         return hasOverflowed && unsent.isEmpty() && !sent.isEmpty();
     }
 
+    /** Each unsent repair is in the queue of the live lane, so none is left at a CUT. */
     void onCut() {
+        if (!unsent.isEmpty()) {
+            throw new AssertionError("a CUT to store " + remote + " would pass " + unsent.size()
+                    + " unsent repairs, from " + unsent.iterator().next());
+        }
         closed.addAll(sent);
         sent.clear();
     }

@@ -81,6 +81,7 @@ final class Resumption {
         Message.Checkpoint checkpoint = backfill.checkpoint();
         SortedSet<String> collections = collectionsOf(subscriptions);
         return !subscriptions.isEmpty()
+                && (checkpoint.commit() > 0 || checkpoint.document() == null) // commit 0 has no documents
                 && checkpoint.commit() <= checkpoint.readAt()
                 && isIntactAfter(checkpoint.readAt(), checkpoint.chain(), collections, snapshot)
                 && (Ablation.TAGCUT.isOn() || tags.areUnchanged(backfill.tags(), collections));

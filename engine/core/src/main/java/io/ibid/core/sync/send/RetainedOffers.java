@@ -38,7 +38,8 @@ import org.jspecify.annotations.Nullable;
  * to it, and after the ACK a second digest.
  *
  * <p>A copy is sent only if both this peer's login and the last login of its author may write the document. Of any
- * other copy, a server is only asked whether it has the changes already: by a digest of this store's own events.
+ * other copy, a server is only asked whether it has the changes already: by a digest of this store's own events. A
+ * server that responds with NEED has admitted this peer's write, so only the author's login restricts the copy then.
  *
  * <p>The maps hold at most one entry for each retained document. Loop only.
  */
@@ -136,6 +137,10 @@ final class RetainedOffers {
         if (isUnitInFlight) {
             scan = Scan.RESTART_PENDING;
         } else {
+            if (!closed.isEmpty()) {
+                throw new AssertionError("the scan of retained copies would restart before the ACK of " + closed.size()
+                        + " offers: " + context.session());
+            }
             position = null;
             scan = Scan.BEHIND;
         }
@@ -204,7 +209,7 @@ final class RetainedOffers {
             List<Copy> all = context.mayShare(key) ? retained.copies(key) : List.of();
             List<Copy> permitted =
                     all.stream().filter(this::isPermittedByAuthor).toList();
-            boolean mayWrite = context.access().login().grant().permissions().mayWrite(key.collection(), key.id());
+            boolean mayWrite = context.access().loginMayWrite(key);
             if (wanted != Step.START) {
                 send(key, wanted, permitted);
             } else if (mayWrite && !permitted.isEmpty()) {

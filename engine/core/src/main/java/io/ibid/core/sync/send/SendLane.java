@@ -96,8 +96,20 @@ final class SendLane {
     }
 
     private void seek(long toCommit, @Nullable DocumentKey toDocument) {
+        if (toDocument != null && toCommit < stream.baseline()) {
+            throw new AssertionError("lane " + this + " cannot stop within commit " + toCommit
+                    + ", before its baseline " + stream.baseline());
+        }
         commit = toCommit;
         document = toDocument;
+    }
+
+    /** Moves the scan past one change. Only {@link #rewindTo} and {@link #resume} move it back. */
+    private void pass(long changedAt, DocumentKey key) {
+        if (changedAt < commit) {
+            throw new AssertionError("the scan of lane " + this + " would go back to commit " + changedAt);
+        }
+        seek(changedAt, key);
     }
 
     /** Moves the scan past commits in which the lane would find nothing. */
@@ -113,8 +125,7 @@ final class SendLane {
         if (queue != null) {
             queue.clearSent();
         }
-        stagedUpTo = null;
-        checked = null;
+        endRescan();
         if (since < commit) {
             seek(since, null);
         }
@@ -123,9 +134,15 @@ final class SendLane {
         indexed = commit == 0 ? IndexedBackfill.fromStart(context, candidates, stream.baseline()) : null;
     }
 
+    private void endRescan() {
+        stagedUpTo = null;
+        checked = null;
+    }
+
     /** Continues from where an earlier session was interrupted. */
     void resume(Message.BackfillOffer offer) {
         Message.Checkpoint checkpoint = offer.checkpoint();
+        endRescan(); // if RESUME has more offers than there are lanes, the last lane resumes twice
         stream.restartScan(Ablation.NOBASELINE.isOn() ? 0 : checkpoint.baseline());
         boolean isOfCut = checkpoint.document() == null && context.remote().resumesTransfers();
         if (subscriptions.areUnfiltered() || isOfCut) {
@@ -167,7 +184,7 @@ final class SendLane {
         dropShortlist();
 
         oldestTombstoneHour = 0;
-        checked = null;
+        endRescan();
         if (queuedDocuments() == 0) {
             queue = null;
         } else {
@@ -243,6 +260,12 @@ final class SendLane {
      * @return whether the lane has reached the snapshot's commit, and holds less than a CHUNK of unsent bytes
      */
     boolean advance(Published snapshot) {
+        if (commit > snapshot.commitId()) {
+            throw new AssertionError("lane " + this + " is not open, or is ahead of commit " + snapshot.commitId());
+        }
+        if (stream.hasUnreportedCheckpoint() && subscriptions.isReconciling()) {
+            throw new AssertionError("lane " + this + " would report a checkpoint during a reconciliation");
+        }
         boolean isAtHead = !stream.isFull()
                 && appendQueued(snapshot)
                 && !subscriptions.isReconciling()
@@ -322,6 +345,9 @@ final class SendLane {
      * report must wait.
      */
     private boolean checkpointDepartures(Published snapshot) {
+        if (queuedDocuments() > 0) {
+            throw new AssertionError("a checkpoint would pass the queued departures of lane " + this);
+        }
         boolean endsPage = candidates.isFull();
         if (!candidates.areSettled() || (!endsPage && checked == null)) {
             return true;
@@ -429,7 +455,7 @@ final class SendLane {
                                 "the change index names a version of " + entry.key() + " that is not stored");
                     }
                 }
-                seek(step.commit(), entry.key());
+                pass(step.commit(), entry.key());
                 // A checkpoint names its document to the remote peer.
                 if (!isStaged(step.commit(), entry.key()) && context.mayRead(entry.key())) {
                     stream.checkpoint(step.commit(), entry.key(), checked);
@@ -451,7 +477,7 @@ final class SendLane {
                     appendIfSelected(entry, record);
                 }
             }
-            seek(entry.commit(), entry.key());
+            pass(entry.commit(), entry.key());
         }
         seek(snapshot.commitId(), null);
         return true;

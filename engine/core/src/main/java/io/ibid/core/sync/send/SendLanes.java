@@ -59,6 +59,33 @@ final class SendLanes {
                 .orElseThrow(() -> new AssertionError("no lane of " + all + " carries " + subscription));
     }
 
+    /**
+     * Asserts that the lanes carry exactly these subscriptions, each on one lane except the wildcard, and that those of
+     * the live lane are complete. It visits them all, so it is called only when subscriptions have moved.
+     */
+    void assertPlacement(List<RemoteSubscription> subscriptions) {
+        long placed = 0;
+        for (RemoteSubscription subscription : subscriptions) {
+            int carriers = 0;
+            for (SendLane lane : all) {
+                carriers += lane.subscriptions().contains(subscription.id()) ? 1 : 0;
+            }
+            if (carriers == 0 || (carriers > 1 && subscription.query() != null)) {
+                throw new AssertionError(subscription + " is on " + carriers + " of the lanes " + all);
+            }
+            if (!subscription.isComplete() && live.subscriptions().contains(subscription.id())) {
+                throw new AssertionError("the live lane " + live + " carries the incomplete " + subscription);
+            }
+            placed += carriers;
+        }
+        long carried = all.stream()
+                .mapToLong(lane -> lane.subscriptions().all().size())
+                .sum();
+        if (carried != placed) {
+            throw new AssertionError("the lanes " + all + " carry " + (carried - placed) + " removed subscriptions");
+        }
+    }
+
     // ---- opening and closing
 
     /** Returns a new backfill lane, or the newest one if all numbers are in use. */

@@ -1,5 +1,6 @@
 package io.ibid.core.sync.send;
 
+import io.ibid.core.env.CheckedPhase;
 import io.ibid.core.env.Timers;
 import io.ibid.core.store.Commit;
 import io.ibid.core.store.read.Published;
@@ -27,13 +28,31 @@ import org.jspecify.annotations.Nullable;
  * from another sender. Loop only.
  */
 final class SendPump {
-    private enum State {
-        /** The sender is not streaming yet, or is closed. */
-        STOPPED,
+    private enum Phase implements CheckedPhase<Phase> {
+        /** The sender is not streaming yet. */
+        NEW,
         IDLE,
         /** The next step is queued on the loop. */
-        SCHEDULED
+        SCHEDULED,
+        CLOSED;
+
+        @Override
+        public boolean canBecome(Phase next) {
+            return switch (next) {
+                case NEW -> false;
+                case IDLE -> this == NEW || this == SCHEDULED;
+                case SCHEDULED -> this == IDLE;
+                case CLOSED -> true;
+            };
+        }
+
+        @Override
+        public boolean isOnHotPath() {
+            return true;
+        }
     }
+
+    private record DelayedWakeUp(Timers.Timer timer, long atMs) {}
 
     /** Whether an empty unit may be closed while the database has many sessions. */
     private enum Heartbeat {
@@ -57,7 +76,7 @@ final class SendPump {
     private final DepartureTracker departures;
     private final HeldInquiry inquiry;
 
-    private State state = State.STOPPED;
+    private Phase phase = Phase.NEW;
     private Heartbeat heartbeat = Heartbeat.NONE;
 
     /** The newest commit that the live lane has reached. */
@@ -66,10 +85,8 @@ final class SendPump {
     /** Whether a step has left work undone because the link's queue was full. */
     private boolean wakesOnDrain;
 
-    /** The earliest delayed wake-up, and its time. */
-    private Timers.@Nullable Timer alarm;
-
-    private long alarmAtMs;
+    /** The earliest delayed wake-up. */
+    private @Nullable DelayedWakeUp alarm;
 
     SendPump(
             SendContext context,
@@ -86,31 +103,31 @@ final class SendPump {
         this.unit = unit;
         this.retained = retained;
         this.departures = new DepartureTracker(lanes);
-        this.inquiry = new HeldInquiry(context);
+        this.inquiry = new HeldInquiry(context, unit);
     }
 
     // ---- scheduling
 
     void start() {
-        state = State.IDLE;
+        phase = phase.transitionTo(Phase.IDLE, this);
         wake();
     }
 
     void close() {
-        state = State.STOPPED;
+        phase = phase.transitionTo(Phase.CLOSED, this);
         cancelAlarm();
         departures.close();
     }
 
     /** Schedules a step. Every event that adds work, or ends a reason to wait, must call this. */
     void wake() {
-        if (state != State.IDLE) {
+        if (phase != Phase.IDLE) {
             return;
         }
-        state = State.SCHEDULED;
+        phase = phase.transitionTo(Phase.SCHEDULED, this);
         context.timers().after(0, () -> {
-            if (state == State.SCHEDULED) {
-                state = State.IDLE;
+            if (phase == Phase.SCHEDULED) {
+                phase = phase.transitionTo(Phase.IDLE, this);
                 session.event(this::step);
             }
         });
@@ -118,19 +135,19 @@ final class SendPump {
 
     private void wakeAfter(long delayMs) {
         long atMs = context.nowMs() + delayMs;
-        if (alarm == null || atMs < alarmAtMs) {
+        if (alarm == null || atMs < alarm.atMs) {
             cancelAlarm();
-            alarmAtMs = atMs;
-            alarm = context.timers().after(delayMs, () -> {
+            Timers.Timer timer = context.timers().after(delayMs, () -> {
                 alarm = null;
                 wake();
             });
+            alarm = new DelayedWakeUp(timer, atMs);
         }
     }
 
     private void cancelAlarm() {
         if (alarm != null) {
-            alarm.cancel();
+            alarm.timer.cancel();
             alarm = null;
         }
     }
@@ -179,7 +196,7 @@ final class SendPump {
     }
 
     void sendDeferredHeartbeat() {
-        if (heartbeat != Heartbeat.NONE && state != State.STOPPED) {
+        if (heartbeat != Heartbeat.NONE && phase != Phase.NEW && phase != Phase.CLOSED) {
             heartbeat = Heartbeat.ALLOWED;
             step();
         }
@@ -382,7 +399,14 @@ final class SendPump {
         return delayMs == 0;
     }
 
-    private void cut(Published snapshot, @Nullable SendLane backfill) {
+    private void assertReadyForCut(long head, @Nullable SendLane backfill) {
+        // The ablation is exempt, because it must show that the simulator's oracles detect this fault.
+        if (scannedUpTo != head && !Ablation.SPLITBACKFILL.isOn()) {
+            throw new AssertionError("a CUT of commit " + head + " would overtake the live lane: " + this);
+        }
+        if (!lanes.mayCut(backfill == null ? lanes.live() : backfill)) {
+            throw new AssertionError("a CUT would leave every subscription incomplete: " + session);
+        }
         if (departures.hasUnchecked() || inquiry.isPending() || !lanes.live().isDrained()) {
             throw new AssertionError("a CUT would pass unsent changes: " + session);
         }
@@ -393,7 +417,11 @@ final class SendPump {
         if (context.setAside().isSaving()) {
             throw new AssertionError("a CUT would pass a document that is set aside only in memory: " + session);
         }
+    }
+
+    private void cut(Published snapshot, @Nullable SendLane backfill) {
         long head = snapshot.commitId();
+        assertReadyForCut(head, backfill);
         Message.Cut cut = new Message.Cut(
                 head,
                 snapshot.chainTail(head).orElseThrow(),
@@ -409,5 +437,13 @@ final class SendPump {
         heartbeat = Heartbeat.NONE;
         retained.onCut();
         lanes.onCut(head, backfill);
+        if (backfill != null) {
+            lanes.assertPlacement(subscriptions.all());
+        }
+    }
+
+    @Override
+    public String toString() {
+        return "pump to " + context.remote().peerKey() + " " + phase + " scanned=" + scannedUpTo + " " + unit;
     }
 }

@@ -131,6 +131,10 @@ final class SendReconciliation {
         }
         Run run = current;
         if (run == null) {
+            if (!queuedOpens.isEmpty()) {
+                throw new AssertionError("the OPEN of query " + queuedOpens.firstKey()
+                        + " waits for no reconciliation: " + context.session());
+            }
             switch (message.step()) {
                 case ReconStep.Open(Fingerprint theirs) -> open(subscription, theirs);
                 case ReconStep.Plain plain -> finishWithoutComparing(subscription);
@@ -198,7 +202,14 @@ final class SendReconciliation {
         }
     }
 
+    private void assertNoOtherRun(RemoteSubscription subscription) {
+        if (current != null && current.subscription != subscription) {
+            throw new AssertionError("the reconciliation of " + subscription + " would displace " + current);
+        }
+    }
+
     private void startRun(RemoteSubscription subscription, Fingerprint theirs) {
+        assertNoOtherRun(subscription);
         Access access = context.access();
         RemotePeer remote = context.remote();
         Published snapshot = context.published();
@@ -333,6 +344,7 @@ final class SendReconciliation {
      * ones.
      */
     private void finish(RemoteSubscription subscription, long commit, List<Message.NeededDocument> missing) {
+        assertNoOtherRun(subscription);
         current = null;
         SendLane lane = lanes.of(subscription);
         if (subscription.isComplete()) {

@@ -117,11 +117,18 @@ final class SendStream {
     }
 
     void on(Message.Mode mode) {
-        push = mode.isLazy() ? Push.LAZY : Push.EAGER;
+        setPush(mode.isLazy() ? Push.LAZY : Push.EAGER);
     }
 
     void sendDigestsUntilCut() {
-        push = isLazy() ? push : Push.DIGESTS_UNTIL_CUT;
+        setPush(isLazy() ? push : Push.DIGESTS_UNTIL_CUT);
+    }
+
+    private void setPush(Push next) {
+        if (!isLive() && next != Push.EAGER) {
+            throw new AssertionError("the backfill on lane " + number + " would send digests: " + context.session());
+        }
+        push = next;
     }
 
     boolean isCatchingUp() {
@@ -138,7 +145,7 @@ final class SendStream {
     void append(DocumentKey key, Record record, Known base, Delivery delivery) {
         // Only the live lane settles a repair: the next ACK may not cover a backfill.
         boolean isRepair = isLive() && context.repairs().markSent(key);
-        if (checkAccess(key) || (isRepair && Ablation.ECHOLEAK.isOn())) {
+        if (checkAccess(key) || (isRepair && Ablation.REPAIR_OUT_OF_SCOPE.isOn())) {
             appendWithSignature(record, base, push != Push.EAGER && delivery == Delivery.DIGEST_IF_LAZY);
         } else {
             context.setAside().onSent(key, number); // the CUT reports that it is withheld, and its ACK clears it
@@ -323,6 +330,10 @@ final class SendStream {
         }
     }
 
+    boolean hasUnreportedCheckpoint() {
+        return buffer.hasCheckpoint();
+    }
+
     /** Flushes, and reports the last checkpoint in an empty CHUNK. Returns false if that must wait. */
     boolean sendCheckpoint(Published snapshot) {
         if (!flush(snapshot)) {
@@ -332,7 +343,7 @@ final class SendStream {
         if (checkpoint != null) {
             context.session()
                     .send(new Message.Chunk(
-                            number, ++sentChunks, snapshot.commitId(), tagChanges.get(), 0, List.of(), checkpoint));
+                            number, nextSequence(), snapshot.commitId(), tagChanges.get(), 0, List.of(), checkpoint));
         }
         return true;
     }
@@ -368,6 +379,12 @@ final class SendStream {
             return null;
         }
         long readAt = snapshot.commitId();
+        long checkedAt = last.checked() == null ? last.commit() : last.checked().commit();
+        // The wire has only the unsigned differences of these commits.
+        if (baseline > checkedAt || checkedAt > last.commit() || last.commit() > readAt) {
+            throw new AssertionError("a checkpoint of lane " + number + " is out of order: baseline=" + baseline
+                    + " checked=" + checkedAt + " commit=" + last.commit() + " readAt=" + readAt);
+        }
         return new Message.Checkpoint(
                 last.commit(),
                 last.document(),
@@ -459,10 +476,19 @@ final class SendStream {
         return isFlushed() && !context.setAside().isSaving();
     }
 
+    /** Counts a CHUNK or a REUSE, and returns its sequence number. */
+    private long nextSequence() {
+        if (context.setAside().isSaving()) {
+            throw new AssertionError(
+                    "lane " + number + " would pass a document that is set aside only in memory: " + context.session());
+        }
+        return ++sentChunks;
+    }
+
     private void sendNext(Published snapshot) {
-        sentChunks++;
+        long sequence = nextSequence();
         if (buffer.sendableBytes() > 0) {
-            sendChunk(snapshot);
+            sendChunk(sequence, snapshot);
         } else {
             if (!context.staging().awaitsCut()) {
                 throw new AssertionError(
@@ -473,7 +499,7 @@ final class SendStream {
         }
     }
 
-    private void sendChunk(Published snapshot) {
+    private void sendChunk(long sequence, Published snapshot) {
         int length = (int) Math.min(Math.min(buffer.sendableBytes(), chunkBytes), allowance());
         if (length <= 0 || length > credit()) {
             throw new AssertionError(
@@ -488,7 +514,7 @@ final class SendStream {
         Message.Checkpoint checkpoint = buffer.isEmpty() ? null : takeCheckpoint(snapshot);
         context.session()
                 .send(new Message.Chunk(
-                        number, sentChunks, snapshot.commitId(), tagChanges.get(), length, List.of(), checkpoint));
+                        number, sequence, snapshot.commitId(), tagChanges.get(), length, List.of(), checkpoint));
         if (isPaced) {
             context.session().onBulkSent(length);
         }
@@ -500,7 +526,7 @@ final class SendStream {
 
     void onCut() {
         if (!isFlushed()) {
-            throw new AssertionError("a CUT closes lane " + number + " before all its entries are sent");
+            throw new AssertionError("a CUT would pass unsent entries: " + buffer);
         }
         context.statistics().onCut(documentsSinceCut, bytesSinceCut);
         context.setAside().onCut(number);
@@ -508,7 +534,7 @@ final class SendStream {
             context.repairs().onCut();
         }
         isCatchingUp = false;
-        push = isLazy() ? push : Push.EAGER;
+        setPush(isLazy() ? push : Push.EAGER);
         documentsSinceCut = 0;
         bytesSinceCut = 0;
         rightsHistory = null;

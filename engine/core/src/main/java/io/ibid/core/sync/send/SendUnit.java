@@ -23,33 +23,46 @@ import java.util.TreeMap;
 final class SendUnit {
     private static final long DIGEST_WINDOW_MS = 100;
     /**
-     * Bounds {@link #needsByDocument} for a resumed lane, whose true number of entries is unknown. The entries that
+     * Bounds the needed documents of a resumed lane, whose true number of entries is unknown. The entries that
      * NEED requests stay staged, so a session that reaches the bound has made progress.
      */
     private static final long RESUMED_ENTRIES_MAX = 100_000;
 
     private static final long OVERDUE_RESPONSE_MS = 500;
 
-    private enum Phase implements CheckedPhase<Phase> {
+    private sealed interface Phase extends CheckedPhase<Phase> {
         /** Every CUT was acknowledged. */
-        OPEN,
+        record Open() implements Phase {}
+
         /** A CUT awaits its response. CHUNKs that are sent now belong to the next unit. */
-        AWAITING_RESPONSE,
+        record AwaitingResponse(UnacknowledgedUnit unit) implements Phase {}
+
         /** The remote peer has answered with NEED and applied nothing. The next CUT closes the same unit again. */
-        RESENDING;
+        record Resending(UnacknowledgedUnit unit) implements Phase {}
 
         @Override
-        public boolean canBecome(Phase next) {
-            return switch (this) {
-                case OPEN, RESENDING -> next == AWAITING_RESPONSE;
-                case AWAITING_RESPONSE -> next == OPEN || next == RESENDING;
+        default boolean canBecome(Phase next) {
+            return switch (next) {
+                case AwaitingResponse awaiting -> this instanceof Open || this instanceof Resending;
+                case Open open -> this instanceof AwaitingResponse;
+                case Resending resending -> this instanceof AwaitingResponse;
             };
         }
 
         @Override
-        public boolean isOnHotPath() {
+        default boolean isOnHotPath() {
             return true;
         }
+    }
+
+    /** A unit from its first CUT to its ACK. */
+    private static final class UnacknowledgedUnit {
+        /** The extent that its CUTs have closed. */
+        private Extent extent = Extent.LIVE_LANE;
+        /** How often NEED has named each document. */
+        private final Map<DocumentKey, Integer> needsByDocument = new TreeMap<>();
+        /** The sum of {@link #needsByDocument}. */
+        private long needs;
     }
 
     /** What a unit closes. Each constant includes the earlier ones. */
@@ -61,7 +74,7 @@ final class SendUnit {
         REOPENED_COLLECTION
     }
 
-    private Phase phase = Phase.OPEN;
+    private Phase phase = new Phase.Open();
 
     /** The commit of the last CUT, or of the resume token before the first CUT. Never decreases. */
     private long lastCut;
@@ -72,7 +85,7 @@ final class SendUnit {
     /** When the live lane last had sent all changes. */
     private long atHeadAtMs;
 
-    /** Our newest published commit. */
+    /** Our newest published commit. Never decreases, but a commit may be reported twice. */
     private long head;
 
     /** Our newest commit with changes that did not come from the remote peer itself. */
@@ -83,13 +96,6 @@ final class SendUnit {
     /** The sequence number of the live lane's last CHUNK before the last CUT. */
     private long lastCutSequence;
 
-    /** The extent that the CUTs of the unit in flight have closed. */
-    private Extent extent = Extent.LIVE_LANE;
-
-    /** How often NEED has named each document of the unit in flight, and the sum. */
-    private final Map<DocumentKey, Integer> needsByDocument = new TreeMap<>();
-
-    private long needs;
     /** How many entries of earlier sessions NEED may name in addition to those of this unit. */
     private long earlierEntries;
 
@@ -101,12 +107,18 @@ final class SendUnit {
 
     /** Accepts the commit of the remote peer's resume token as acknowledged. */
     void resumeAt(long commit) {
+        if (isInFlight() || lastCut != 0 || commit > head) {
+            throw new AssertionError("the units cannot resume at commit " + commit + ": " + this);
+        }
         lastCut = commit;
         acknowledged = commit;
     }
 
     /** @param isNews false if the commit holds only what the remote peer has sent us */
     void onCommit(long commit, boolean isNews) {
+        if (commit < head) {
+            throw new AssertionError("the head cannot go back to commit " + commit + ": " + this);
+        }
         head = commit;
         if (isNews) {
             lastNews = commit;
@@ -119,14 +131,16 @@ final class SendUnit {
         if (cut.commit() < lastCut || cut.sequence() < lastCutSequence) {
             throw new AssertionError("a CUT cannot go back to commit " + cut.commit() + ": " + this);
         }
-        phase = phase.transitionTo(Phase.AWAITING_RESPONSE, this);
+        UnacknowledgedUnit unit =
+                phase instanceof Phase.Resending resending ? resending.unit() : new UnacknowledgedUnit();
+        phase = phase.transitionTo(new Phase.AwaitingResponse(unit), this);
         lastCut = cut.commit();
         lastCutAtMs = nowMs;
         lastCutSequence = cut.sequence();
         if (closesReopened) {
-            extent = Extent.REOPENED_COLLECTION;
-        } else if (cut.backfillLane() != 0 && extent == Extent.LIVE_LANE) {
-            extent = Extent.BACKFILL;
+            unit.extent = Extent.REOPENED_COLLECTION;
+        } else if (cut.backfillLane() != 0 && unit.extent == Extent.LIVE_LANE) {
+            unit.extent = Extent.BACKFILL;
         }
     }
 
@@ -142,25 +156,22 @@ final class SendUnit {
         if (ack.commit() != lastCut) {
             throw new ProtocolException("ACK of " + ack.commit() + ", but the CUT was of " + lastCut);
         }
-        phase = phase.transitionTo(Phase.OPEN, this);
+        phase = phase.transitionTo(new Phase.Open(), this);
         acknowledged = lastCut;
-        extent = Extent.LIVE_LANE;
-        needsByDocument.clear();
-        needs = 0;
     }
 
     /** @param sentDocuments how many entries the unit has carried so far, including those that were sent again */
     void on(Message.Need need, long sentDocuments) {
-        requireUnansweredCut(need);
-        needs += need.documents().size();
-        if (needs > sentDocuments + earlierEntries) {
+        UnacknowledgedUnit unit = requireUnansweredCut(need);
+        unit.needs += need.documents().size();
+        if (unit.needs > sentDocuments + earlierEntries) {
             throw new ProtocolException(
-                    FaultCode.NEED, "NEED of " + needs + " documents of a unit that has carried " + sentDocuments);
+                    FaultCode.NEED, "NEED of " + unit.needs + " documents of a unit that has carried " + sentDocuments);
         }
-        phase = phase.transitionTo(Phase.RESENDING, this);
+        phase = phase.transitionTo(new Phase.Resending(unit), this);
         for (Message.NeededDocument document : need.documents()) {
             DocumentKey key = document.key();
-            int times = needsByDocument.merge(key, 1, Integer::sum);
+            int times = unit.needsByDocument.merge(key, 1, Integer::sum);
             if (SyncThreshold.NEEDS_PER_DOCUMENT.isReachedBy(times)) {
                 throw new ProtocolException(
                         FaultCode.NEED,
@@ -170,30 +181,39 @@ final class SendUnit {
         }
     }
 
-    private void requireUnansweredCut(Message answer) {
-        if (phase != Phase.AWAITING_RESPONSE) {
-            throw new ProtocolException(answer.label() + " without an unanswered CUT");
+    private UnacknowledgedUnit requireUnansweredCut(Message answer) {
+        if (phase instanceof Phase.AwaitingResponse awaiting) {
+            return awaiting.unit();
         }
+        throw new ProtocolException(answer.label() + " without an unanswered CUT");
     }
 
     // ---- state
 
     boolean isAwaitingResponse() {
-        return phase == Phase.AWAITING_RESPONSE;
+        return phase instanceof Phase.AwaitingResponse;
     }
 
     /** Returns whether a CUT has closed a unit that is not acknowledged yet. */
     boolean isInFlight() {
-        return phase != Phase.OPEN;
+        return !(phase instanceof Phase.Open);
     }
 
     /** Returns whether the next CUT has something to close, given the sequence number of the live lane's last CHUNK. */
     boolean hasContent(long liveSequence) {
-        return phase == Phase.RESENDING || liveSequence > lastCutSequence;
+        return phase instanceof Phase.Resending || liveSequence > lastCutSequence;
+    }
+
+    private Extent extent() {
+        return switch (phase) {
+            case Phase.Open open -> Extent.LIVE_LANE;
+            case Phase.AwaitingResponse awaiting -> awaiting.unit().extent;
+            case Phase.Resending resending -> resending.unit().extent;
+        };
     }
 
     boolean closesReopenedCollection() {
-        return extent == Extent.REOPENED_COLLECTION;
+        return extent() == Extent.REOPENED_COLLECTION;
     }
 
     long head() {
@@ -214,7 +234,7 @@ final class SendUnit {
 
     /** Returns the commit after which the changes of the closed unit begin. A backfill has changes of any commit. */
     long carriesChangesAfter() {
-        return extent == Extent.LIVE_LANE ? acknowledged : 0;
+        return extent() == Extent.LIVE_LANE ? acknowledged : 0;
     }
 
     /**
@@ -222,7 +242,7 @@ final class SendUnit {
      * they all came from that peer.
      */
     long syncedUpTo() {
-        if (extent != Extent.LIVE_LANE) {
+        if (extent() != Extent.LIVE_LANE) {
             return 0;
         }
         return lastNews <= acknowledged ? head : acknowledged;
@@ -250,7 +270,7 @@ final class SendUnit {
      * NEED does not wait.
      */
     long digestDelayMs(long nowMs) {
-        return phase == Phase.RESENDING ? 0 : lastCutAtMs + DIGEST_WINDOW_MS - nowMs;
+        return phase instanceof Phase.Resending ? 0 : lastCutAtMs + DIGEST_WINDOW_MS - nowMs;
     }
 
     /**
@@ -264,6 +284,6 @@ final class SendUnit {
 
     @Override
     public String toString() {
-        return "unit=" + phase + " cut=" + lastCut + " acked=" + acknowledged + " head=" + head;
+        return "unit=" + phase.name() + " cut=" + lastCut + " acked=" + acknowledged + " head=" + head;
     }
 }

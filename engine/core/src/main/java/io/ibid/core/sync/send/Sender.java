@@ -181,6 +181,9 @@ public final class Sender {
                 retained.restart(unit.isInFlight());
             }
         }
+        if (isResumed()) {
+            lanes.assertPlacement(subscriptions.all());
+        }
         pump.wake();
         host.refreshStatus();
     }
@@ -201,7 +204,7 @@ public final class Sender {
             unit.start(snapshot.commitId(), context.nowMs());
             boolean isTokenIntact = applyToken(resume, snapshot);
             SendLane reopened = reopenCollections();
-            if (!Ablation.ECHOMEM.isOn()) {
+            if (!Ablation.DROP_QUEUED_REPAIRS.isOn()) {
                 loadRepairs();
             }
             resume.evicted().forEach(lanes::enqueueEvicted);
@@ -225,6 +228,7 @@ public final class Sender {
                 startLane(lane, start, resume, snapshot);
             }
         }
+        lanes.assertPlacement(subscriptions.all());
         context.setAside()
                 .startRetries(key -> lanes.covers(key.collection()) && context.mayRead(key))
                 .forEach(lanes.live()::enqueueRetry);
@@ -580,6 +584,7 @@ public final class Sender {
             try (Published snapshot = host.published()) {
                 openLane(reopened, snapshot);
             }
+            lanes.assertPlacement(subscriptions.all());
         }
         pump.wake();
     }
@@ -611,7 +616,7 @@ public final class Sender {
      * version.
      */
     public void enqueueRepairs(List<Message.NeededDocument> outdated) {
-        if (!isResumed() || outdated.isEmpty() || Ablation.NOECHO.isOn()) {
+        if (!isResumed() || outdated.isEmpty() || Ablation.SKIP_REPAIRS.isOn()) {
             return;
         }
         for (Message.NeededDocument document : outdated) {
@@ -666,7 +671,7 @@ public final class Sender {
     }
 
     private void enqueueRepair(DocumentKey key) {
-        if (!Ablation.NOECHO.isOn() && context.repairs().add(key)) {
+        if (!Ablation.SKIP_REPAIRS.isOn() && context.repairs().add(key)) {
             lanes.live().enqueueRepair(key);
         }
     }

@@ -40,12 +40,13 @@ public final class SenderStatistics {
     void onCut(long documents, long bytes) {
         closedDocuments += documents;
         closedBytes += bytes;
+        if (closedDocuments > unacknowledgedDocuments || closedBytes > unacknowledgedBytes) {
+            throw new AssertionError("a CUT closes " + closedDocuments + " of " + unacknowledgedDocuments
+                    + " sent documents, and " + closedBytes + " of " + unacknowledgedBytes + " bytes");
+        }
     }
 
     void onAck() {
-        if (closedDocuments > unacknowledgedDocuments || closedBytes > unacknowledgedBytes) {
-            throw new AssertionError("an ACK covers more than was sent: " + closedDocuments + " documents");
-        }
         unacknowledgedDocuments -= closedDocuments;
         unacknowledgedBytes -= closedBytes;
         closedDocuments = 0;

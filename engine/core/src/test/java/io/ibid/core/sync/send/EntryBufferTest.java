@@ -1,6 +1,7 @@
 package io.ibid.core.sync.send;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ibid.core.crdt.Actor;
 import io.ibid.core.crdt.Delta;
@@ -120,5 +121,20 @@ class EntryBufferTest {
         buffer.releaseHeld();
         buffer.onTaken(buffer.sendableBytes());
         assertThat(buffer.takeCheckpoint()).isNull();
+    }
+
+    @Test
+    void a_run_is_reused_at_most_once_and_not_while_the_remote_peer_may_free_it() {
+        offer("a");
+        RemoteStaging.OfferedRun run = remote.runsFrom(key("a"), DELTA.vv()).getFirst();
+        remote.onCut(false);
+        assertThatThrownBy(() -> remote.use(run))
+                .isInstanceOf(AssertionError.class)
+                .hasMessageContaining("SUSPENDED");
+        remote.onNeed();
+        remote.use(run);
+        assertThatThrownBy(() -> remote.use(run))
+                .isInstanceOf(AssertionError.class)
+                .hasMessageContaining("twice");
     }
 }

@@ -69,4 +69,15 @@ class SendPhasesTest {
         subscription.onCut(8);
         assertThat(subscription.phase()).isEqualTo(Phase.LIVE);
     }
+
+    /** The publisher repeats a commit after a full heap. */
+    @Test
+    void the_head_may_repeat_but_never_goes_back() {
+        unit.start(7, 0);
+        unit.onCommit(7, true);
+        assertThatThrownBy(() -> unit.onCommit(6, true))
+                .isInstanceOf(AssertionError.class)
+                .hasMessageContaining("head=7");
+        assertThatThrownBy(() -> unit.resumeAt(8)).isInstanceOf(AssertionError.class);
+    }
 }
