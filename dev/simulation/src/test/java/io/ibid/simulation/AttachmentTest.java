@@ -14,6 +14,7 @@ import io.ibid.core.attachment.store.Upload;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.settings.SyncScope;
 import io.ibid.core.settings.SyncScopes;
+import io.ibid.simulation.machine.PowerCutStorage.Fault;
 import io.ibid.simulation.machine.SimulatedPeer;
 import java.util.ArrayList;
 import java.util.List;
@@ -116,6 +117,27 @@ class AttachmentTest {
         assertThat(scenario.flowedBytes(first, wants)).isGreaterThan(10 * CHUNK);
         assertThat(scenario.flowedBytes(second, wants)).isGreaterThan(10 * CHUNK);
         assertThat(scenario.flowedBytes()).isLessThan(video.length + 6 * CHUNK);
+    }
+
+    /** The idle second source is asked for the only chunk too, and some of the responses arrive together. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_chunk_that_two_sources_send_at_once_has_one_writer(boolean isOneWrong) {
+        SimulatedPeer one = scenario.peer();
+        SimulatedPeer other = scenario.peer(one);
+        SimulatedPeer wants = scenario.peer(one, other);
+        if (isOneWrong) {
+            scenario.lies(one);
+        }
+        for (int length = 100; length < 130; length++) {
+            Blob blob = scenario.share(one, "p" + length, bytes(length));
+            scenario.add(other, bytes(length));
+            scenario.lab.run(1_000);
+            AttachmentLab.Watched fetch = scenario.fetch(wants, blob);
+            scenario.lab.run(500);
+            assertThat(fetch.progress).containsExactly((long) length);
+            assertThat(read(wants, blob.id())).isEqualTo(bytes(length));
+        }
     }
 
     @Test
@@ -361,6 +383,45 @@ class AttachmentTest {
         AttachmentLab.Watched again = scenario.fetch(wants, content);
         scenario.lab.run(2_000);
         assertThat(again.completed).isNotNull();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_blob_keeps_its_hashes_although_a_full_disk_has_rejected_a_checkpoint(boolean restarts) {
+        SimulatedPeer has = scenario.peer();
+        SimulatedPeer wants = scenario.peer(has);
+        byte[] video = bytes(100 * CHUNK);
+        Blob blob = scenario.share(has, video);
+        scenario.lab.run(1_000);
+        AttachmentLab.Watched fetch = scenario.fetch(wants, blob);
+        wants.disk().inject(Fault.DISK_FULL);
+        pauseAfterNextChunk(fetch, has, wants);
+        wants.disk().repair();
+        if (restarts) {
+            pauseAfterNextChunk(fetch, has, wants);
+            wants.die(false);
+            scenario.lab.start(wants, List.of(has), AttachmentLab.ALL_PHOTOS);
+            fetch = scenario.fetch(wants, blob);
+        }
+        scenario.lab.run(10_000);
+
+        assertThat(fetch.completed).isNotNull();
+        assertThat(fetch.progress.getFirst() > CHUNK)
+                .as("resumes from the second checkpoint")
+                .isEqualTo(restarts);
+        assertThat(read(wants, blob.id())).isEqualTo(video);
+    }
+
+    /** The pause is long enough for a checkpoint. */
+    private void pauseAfterNextChunk(AttachmentLab.Watched fetch, SimulatedPeer from, SimulatedPeer to) {
+        int chunks = fetch.progress.size();
+        while (fetch.progress.size() == chunks && fetch.failed == null) {
+            scenario.lab.run(1);
+        }
+        scenario.lab.network.cut(from.address(), to.address());
+        scenario.lab.run(4_000);
+        assertThat(fetch.completed).isNull();
+        scenario.lab.network.healAll();
     }
 
     @Test

@@ -4,6 +4,7 @@ import io.ibid.core.attachment.store.TreeHash;
 import io.ibid.core.env.Logs;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.store.Decided;
 import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.threshold.ChannelThreshold;
@@ -65,6 +66,11 @@ public final class Fetch {
         boolean isSaving() {
             return savingBytes > savedBytes;
         }
+
+        /** Returns whether no worker and no checkpoint uses the file. */
+        boolean isIdle() {
+            return verification.isIdle() && !isSaving();
+        }
     }
 
     /** All chunks are verified, and {@link Fetches} makes the blob durable. That can take long in a cluster. */
@@ -110,7 +116,7 @@ public final class Fetch {
             case Searching first -> false;
             case Opening opening -> phase instanceof Searching;
             case Receiving receiving -> phase instanceof Opening;
-            case Finishing finishing -> phase instanceof Receiving last && !last.isSaving();
+            case Finishing finishing -> phase instanceof Receiving last && last.isIdle();
             case Closing closing -> phase instanceof Receiving;
             case Ended ended -> phase instanceof Searching || phase instanceof Opening || phase instanceof Closing;
         };
@@ -339,9 +345,7 @@ public final class Fetch {
             source.arrived(all.now());
             onArrived(receiving, chunk);
         } else {
-            if (!receiving.download.present.get(chunk)) {
-                sources.markMissing(chunk);
-            }
+            sources.markMissing(chunk);
             ban(source.peer, "has sent a wrong chunk " + chunk + " of the attachment " + id);
             all.assign();
         }
@@ -398,6 +402,7 @@ public final class Fetch {
         all.inventory.env.offload().run(download::sync, failure -> {
             if (failure != null) {
                 receiving.savingBytes = receiving.savedBytes;
+                download.onCheckpointFailed();
                 if (hasStopped()) {
                     closeIfIdle();
                 } else {
@@ -406,6 +411,9 @@ public final class Fetch {
                 return;
             }
             all.save(id, puts, decided -> {
+                if (decided instanceof Decided.Failed) {
+                    download.onCheckpointFailed();
+                }
                 receiving.savedBytes = receiving.savingBytes;
                 if (hasStopped()) {
                     closeIfIdle();
@@ -443,9 +451,7 @@ public final class Fetch {
     }
 
     void closeIfIdle() {
-        if (phase instanceof Closing(Receiving interrupted)
-                && interrupted.verification.isIdle()
-                && !interrupted.isSaving()) {
+        if (phase instanceof Closing(Receiving interrupted) && interrupted.isIdle()) {
             enter(new Ended());
             close(interrupted.download);
         }

@@ -307,6 +307,9 @@ public final class Fetches {
     }
 
     void taken() {
+        if (isFull()) {
+            throw new AssertionError("a request for an attachment exceeds the limit, with " + inFlight + " in flight");
+        }
         inFlight++;
     }
 

@@ -30,6 +30,8 @@ final class PartialDownload implements AutoCloseable {
     private final byte[] root;
     private final Blobs.@Nullable Partial file;
     private final byte[] memory;
+
+    /** The pages of hashes that a checkpoint has stored, or has tried to store. */
     private final BitSet savedPages = new BitSet();
 
     private PartialDownload(AttachmentId id, long length, byte[] root, Blobs.@Nullable Partial file) {
@@ -110,10 +112,11 @@ final class PartialDownload implements AutoCloseable {
         if (!leaves.has(ChunkLayout.page(chunk))) {
             throw new AssertionError("chunk " + chunk + " of " + id + " cannot be verified without its hash");
         }
-        if (!present.get(chunk)) {
-            present.set(chunk);
-            chunksPresent++;
+        if (present.get(chunk)) {
+            throw new AssertionError("chunk " + chunk + " of " + id + " was written twice");
         }
+        present.set(chunk);
+        chunksPresent++;
     }
 
     boolean isComplete() {
@@ -166,6 +169,11 @@ final class PartialDownload implements AutoCloseable {
         return puts;
     }
 
+    /** Makes the next checkpoint repeat the hashes. */
+    void onCheckpointFailed() {
+        savedPages.clear();
+    }
+
     /** Returns the rows of the complete blob. They may be written once {@link #finish} has returned. */
     List<SidePut> whole() {
         if (!isComplete() || !leaves.isComplete()) {
@@ -173,6 +181,7 @@ final class PartialDownload implements AutoCloseable {
         }
         List<SidePut> puts = new ArrayList<>();
         puts.add(BlobTable.head(id, new BlobTable.Head(layout.length(), root, true)));
+        savedPages.clear(); // a checkpoint may have failed, or was skipped beside the rows of a damaged blob
         pages(puts);
         puts.add(BlobTable.present(id, null));
         if (file == null) {

@@ -33,8 +33,8 @@ final class Sources {
 
     /** Starts from the chunks of an earlier download. */
     void resume(BitSet chunks) {
-        present = chunks;
         taken = (BitSet) chunks.clone();
+        present = chunks;
     }
 
     boolean hasAnyFound() {
@@ -64,6 +64,9 @@ final class Sources {
 
     /** @param ranges null for all chunks */
     void onHave(AttachmentPeer peer, @Nullable List<BlobMessage.Range> ranges) {
+        if (isBanned(peer)) {
+            throw new AssertionError(peer.name() + " becomes a source of " + id + " after it has sent wrong data");
+        }
         Source source = byPeer.computeIfAbsent(peer, any -> new Source(peer, all.now()));
         BitSet chunks = null;
         if (ranges != null) {
@@ -116,14 +119,13 @@ final class Sources {
     }
 
     private void release(Source source) {
-        source.asked.keySet().forEach(taken::clear);
+        source.asked.keySet().forEach(chunk -> taken.set(chunk, present.get(chunk)));
         source.asked.forEach((chunk, pieces) -> all.partialChunks.keep(source.peer, id, chunk, pieces));
         int requests = source.asked.size() + (source.askedPage < 0 ? 0 : 1);
         all.released(requests);
         source.peer.requests.remove(requests);
         source.asked.clear();
         source.askedPage = -1;
-        taken.or(present);
     }
 
     void markPresent(int chunk) {
@@ -131,6 +133,9 @@ final class Sources {
     }
 
     void markMissing(int chunk) {
+        if (present.get(chunk)) {
+            throw new AssertionError("chunk " + chunk + " of " + id + " was verified again after it was written");
+        }
         taken.clear(chunk);
     }
 
@@ -191,11 +196,14 @@ final class Sources {
         begin(source);
         int end = first;
         do {
+            if (present.get(end)) {
+                throw new AssertionError("chunk " + end + " of " + id + " is requested although it is here");
+            }
             if (source.asked.put(end, new Source.Pieces(open.layout.chunkBytes(end), all.now(), earlier)) != null) {
                 throw new AssertionError("chunk " + end + " of " + id + " was requested twice from one source");
             }
-            taken.set(end);
             count(source);
+            taken.set(end);
             end++;
         } while (earlier == null
                 && end - first < capacity

@@ -3,6 +3,7 @@ package io.ibid.core.attachment.fetch;
 import static io.ibid.core.threshold.ChannelThreshold.ATTACHMENT_SCAN_ROWS;
 
 import io.ibid.core.attachment.store.Inventory;
+import io.ibid.core.env.CheckedPhase;
 import io.ibid.core.env.Logs;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
@@ -27,11 +28,25 @@ final class Sweep {
     /** Sweeps take at most a tenth of one worker's time, however often peers connect. */
     private static final int REST_PER_SCAN_TIME = 9;
 
-    private enum Phase {
-        BETWEEN_PAGES,
-        READING,
-        ALL_READ,
-        FAILED
+    private sealed interface Phase extends CheckedPhase<Phase> {
+        /** @param after the blob behind which the next page starts; null for the first page */
+        record BetweenPages(@Nullable AttachmentId after) implements Phase {}
+
+        record Reading() implements Phase {}
+
+        record AllRead() implements Phase {}
+
+        record Failed() implements Phase {}
+
+        @Override
+        default boolean canBecome(Phase next) {
+            return next instanceof Reading ? this instanceof BetweenPages : this instanceof Reading;
+        }
+
+        @Override
+        default boolean isOnHotPath() {
+            return true;
+        }
     }
 
     private final Inventory inventory;
@@ -39,8 +54,7 @@ final class Sweep {
     private final Runnable onPage;
     private final Queue<AttachmentId> missing = new ArrayDeque<>();
 
-    private Phase phase = Phase.BETWEEN_PAGES;
-    private @Nullable AttachmentId lastRead;
+    private Phase phase = new Phase.BetweenPages(null);
     private long found;
     private long scanMs;
 
@@ -59,18 +73,18 @@ final class Sweep {
     /** Returns the next missing blob, or null if none is known yet or the sweep has ended. */
     @Nullable
     AttachmentId poll() {
-        if (missing.isEmpty() && phase == Phase.BETWEEN_PAGES) {
-            readPage();
+        if (missing.isEmpty() && phase instanceof Phase.BetweenPages between) {
+            readPage(between.after());
         }
         return missing.poll();
     }
 
     boolean isDone() {
-        return phase == Phase.ALL_READ && missing.isEmpty();
+        return phase instanceof Phase.AllRead && missing.isEmpty();
     }
 
     boolean hasFailed() {
-        return phase == Phase.FAILED;
+        return phase instanceof Phase.Failed;
     }
 
     boolean hasFoundAny() {
@@ -82,10 +96,9 @@ final class Sweep {
         return REST_PER_SCAN_TIME * scanMs;
     }
 
-    private void readPage() {
-        phase = Phase.READING;
+    private void readPage(@Nullable AttachmentId after) {
+        phase = phase.transitionTo(new Phase.Reading(), this);
         long startMs = inventory.env.clock().monotonicMs();
-        AttachmentId after = lastRead;
         List<AttachmentId> page = new ArrayList<>();
         List<AttachmentId> absent = new ArrayList<>();
         Runnable read = () -> {
@@ -101,7 +114,7 @@ final class Sweep {
                 accept(page, absent);
             } else {
                 LOG.warn("Cannot look for missing attachments: {}", failure.getMessage());
-                phase = Phase.FAILED;
+                phase = phase.transitionTo(new Phase.Failed(), this);
             }
             onPage.run();
         });
@@ -111,10 +124,14 @@ final class Sweep {
         missing.addAll(absent);
         found += absent.size();
         if (ATTACHMENT_SCAN_ROWS.isReachedBy(page.size())) {
-            lastRead = page.getLast();
-            phase = Phase.BETWEEN_PAGES;
+            phase = phase.transitionTo(new Phase.BetweenPages(page.getLast()), this);
         } else {
-            phase = Phase.ALL_READ;
+            phase = phase.transitionTo(new Phase.AllRead(), this);
         }
+    }
+
+    @Override
+    public String toString() {
+        return "sweep " + phase.name() + " found=" + found;
     }
 }

@@ -2,11 +2,10 @@ package io.ibid.core.attachment.fetch;
 
 import io.ibid.core.attachment.store.TreeHash;
 import io.ibid.core.threshold.ChannelThreshold;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Iterator;
 import java.util.List;
-import java.util.Queue;
 
 /**
  * Lets workers hash and write the chunks of one fetch. A task has one chunk while the workers keep up, and several when
@@ -17,8 +16,14 @@ final class Verification {
     private final Fetches all;
     private final Fetch fetch;
     private final PartialDownload download;
-    private final Queue<Waiting> waiting = new ArrayDeque<>();
+    private final List<Waiting> waiting = new ArrayList<>();
     private int workers;
+
+    /**
+     * The chunks that workers have. A copy from a second source waits meanwhile, because an encrypted file gets other
+     * bytes with each write.
+     */
+    private final BitSet writing = new BitSet();
 
     private record Waiting(Source source, BlobMessage.Data chunk) {}
 
@@ -36,10 +41,29 @@ final class Verification {
         }
     }
 
-    private void work() {
+    /** Removes the chunks for the next task, and drops the copies of those that are written already. */
+    private List<Waiting> takeBatch() {
         List<Waiting> some = new ArrayList<>();
-        while (!waiting.isEmpty() && !ChannelThreshold.ATTACHMENT_HASHING_BATCH_CHUNKS.isReachedBy(some.size())) {
-            some.add(waiting.remove());
+        Iterator<Waiting> rest = waiting.iterator();
+        while (rest.hasNext() && !ChannelThreshold.ATTACHMENT_HASHING_BATCH_CHUNKS.isReachedBy(some.size())) {
+            Waiting next = rest.next();
+            int chunk = next.chunk().chunk();
+            if (download.present.get(chunk)) {
+                rest.remove();
+                release(next);
+            } else if (!writing.get(chunk)) {
+                some.add(next);
+                writing.set(chunk);
+                rest.remove();
+            }
+        }
+        return some;
+    }
+
+    private void work() {
+        List<Waiting> some = takeBatch();
+        if (some.isEmpty()) {
+            return;
         }
         BitSet right = new BitSet();
         Runnable hashing = () -> {
@@ -51,6 +75,7 @@ final class Verification {
         workers++;
         all.inventory.env.offload().run(hashing, failure -> {
             workers--;
+            some.forEach(done -> writing.clear(done.chunk().chunk()));
             some.forEach(this::release);
             if (fetch.hasStopped()) {
                 fetch.closeIfIdle();
@@ -63,6 +88,7 @@ final class Verification {
                 }
                 if (!waiting.isEmpty()) {
                     work();
+                    all.assign(); // a dropped copy has freed capacity
                 }
             }
         });
