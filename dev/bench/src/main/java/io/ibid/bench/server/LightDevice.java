@@ -153,7 +153,7 @@ final class LightDevice {
             }
             if (nowMs >= nextPingMs) {
                 nextPingMs = nowMs + KEEPALIVE_INTERVAL_MS.value() + stretchMs();
-                out.add(new Message.Ping(false, nowMs));
+                out.add(Message.Ping.request(nowMs));
                 flush();
             }
             if (maySendUnit && nowMs >= nextReportMs) {
@@ -213,7 +213,7 @@ final class LightDevice {
                 case Message.Hello hello -> subscribe(hello.storeId());
                 case Message.Ping ping -> {
                     if (!ping.isReply()) {
-                        out.add(new Message.Ping(true, ping.payload()));
+                        out.add(ping.reply());
                     }
                 }
                 // From the server to the device.

@@ -1,6 +1,7 @@
 package io.ibid.core.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.BulkWrite;
@@ -162,6 +163,23 @@ class UnitPrebuildTest {
 
             assertThat(change.accepted().stream()).containsExactly(0);
             assertThat(change.behind().stream()).containsExactly(1);
+        }
+    }
+
+    @Test
+    void a_commit_that_would_omit_unread_deltas_names_their_position() {
+        try (TestStore sender = new TestStore(1);
+                TestStore receiver = new TestStore(2)) {
+            sender.upsert("{\"_id\":\"d\"}");
+            TestUnit unit = TestUnit.since(sender, 0);
+            Head head = receiver.store.head();
+            BulkWrite bulk = new MemoryBulk(receiver.storage, new Batch(), true);
+            UnitPrebuild prebuild =
+                    new UnitPrebuild(head, unit.sender(), unit.reception, unit.open(), bulk, COMMITS_AHEAD);
+
+            assertThatThrownBy(() -> prebuild.decide(head, unit, new Refusals()))
+                    .isInstanceOf(AssertionError.class)
+                    .hasMessageContaining("from position 0");
         }
     }
 

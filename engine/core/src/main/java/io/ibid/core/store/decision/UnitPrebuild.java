@@ -1,6 +1,7 @@
 package io.ibid.core.store.decision;
 
 import io.ibid.core.crdt.VersionVector;
+import io.ibid.core.env.CheckedPhase;
 import io.ibid.core.env.Clock;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.BulkWrite;
@@ -46,6 +47,24 @@ public final class UnitPrebuild {
     /** The same holds for reading more entries of the change index. */
     private static final int SCANNED_CHANGES_MAX = 10_000;
 
+    private enum Phase implements CheckedPhase<Phase> {
+        /** Deltas may have arrived that no step has read. */
+        READING,
+        /** The last step has read all deltas that had arrived. */
+        CAUGHT_UP,
+        STALE;
+
+        @Override
+        public boolean canBecome(Phase next) {
+            return this != STALE;
+        }
+
+        @Override
+        public boolean isOnHotPath() {
+            return true;
+        }
+    }
+
     private final StoreId sender;
     private final IncomingUnit.Deltas deltas;
     private final PrebuiltTables tables;
@@ -54,6 +73,11 @@ public final class UnitPrebuild {
 
     /** The position of the first delta of each document. */
     private final SeenKeys<DocumentKey> seen;
+
+    // Invariant: each position below size is in exactly one of the next three sets.
+
+    /** The positions of the deltas that are in the tables and not withdrawn. */
+    private final BitSet built = new BitSet();
 
     /** The positions of the deltas that the commit must apply. */
     private final BitSet remainder = new BitSet();
@@ -77,7 +101,7 @@ public final class UnitPrebuild {
     private long validatedCommit;
     private long validatedPurges;
 
-    private boolean isStale;
+    private Phase phase = Phase.READING;
 
     /**
      * The result of one step.
@@ -148,18 +172,23 @@ public final class UnitPrebuild {
                     || isRecentTombstone(staged)
                     || !decision.acceptsAsNew(staged)) {
                 remainder.set(position);
-            } else if (!tables.add(staged, image)) {
-                withdraw(position);
-            } else if (!staged.vv().equals(observed)) {
-                observed = staged.vv();
-                observe(head, observed);
+            } else {
+                built.set(position);
+                if (!tables.add(staged, image)) {
+                    withdraw(position);
+                } else if (!staged.vv().equals(observed)) {
+                    observed = staged.vv();
+                    observe(head, observed);
+                }
             }
+            assertInOneSet(position);
             if (SyncThreshold.PREBUILD_STEP_BYTES.isReachedBy(tables.pendingBytes())
                     || SyncThreshold.PREBUILD_STEP_MS.isReachedBy(clock.monotonicMs() - startMs)) {
                 break;
             }
         }
         collections.addAll(tables.collections());
+        phase = phase.transitionTo(staged == null ? Phase.CAUGHT_UP : Phase.READING, this);
         return tables.fit(image) ? new Step(tables.take(), staged == null) : null;
     }
 
@@ -179,43 +208,76 @@ public final class UnitPrebuild {
     }
 
     private void withdraw(int position) {
-        if (!remainder.get(position) && !redundant.get(position)) {
+        if (built.get(position)) {
             tables.withdraw(position);
         }
-        redundant.clear(position);
         remainder.set(position);
+        built.clear(position);
+        redundant.clear(position);
+        assertInOneSet(position);
+    }
+
+    private void assertInOneSet(int position) {
+        int sets =
+                (built.get(position) ? 1 : 0) + (remainder.get(position) ? 1 : 0) + (redundant.get(position) ? 1 : 0);
+        if (sets != 1 || position >= size) {
+            throw new AssertionError("the delta at position " + position + " is in " + sets + " sets: " + this);
+        }
+        if (tables.isWithdrawn(position) && !remainder.get(position)) {
+            throw new AssertionError("the commit would omit the withdrawn delta at position " + position + ": " + this);
+        }
     }
 
     /** Withdraws the documents that other writes have changed, and returns whether the tables are still valid. */
     private boolean validate(Head head, Reception current) {
+        if (phase == Phase.STALE) {
+            return false;
+        }
         Image image = head.image();
         boolean hasCommits = head.commitId() != validatedCommit;
-        isStale |= !tables.fit(image)
-                || !head.isAcceptable(newest)
-                || (hasCommits && head.purges() != validatedPurges) // the change index may lack some of these commits
-                || !collections.stream().allMatch(collection -> current.upholds(reception, collection));
-        if (hasCommits && !isStale) {
-            BitSet changed = findChanged(image);
-            for (int at = changed.nextSetBit(0); at >= 0 && !isStale; at = changed.nextSetBit(at + 1)) {
-                withdraw(at);
-                isStale = tables.isWithdrawn(at) && !tables.canUndo(at, image);
-            }
+        boolean isValid = tables.fit(image)
+                && head.isAcceptable(newest)
+                && (!hasCommits || head.purges() == validatedPurges) // a purge may hide commits from the change index
+                && collections.stream().allMatch(collection -> current.upholds(reception, collection));
+        if (isValid && hasCommits) {
+            isValid = tryWithdrawChanged(image);
+        }
+        if (!isValid) {
+            phase = phase.transitionTo(Phase.STALE, this);
+            return false;
         }
         reception = current;
         validatedCommit = head.commitId();
         validatedPurges = head.purges();
-        return !isStale;
+        return true;
     }
 
-    /** Returns the positions of the documents that other writes have changed. Too many make the tables stale. */
-    private BitSet findChanged(Image image) {
+    /** Returns false if too many documents have changed, or if the entries of one cannot be undone. */
+    private boolean tryWithdrawChanged(Image image) {
+        BitSet changed = findChanged(image);
+        if (changed == null) {
+            return false;
+        }
+        for (int at = changed.nextSetBit(0); at >= 0; at = changed.nextSetBit(at + 1)) {
+            withdraw(at);
+            if (tables.isWithdrawn(at) && !tables.canUndo(at, image)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Returns the positions of the documents that other writes have changed, or null if there are too many. */
+    private @Nullable BitSet findChanged(Image image) {
         BitSet changed = new BitSet();
         int scanned = 0;
         int found = 0;
         try (ChangeScan changes = image.changes(collections, validatedCommit, null)) {
-            for (ChangeEntry change = changes.next(); change != null && !isStale; change = changes.next()) {
+            for (ChangeEntry change = changes.next(); change != null; change = changes.next()) {
                 found += mark(change.key(), changed) ? 1 : 0;
-                isStale = ++scanned > SCANNED_CHANGES_MAX || found > CHANGED_DOCUMENTS_MAX;
+                if (++scanned > SCANNED_CHANGES_MAX || found > CHANGED_DOCUMENTS_MAX) {
+                    return null;
+                }
             }
         }
         new RetainedDocuments(image).forEachAfter(validatedCommit, key -> mark(key, changed));
@@ -233,7 +295,7 @@ public final class UnitPrebuild {
 
     /** Returns the number of documents that are in the tables and not withdrawn. */
     public int documents() {
-        return size - remainder.cardinality() - redundant.cardinality();
+        return built.cardinality();
     }
 
     /**
@@ -243,6 +305,9 @@ public final class UnitPrebuild {
     public Proposal decide(Head head, IncomingUnit unit, Refusals refusals) {
         if (!validate(head, unit.reception())) {
             return head.unit(unit, refusals);
+        }
+        if (phase != Phase.CAUGHT_UP) {
+            throw new AssertionError("the commit would omit the deltas from position " + size + " on: " + this);
         }
         if (documents() <= tables.withdrawnCount()) {
             IntStream positions = IntStream.range(0, size).filter(position -> !redundant.get(position));
@@ -254,6 +319,12 @@ public final class UnitPrebuild {
             head.latest().add(news);
         }
         return proposal;
+    }
+
+    @Override
+    public String toString() {
+        return "prebuild " + phase + " sender=" + sender + " deltas=" + size + " built=" + built.cardinality()
+                + " remainder=" + remainder.cardinality() + " redundant=" + redundant.cardinality();
     }
 
     /** Finds what one state of the store has of a document: a record, an eviction, a copy or a purge record. */

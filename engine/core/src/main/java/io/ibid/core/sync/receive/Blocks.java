@@ -56,6 +56,9 @@ final class Blocks {
     }
 
     void markSaved() {
+        if (owners == 0) {
+            throw new AssertionError("the staged blocks " + id + " are saved after they were freed");
+        }
         savedCount = size();
     }
 

@@ -162,8 +162,8 @@ final class CheckpointOffers {
             } else if (offer.lane.isLive()
                     || !Collections.disjoint(offer.queryIds, ok.queries())
                     || !Collections.disjoint(offer.queryIds, ok.returning())) {
-                offer.lane.discard();
                 all.remove();
+                offer.lane.discard();
             }
         }
         return accepted;
@@ -174,8 +174,11 @@ final class CheckpointOffers {
      * an offer whose remaining queries the resume token covers.
      */
     void discardUnanswered() {
-        offers.values().forEach(offer -> offer.lane.discard());
-        offers.clear();
+        for (Iterator<Offer> all = offers.values().iterator(); all.hasNext(); ) {
+            Offer offer = all.next();
+            all.remove();
+            offer.lane.discard();
+        }
     }
 
     List<InterruptedLane> unanswered() {

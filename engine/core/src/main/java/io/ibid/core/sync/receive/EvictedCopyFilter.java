@@ -49,7 +49,7 @@ final class EvictedCopyFilter {
 
     /** Requests the documents that a unit has skipped. Called after the ACK of that unit. */
     void requestSkipped(Pass pass) {
-        if (!pass.skipped.isEmpty()) {
+        if (pass.hasSkipped()) {
             requested.addAll(pass.skipped);
             evictions.add(List.copyOf(pass.skipped), pass.firstEviction);
             evictions.flush();
@@ -66,6 +66,10 @@ final class EvictedCopyFilter {
 
         private Pass(List<Segment> filtered) {
             this.filtered = filtered;
+        }
+
+        boolean hasSkipped() {
+            return !skipped.isEmpty();
         }
 
         boolean appliesTo(Segment segment) {

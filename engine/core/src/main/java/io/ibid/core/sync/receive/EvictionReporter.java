@@ -111,6 +111,9 @@ final class EvictionReporter {
 
     /** Removes the first page of the backlog, which the first CUT confirms. */
     List<DocumentKey> takePageForResume() {
+        if (lastForget != 0) {
+            throw new AssertionError("FORGET " + lastForget + " has preceded RESUME: " + context.session());
+        }
         pageForget = backlog.isEmpty() ? NO_PAGE : 0;
         return takePage().stream().map(EvictionReporter::documentOf).toList();
     }

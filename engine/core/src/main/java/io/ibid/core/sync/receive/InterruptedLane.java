@@ -25,6 +25,13 @@ record InterruptedLane(
         List<Message.NeededDocument> needed,
         long tokenCommit) {
 
+    InterruptedLane {
+        if (tokenCommit != 0 && checkpoint.commit() <= tokenCommit) {
+            throw new AssertionError("the live checkpoint at commit " + checkpoint.commit()
+                    + " does not follow the token at commit " + tokenCommit);
+        }
+    }
+
     boolean isLive() {
         return tokenCommit != 0;
     }

@@ -6,6 +6,7 @@ import io.ibid.core.sync.peer.RemotePeer;
 import io.ibid.core.threshold.SyncThreshold;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -51,8 +52,11 @@ final class InterruptedTransfers {
 
     /** Voids the checkpoints of all backfills. */
     void restartBackfills() {
-        bySender.replaceAll(
-                (sender, kept) -> new Kept(kept.transfer.withoutLanes(lane -> !lane.isLive()), kept.expiry));
+        for (StoreId sender : List.copyOf(bySender.keySet())) {
+            // A full heap must not leave a transfer here whose lanes are discarded.
+            Kept kept = Objects.requireNonNull(bySender.remove(sender));
+            bySender.put(sender, new Kept(kept.transfer.withoutLanes(lane -> !lane.isLive()), kept.expiry));
+        }
     }
 
     void discard(StoreId sender) {

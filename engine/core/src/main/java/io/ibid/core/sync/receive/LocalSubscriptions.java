@@ -96,6 +96,12 @@ final class LocalSubscriptions {
             messages.add(new Message.Subs(revision, addFitting(missing, token, next), removed));
             removed = List.of();
         }
+        for (int i = 1; i < next.size(); i++) {
+            if (next.get(i - 1).id >= next.get(i).id) {
+                throw new AssertionError(
+                        "query " + next.get(i).id + " is repeated or out of order in revision " + revision);
+            }
+        }
         subscriptions = List.copyOf(next);
         return messages;
     }

@@ -133,19 +133,22 @@ final class Prebuilder {
 
     /** Passes the tables of the prepared unit, if any, to the writer. {@link #onDecided} must follow. */
     @Nullable
-    UnitPrebuild takeUnit() {
-        return handOver(unit);
+    UnitPrebuild takeUnit(List<Segment> segments) {
+        return handOver(unit, segments);
     }
 
     /** As {@link #takeUnit}, for the prepared batch. */
     @Nullable
-    UnitPrebuild takeBatch() {
-        return handOver(batch);
+    UnitPrebuild takeBatch(List<Segment> segments) {
+        return handOver(batch, segments);
     }
 
-    private @Nullable UnitPrebuild handOver(Attempts prepared) {
+    private @Nullable UnitPrebuild handOver(Attempts prepared, List<Segment> segments) {
+        if (committing != null) {
+            throw new AssertionError("the writer still has " + committing + ": " + context.session());
+        }
         committing = prepared.take();
-        return committing == null ? null : committing.result();
+        return committing == null ? null : committing.resultFor(segments);
     }
 
     /** Called with any outcome of the writer, even after the end of the session. */
@@ -188,8 +191,9 @@ final class Prebuilder {
 
         void extendTo(List<Segment> segments, long spareCommits, boolean isLast) {
             if (build != null && (build.phase() == TableBuild.Phase.STALE || !build.isPrefixOf(segments))) {
-                build.close();
-                build = null;
+                TableBuild stale = build;
+                build = null; // first, or the end of the session would close it again after a full heap
+                stale.close();
             }
             if (build == null && count < ATTEMPTS_MAX) {
                 long grown = spareCommits * (long) Math.pow(SPARE_COMMITS_FACTOR, count++);

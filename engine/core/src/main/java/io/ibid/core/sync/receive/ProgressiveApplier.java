@@ -63,9 +63,13 @@ final class ProgressiveApplier {
     /** Returns whether the lane that this message opens may be progressive at all. */
     boolean isAllowedFor(Message.ResumeOk ok) {
         return ok.lane() != ReceiveLanes.LIVE
-                && (context.remote().isServer() || Ablation.PROGMULTI.isOn())
-                && !context.config().isServer()
+                && isFromServerToDevice()
                 && context.registry().initialSync().isProgressiveFor(ok.bytes());
+    }
+
+    private boolean isFromServerToDevice() {
+        return (context.remote().isServer() || Ablation.PROGMULTI.isOn())
+                && !context.config().isServer();
     }
 
     /** Commits a batch if one is ready. */
@@ -125,11 +129,27 @@ final class ProgressiveApplier {
                 && Collections.disjoint(incomplete, registry.completeQueries());
     }
 
+    private void assertMayCommit(long readAt) {
+        if (!isFromServerToDevice()) {
+            throw new AssertionError(
+                    "a progressive batch does not pass from a server to a device: " + context.session());
+        }
+        if (readAt > liveLaneCommit()) {
+            throw new AssertionError(
+                    "the batch of commit " + readAt + " is ahead of the live lane: " + context.session());
+        }
+        if (held.isBusy()) {
+            throw new AssertionError(
+                    "the response to HELD would miss the batch of commit " + readAt + ": " + context.session());
+        }
+    }
+
     private void commit(ReceiveLane lane, List<Segment> batch) {
+        assertMayCommit(batch.getLast().readAt());
         SortedSet<QueryKey> keys = queries.keysOf(lane.queries());
         context.registry().progressiveSync().start(context.sender(), keys);
         ResumeToken token = tokens.withPartial(lane.progressAfter(batch.getLast(), keys));
-        StagedUnit staged = writer.prepare(batch, List.of(), 0, token, prebuilder.takeBatch());
+        StagedUnit staged = writer.prepare(batch, List.of(), 0, token, prebuilder.takeBatch(batch));
         submittedBytes += staged.stagedBytes();
         context.registry().batchStarted(context.sender());
         writer.submit(staged, staged::decideBatch, decided -> {

@@ -329,6 +329,9 @@ final class QueryReconciliation {
     }
 
     private void sendWant(SortedMap<Long, VersionVector> wanted) {
+        if (wanted.size() > SyncThreshold.RECONCILIATION_WANTED.value()) {
+            throw new AssertionError("WANT would exceed its limit with " + wanted.size() + " documents: " + this);
+        }
         List<ReconStep.Wanted> part = new ArrayList<>();
         int bytes = 0;
         for (Map.Entry<Long, VersionVector> entry : wanted.entrySet()) {

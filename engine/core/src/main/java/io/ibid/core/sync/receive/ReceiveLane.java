@@ -92,6 +92,19 @@ final class ReceiveLane {
         this.credit = credit;
     }
 
+    private void transitionTo(Phase next) {
+        if (number == ReceiveLanes.LIVE && next != Phase.STAGING) {
+            throw new AssertionError("the live lane cannot become " + next + ": " + this);
+        }
+        phase = phase.transitionTo(next, this);
+    }
+
+    private void assertOpen() {
+        if (phase != Phase.STAGING && phase != Phase.PROGRESSIVE && phase != Phase.ABANDONED) {
+            throw new AssertionError("changes are staged on a lane that is not open: " + this);
+        }
+    }
+
     Staging staging() {
         return staging;
     }
@@ -115,11 +128,19 @@ final class ReceiveLane {
         all.addAll(ok.queries());
         all.addAll(ok.returning());
         queries = all.isEmpty() ? Collections.emptySortedSet() : Collections.unmodifiableSortedSet(all);
-        phase = phase.transitionTo(isProgressive ? Phase.PROGRESSIVE : Phase.STAGING, this);
+        transitionTo(isProgressive ? Phase.PROGRESSIVE : Phase.STAGING);
     }
 
     /** Continues the lane of an earlier session. */
     void resume(InterruptedLane earlier) {
+        if (earlier.isLive() != (number == ReceiveLanes.LIVE)) {
+            throw new AssertionError("a lane resumes one of the other kind at commit "
+                    + earlier.checkpoint().commit() + ": " + this);
+        }
+        if (!Segment.areFlushed(earlier.segments())) {
+            throw new AssertionError("the checkpoint at commit "
+                    + earlier.checkpoint().commit() + " covers changes that are not staged: " + this);
+        }
         staging.prepend(earlier.segments());
         staging.setCheckpoint(earlier.checkpoint());
         tags = earlier.tags();
@@ -128,6 +149,7 @@ final class ReceiveLane {
 
     /** @param currentTags the sender's filter tags, including those of this CHUNK */
     void stage(Message.Chunk chunk, SortedMap<String, Long> currentTags) {
+        assertOpen();
         credit.consume(chunk.length());
         priority.countReceived(chunk.length());
         staging.setReadAt(chunk.readAt(), phase == Phase.PROGRESSIVE);
@@ -155,6 +177,7 @@ final class ReceiveLane {
 
     /** Stages a segment of an earlier session as if its entries had arrived now. */
     void reuse(Segment segment, long readAt) {
+        assertOpen();
         staging.setReadAt(readAt, phase == Phase.PROGRESSIVE);
         if (phase == Phase.ABANDONED) {
             segment.discard();
@@ -194,14 +217,15 @@ final class ReceiveLane {
 
     /** Takes back a progressive batch that could not be committed. The rest of the backfill waits for the CUT. */
     void restage(List<Segment> batch) {
+        assertOpen();
         staging.prepend(batch);
         if (phase == Phase.PROGRESSIVE) {
-            phase = phase.transitionTo(Phase.STAGING, this);
+            transitionTo(Phase.STAGING);
         }
     }
 
     void abandon() {
-        phase = phase.transitionTo(Phase.ABANDONED, this);
+        transitionTo(Phase.ABANDONED);
         staging.discard();
     }
 
@@ -212,7 +236,7 @@ final class ReceiveLane {
      * @return its changes, and what another session could resume if this one ends before they are committed
      */
     InterruptedLane complete(SortedSet<QueryKey> keys, Message.Cut cut, SortedMap<String, Long> currentTags) {
-        phase = phase.transitionTo(Phase.COMPLETE, this);
+        transitionTo(Phase.COMPLETE);
         return new InterruptedLane(
                 noResume != null ? Collections.emptySortedSet() : keys,
                 new ArrayList<>(staging.takeAll()),
@@ -263,10 +287,11 @@ final class ReceiveLane {
     @Nullable
     InterruptedLane interrupt(SortedSet<QueryKey> keys) {
         Message.Checkpoint checkpoint = staging.checkpoint();
-        if (checkpoint == null || noResume != null || phase == Phase.ABANDONED || keys.isEmpty()) {
+        // The lane may be abandoned, or complete if a full heap has aborted its CUT.
+        if (checkpoint == null || noResume != null || !phase.canBecome(Phase.INTERRUPTED) || keys.isEmpty()) {
             return null;
         }
-        phase = phase.transitionTo(Phase.INTERRUPTED, this);
+        transitionTo(Phase.INTERRUPTED);
         return new InterruptedLane(keys, staging.takeAll(), checkpoint, tags, needed, 0);
     }
 

@@ -103,6 +103,9 @@ final class ReceiveLanes {
     long grant(int number) {
         CreditWindow credit = credits.find(number);
         ReceiveLane lane = open.find(number);
+        if (number == LIVE && lane != null && lane.priority().isHeld()) {
+            throw new AssertionError("the live lane is held back: " + lane);
+        }
         return credit == null
                 ? 0
                 : credit.grant(lane == null ? Long.MAX_VALUE : lane.priority().windowBytesMax());
@@ -183,10 +186,11 @@ final class ReceiveLanes {
         if (backfills().contains(lane)) {
             lane.restage(batch);
         } else {
-            unit.addAll(0, batch);
-            if (!unitBackfills.isEmpty()) {
-                unitBackfills.getLast().segments().addAll(0, batch);
+            if (unitBackfills.isEmpty()) {
+                throw new AssertionError("a unit was applied before a progressive batch of its backfill: " + lane);
             }
+            unit.addAll(0, batch);
+            unitBackfills.getLast().segments().addAll(0, batch);
         }
     }
 
@@ -200,9 +204,10 @@ final class ReceiveLanes {
 
     /** Frees the unit, after it was applied or the session has ended. */
     void discardUnit() {
-        unit.forEach(Segment::discard);
+        List<Segment> discarded = unit;
         unit = List.of();
         unitBackfills = List.of();
+        discarded.forEach(Segment::discard);
     }
 
     // ---- the end of the session

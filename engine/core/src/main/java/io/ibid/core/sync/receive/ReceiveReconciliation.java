@@ -40,6 +40,9 @@ final class ReceiveReconciliation {
 
     private static final long PRECEDENCE_POLL_MS = 250;
 
+    /** An anti-entropy round: its unfinished queries, each of which is queued or running, and what follows the last. */
+    private record Round(Set<Long> unfinished, Runnable onEnd) {}
+
     private final ReceiveContext context;
     private final LocalSubscriptions queries;
     private final SessionKey key;
@@ -70,10 +73,8 @@ final class ReceiveReconciliation {
     /** The collections in which the query for all collections has lost its position; null for all. */
     private @Nullable List<String> wildcardCollections;
 
-    /** The queries that the current anti-entropy round has not finished, and what follows the last of them. */
-    private final Set<Long> round = new TreeSet<>();
-
-    private Runnable onRoundEnd = () -> {};
+    /** Null between two anti-entropy rounds. */
+    private @Nullable Round round;
 
     /**
      * The collections whose {@link UnselectedCopies} were named since the latest round started. They are named once for
@@ -143,7 +144,9 @@ final class ReceiveReconciliation {
     }
 
     private void onBarrierPassed() {
-        pendingBarriers--;
+        if (--pendingBarriers < 0) {
+            throw new AssertionError("a barrier has passed twice: " + context.session());
+        }
         startNext();
     }
 
@@ -157,9 +160,13 @@ final class ReceiveReconciliation {
         if (!isIdle()) {
             throw new AssertionError("an anti-entropy round started during a reconciliation: " + this);
         }
-        round.clear();
-        round.addAll(complete);
-        onRoundEnd = onEnd;
+        if (round != null) {
+            throw new AssertionError("the last anti-entropy round has lost the queries " + round.unfinished);
+        }
+        if (complete.isEmpty()) {
+            throw new AssertionError("an anti-entropy round without queries would never end: " + context.session());
+        }
+        round = new Round(new TreeSet<>(complete), onEnd);
         copiesNamed.clear();
         queue.addAll(complete);
         startNext();
@@ -171,7 +178,7 @@ final class ReceiveReconciliation {
 
     /** Returns whether one of these queries has not finished its first reconciliation. */
     boolean blocksCutOf(Collection<Long> ids) {
-        Predicate<Long> blocks = id -> ids.contains(id) && !round.contains(id);
+        Predicate<Long> blocks = id -> ids.contains(id) && !isInRound(id);
         return (running != null && blocks.test(running.query()))
                 || queue.stream().anyMatch(blocks);
     }
@@ -180,7 +187,12 @@ final class ReceiveReconciliation {
     void dropCancelled() {
         queue.removeIf(id -> !queries.isWanted(id));
         postponed.keySet().removeIf(id -> !queries.isWanted(id));
-        round.stream().filter(id -> !queries.isWanted(id)).toList().forEach(this::leaveRound);
+        if (round != null) {
+            round.unfinished.stream()
+                    .filter(id -> !queries.isWanted(id))
+                    .toList()
+                    .forEach(this::leaveRound);
+        }
         if (running != null && !queries.isWanted(running.query())) {
             running.cancel();
             running = null;
@@ -224,7 +236,7 @@ final class ReceiveReconciliation {
     private void start(long id) {
         Published snapshot = context.published();
         Selection selection = Selection.of(queries.query(id), snapshot);
-        if (id == Message.Query.EVERYTHING && wildcardCollections != null && !round.contains(id)) {
+        if (id == Message.Query.EVERYTHING && wildcardCollections != null && !isInRound(id)) {
             selection = selection.within(wildcardCollections::contains);
         }
         QueryReconciliation.Purpose purpose = purposeOf(id, selection);
@@ -321,7 +333,7 @@ final class ReceiveReconciliation {
     }
 
     private QueryReconciliation.Purpose purposeOf(long id, Selection selection) {
-        if (round.contains(id)) {
+        if (isInRound(id)) {
             return QueryReconciliation.Purpose.ANTI_ENTROPY;
         }
         boolean mayHavePurged = queries.wasParked(id)
@@ -351,14 +363,23 @@ final class ReceiveReconciliation {
     }
 
     private void onFinished(long id) {
+        if (running == null || running.query() != id) {
+            throw new AssertionError("query " + id + " was reconciled beside another, or after its end: " + this);
+        }
         running = null;
         leaveRound(id);
         startNext();
     }
 
+    private boolean isInRound(long id) {
+        return round != null && round.unfinished.contains(id);
+    }
+
     private void leaveRound(long id) {
-        if (round.remove(id) && round.isEmpty()) {
-            onRoundEnd.run();
+        Round current = round;
+        if (current != null && current.unfinished.remove(id) && current.unfinished.isEmpty()) {
+            round = null;
+            current.onEnd.run();
         }
     }
 

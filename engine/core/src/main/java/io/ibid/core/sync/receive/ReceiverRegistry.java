@@ -106,9 +106,10 @@ public final class ReceiverRegistry {
      * resume them, so they are discarded.
      */
     void sessionEnded(StoreId sender, SessionContext session, InterruptedTransfer transfer) {
-        List<SessionContext> running = sessionsWith(sender);
-        if (!running.remove(session)) {
-            throw new AssertionError("a session with " + sender + " has ended twice");
+        List<SessionContext> running = sessions.get(sender);
+        if (running == null || !running.remove(session)) {
+            transfer.discard(); // a full heap has aborted the start of the session
+            return;
         }
         if (running.isEmpty()) {
             sessions.remove(sender);

@@ -1,5 +1,6 @@
 package io.ibid.core.sync.receive;
 
+import io.ibid.core.env.CheckedPhase;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.store.image.RetainedDocuments;
 import io.ibid.core.store.read.Published;
@@ -18,12 +19,26 @@ import org.jspecify.annotations.Nullable;
  * documents in FORGET once, a page at a time. A server needs no report, because its ACK releases the copy. Loop only.
  */
 final class RetainedCopyReporter {
-    private enum Phase {
+    private sealed interface Phase extends CheckedPhase<Phase> {
         /** Most copies are released before the first tick, and need no report. */
-        BEFORE_FIRST_TICK,
-        BETWEEN_PAGES,
-        SCANNING,
-        DONE
+        record BeforeFirstTick() implements Phase {}
+
+        /** @param after the entry behind which the next page starts; null for the first page */
+        record BetweenPages(RetainedDocuments.@Nullable Entry after) implements Phase {}
+
+        record Scanning() implements Phase {}
+
+        record Done() implements Phase {}
+
+        @Override
+        default boolean canBecome(Phase next) {
+            return switch (next) {
+                case BeforeFirstTick first -> false;
+                case Scanning scanning -> this instanceof BetweenPages;
+                case BetweenPages between -> this instanceof BeforeFirstTick || this instanceof Scanning;
+                case Done done -> this instanceof BeforeFirstTick || this instanceof Scanning;
+            };
+        }
     }
 
     /** @param last the last entry that the scan has passed; null if no entry follows it */
@@ -32,18 +47,18 @@ final class RetainedCopyReporter {
     private final ReceiveContext context;
     private final EvictionReporter evictions;
     private Phase phase;
-    private RetainedDocuments.@Nullable Entry position;
 
     RetainedCopyReporter(ReceiveContext context, EvictionReporter evictions) {
         this.context = context;
         this.evictions = evictions;
-        this.phase = context.remote().isServer() ? Phase.DONE : Phase.BEFORE_FIRST_TICK;
+        this.phase = context.remote().isServer() ? new Phase.Done() : new Phase.BeforeFirstTick();
     }
 
     void onTick() {
-        if (phase == Phase.BEFORE_FIRST_TICK) {
+        if (phase instanceof Phase.BeforeFirstTick) {
             try (Published snapshot = context.published()) {
-                phase = snapshot.retained().count() == 0 ? Phase.DONE : Phase.BETWEEN_PAGES;
+                boolean hasCopies = snapshot.retained().count() > 0;
+                phase = phase.transitionTo(hasCopies ? new Phase.BetweenPages(null) : new Phase.Done(), this);
             }
         }
         continueReport();
@@ -51,16 +66,14 @@ final class RetainedCopyReporter {
 
     /** Sends the next page once all earlier pages are confirmed. */
     void continueReport() {
-        if (phase != Phase.BETWEEN_PAGES || !evictions.arePagesConfirmed()) {
+        if (!(phase instanceof Phase.BetweenPages between) || !evictions.arePagesConfirmed()) {
             return;
         }
-        phase = Phase.SCANNING;
+        phase = phase.transitionTo(new Phase.Scanning(), this);
         Published snapshot = context.published();
         List<SubscriptionQuery> queries = context.wanted();
-        RetainedDocuments.Entry after = position;
-        context.scan(snapshot, () -> readPage(snapshot, queries, after), page -> {
-            position = page.last;
-            phase = position == null ? Phase.DONE : Phase.BETWEEN_PAGES;
+        context.scan(snapshot, () -> readPage(snapshot, queries, between.after()), page -> {
+            phase = phase.transitionTo(page.last == null ? new Phase.Done() : new Phase.BetweenPages(page.last), this);
             evictions.sendPage(evictions.revealable(page.documents));
         });
     }
@@ -103,5 +116,10 @@ final class RetainedCopyReporter {
                 .map(RetainedDocuments.Copy::record)
                 .filter(copy -> stored == null || !copy.vv().isAtMost(stored.vv()))
                 .anyMatch(copy -> onCollection.stream().anyMatch(query -> Selection.selects(query, copy)));
+    }
+
+    @Override
+    public String toString() {
+        return "report of retained copies " + phase.name();
     }
 }

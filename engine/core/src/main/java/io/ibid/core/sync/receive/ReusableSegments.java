@@ -1,5 +1,6 @@
 package io.ibid.core.sync.receive;
 
+import io.ibid.core.env.CheckedPhase;
 import io.ibid.core.sync.wire.ContentHash;
 import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.sync.wire.Limits;
@@ -14,7 +15,6 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Offers the changes that interrupted sessions have staged, by their hashes in STAGED. That resumes the parts that no
@@ -42,6 +42,30 @@ final class ReusableSegments {
 
     private record Description(List<Message.Run> runs, List<Partial> partials) {}
 
+    private sealed interface Phase extends CheckedPhase<Phase> {
+        /** Nothing is offered yet. */
+        record Unused() implements Phase {}
+
+        /** A worker hashes the segments. */
+        record Hashing() implements Phase {}
+
+        /** STAGED has named the runs and these partial entries, and its transfer is unfinished. */
+        record Offered(List<Partial> partials) implements Phase {}
+
+        /** The segments are discarded. A session sends STAGED at most once. */
+        record Freed() implements Phase {}
+
+        @Override
+        default boolean canBecome(Phase next) {
+            return switch (next) {
+                case Unused first -> false;
+                case Hashing hashing -> this instanceof Unused;
+                case Offered offered -> this instanceof Hashing;
+                case Freed freed -> this instanceof Hashing || this instanceof Offered;
+            };
+        }
+    }
+
     private final ReceiveContext context;
 
     /** The unused segments of whole entries, by their position in STAGED. */
@@ -49,10 +73,7 @@ final class ReusableSegments {
 
     private final List<Segment> partialEntries = new ArrayList<>(0);
 
-    /**
-     * The {@link #partialEntries} as STAGED has named them; null unless STAGED is sent and its transfer is unfinished.
-     */
-    private @Nullable List<Partial> offered;
+    private Phase phase = new Phase.Unused();
 
     ReusableSegments(ReceiveContext context) {
         this.context = context;
@@ -76,6 +97,7 @@ final class ReusableSegments {
             then.run();
             return;
         }
+        phase = phase.transitionTo(new Phase.Hashing(), this);
         List<Segment> whole = List.copyOf(runs.values());
         List<Segment> partial = List.copyOf(partialEntries);
         context.offload(
@@ -87,7 +109,7 @@ final class ReusableSegments {
                         discard(); // unreadable, and would end the next session too
                     }
                     context.continueWith(task, description -> {
-                        offered = description.partials;
+                        phase = phase.transitionTo(new Phase.Offered(description.partials), this);
                         List<ContentHash> pieces = description.partials.stream()
                                 .flatMap(entry -> entry.pieces.stream())
                                 .map(Piece::hash)
@@ -118,11 +140,11 @@ final class ReusableSegments {
 
     /** Returns whether this session continues a transfer, and has not finished it. */
     boolean isOffered() {
-        return offered != null;
+        return phase instanceof Phase.Offered;
     }
 
     private List<Partial> partials() {
-        return offered == null ? List.of() : offered;
+        return phase instanceof Phase.Offered(List<Partial> partials) ? partials : List.of();
     }
 
     /**
@@ -188,10 +210,19 @@ final class ReusableSegments {
     }
 
     void discard() {
-        partialEntries.forEach(Segment::discard);
-        runs.values().forEach(Segment::discard);
-        offered = null;
-        partialEntries.clear();
-        runs.clear();
+        while (!partialEntries.isEmpty()) {
+            partialEntries.removeFirst().discard();
+        }
+        while (!runs.isEmpty()) {
+            takeRun(runs.firstKey()).discard();
+        }
+        if (phase instanceof Phase.Hashing || phase instanceof Phase.Offered) {
+            phase = phase.transitionTo(new Phase.Freed(), this);
+        }
+    }
+
+    @Override
+    public String toString() {
+        return "reusable=" + phase.name() + " runs=" + runs.size() + " partial=" + partialEntries.size();
     }
 }

@@ -7,7 +7,6 @@ import io.ibid.core.sync.wire.ContentHash;
 import io.ibid.core.sync.wire.Message;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
@@ -20,11 +19,24 @@ import org.jspecify.annotations.Nullable;
  * seals it. After that nothing is added, so other threads may scan it while the loop stages what follows.
  */
 final class Segment {
+    private sealed interface Phase {}
+
+    /** Entries may be added. */
+    private record Filling() implements Phase {}
+
+    private record Sealed(long readAt, Message.@Nullable Checkpoint checkpoint, BooleanSupplier isFlushed)
+            implements Phase {}
+
+    /** The segment has released its share of the blocks. */
+    private record Discarded() implements Phase {}
+
+    private static final Phase FILLING = new Filling();
+    private static final Phase DISCARDED = new Discarded();
+
     private final Blocks blocks;
     private final boolean isPartialEntry;
 
-    /** Null while entries may be added. */
-    private @Nullable Seal seal;
+    private Phase phase = FILLING;
     /** The documents that each NEED has requested again; scans skip their entries. The list is replaced on change. */
     private volatile List<Set<DocumentKey>> dropped = List.of();
     /** Null until a session has offered the segment. */
@@ -33,8 +45,6 @@ final class Segment {
     /** The baseline of the scan that has brought the entries; 0 for none. */
     private volatile long baseline;
 
-    private record Seal(long readAt, Message.@Nullable Checkpoint checkpoint, BooleanSupplier isFlushed) {}
-
     Segment(Blocks blocks, boolean isPartialEntry) {
         this.blocks = blocks;
         this.isPartialEntry = isPartialEntry;
@@ -42,9 +52,10 @@ final class Segment {
 
     /** Returns another sealed segment of the same data, with no entry dropped. Each of the two must be discarded. */
     Segment share() {
-        blocks.retain();
+        Sealed sealed = sealed();
         Segment shared = new Segment(blocks, isPartialEntry);
-        shared.seal = Objects.requireNonNull(seal);
+        blocks.retain();
+        shared.phase = sealed;
         shared.run = run;
         shared.baseline = baseline;
         return shared;
@@ -65,7 +76,7 @@ final class Segment {
     }
 
     boolean isFlushed() {
-        return seal != null && seal.isFlushed.getAsBoolean();
+        return phase instanceof Sealed sealed && sealed.isFlushed.getAsBoolean();
     }
 
     long bytes() {
@@ -73,15 +84,18 @@ final class Segment {
     }
 
     void add(byte[] block, Supplier<Batch> spill) {
-        if (seal != null) {
-            throw new AssertionError("a block was added to a sealed segment");
+        if (!(phase instanceof Filling)) {
+            throw new AssertionError("a block is added too late to " + this);
         }
         blocks.add(block, spill);
     }
 
     /** @param isFlushed returns whether the spilled entries are written */
     void seal(long readAt, Message.@Nullable Checkpoint checkpoint, BooleanSupplier isFlushed) {
-        seal = new Seal(readAt, checkpoint, isFlushed);
+        if (phase instanceof Discarded) {
+            throw new AssertionError(this + " is staged again");
+        }
+        phase = new Sealed(readAt, checkpoint, isFlushed);
         if (checkpoint != null && checkpoint.baseline() != 0) {
             baseline = checkpoint.baseline();
         }
@@ -99,12 +113,19 @@ final class Segment {
 
     /** Returns the sender's commit at which the last entry of this sealed segment was read. */
     long readAt() {
-        return Objects.requireNonNull(seal).readAt;
+        return sealed().readAt;
     }
 
     /** Returns how far the lane has come with this sealed segment and all before it; null if unknown. */
     Message.@Nullable Checkpoint checkpoint() {
-        return Objects.requireNonNull(seal).checkpoint;
+        return sealed().checkpoint;
+    }
+
+    private Sealed sealed() {
+        if (phase instanceof Sealed sealed) {
+            return sealed;
+        }
+        throw new AssertionError(this + " is not sealed");
     }
 
     void drop(Set<DocumentKey> documents) {
@@ -120,8 +141,15 @@ final class Segment {
         return false;
     }
 
-    /** Releases the segment's blocks. Must be called exactly once. */
+    /**
+     * Releases the segment's blocks. Must be called exactly once. An owner drops its reference first, because a full
+     * heap may abort this call, and the end of the session then discards all that the owner still has.
+     */
     void discard() {
+        if (phase instanceof Discarded) {
+            throw new AssertionError(this + " is discarded twice");
+        }
+        phase = DISCARDED;
         blocks.release();
     }
 
@@ -154,6 +182,11 @@ final class Segment {
 
     Scan scan() {
         return new Scan();
+    }
+
+    @Override
+    public String toString() {
+        return "segment " + blocks.id() + " (" + phase.getClass().getSimpleName() + ", " + bytes() + " bytes)";
     }
 
     /** One scan of the entries, in the order of their arrival. */

@@ -94,6 +94,10 @@ final class Staging {
             if (open == null) {
                 entriesLeft = runLength.applyAsInt(entries.get(from));
             }
+            if (entriesLeft <= 0) {
+                throw new AssertionError(
+                        "a run that was read at commit " + readAt + " takes " + entriesLeft + " entries");
+            }
             int count = Math.min(entries.size() - from, entriesLeft);
             addBlock(entries.subList(from, from + count));
             from += count;
@@ -119,10 +123,14 @@ final class Staging {
         sealOpen();
         open = new Segment(new Blocks(memory), true);
         open.add(bytes, this::pendingBatch);
+        sealOpen();
     }
 
     /** Appends a segment of an earlier session, unless the lane has already resumed with that segment. */
     void reuse(Segment segment) {
+        if (segment.isPartialEntry()) {
+            throw new AssertionError("the partial entry in " + segment + " is reused as a run");
+        }
         if (sealed.stream().anyMatch(staged -> staged.includes(segment))) {
             segment.discard();
             return;
@@ -205,6 +213,9 @@ final class Staging {
     /** Returns the first segments, as far as they are sealed and flushed. */
     List<Segment> flushed() {
         int count = knownFlushed.size();
+        if (count > sealed.size() || (count > 0 && knownFlushed.get(count - 1) != sealed.get(count - 1))) {
+            throw new AssertionError("the flushed " + knownFlushed.getLast() + " has left position " + (count - 1));
+        }
         while (count < sealed.size() && sealed.get(count).isFlushed()) {
             count++;
         }

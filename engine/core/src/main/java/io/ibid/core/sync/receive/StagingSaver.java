@@ -92,8 +92,9 @@ final class StagingSaver {
             timer = null;
         }
         backoff.reset();
-        partialEntries.forEach(Segment::discard);
+        List<Segment> discarded = partialEntries;
         partialEntries = List.of();
+        discarded.forEach(Segment::discard);
     }
 
     /** Called when the session has ended, with the segments that it leaves to the next session. */

@@ -240,6 +240,9 @@ final class StagingStorage {
 
         private void release(long reserved) {
             bytes -= reserved;
+            if (bytes < 0) {
+                throw new AssertionError("a session has freed " + -bytes + " bytes more than it has staged in memory");
+            }
             memory.release(reserved);
         }
     }

@@ -97,9 +97,13 @@ final class TableBuild {
         return segments;
     }
 
-    /** Returns null unless the build is ready. */
+    /** Returns null unless the build is ready. It must then have read exactly the segments of the commit. */
     @Nullable
-    UnitPrebuild result() {
+    UnitPrebuild resultFor(List<Segment> committed) {
+        if (phase == Phase.READY && !segments.equals(committed)) {
+            throw new AssertionError(
+                    "a commit of " + committed.size() + " segments would use the tables of others: " + this);
+        }
         return phase == Phase.READY ? prebuild : null;
     }
 
@@ -198,6 +202,9 @@ final class TableBuild {
             end(bulk == null ? Phase.FAILED : Phase.STALE);
             return;
         }
+        if (unwritten != null) {
+            throw new AssertionError("a step has overtaken the entries of the step before it: " + this);
+        }
         unwritten = step.entries();
         if (step.isCaughtUp()) {
             readSegments = arrived.size();
@@ -230,6 +237,10 @@ final class TableBuild {
     }
 
     private void end(Phase outcome) {
+        boolean isWritten = readSegments == segments.size() && unwritten == null && !isStepping && !isWriting;
+        if (outcome == Phase.READY && !(isWritten && hasTurn())) {
+            throw new AssertionError("a build is ready before its last write or its turn: " + this);
+        }
         phase = phase.transitionTo(outcome, this);
         if (outcome != Phase.READY) {
             releaseIfIdle();

@@ -69,6 +69,9 @@ final class TokenTracker {
     /** Starts from the token that an earlier session of this process has left, or else from the stored one. */
     @Nullable
     ResumeToken load(Published snapshot) {
+        if (ownStore != null) {
+            throw new AssertionError("the resume token is loaded twice: " + context.session());
+        }
         ownStore = snapshot.storeId();
         ResumeToken stored = readStored(snapshot);
         ResumeToken cached = context.progress().token(context.remote());
@@ -311,6 +314,9 @@ final class TokenTracker {
     }
 
     private void setCurrent(@Nullable ResumeToken token) {
+        if (ownStore == null) {
+            throw new AssertionError("the resume token changes before it is loaded: " + context.session());
+        }
         if (token != null && current != null && token.commit() < current.commit()) {
             throw new AssertionError("the resume token cannot go back to commit " + token.commit() + ": " + this);
         }

@@ -220,6 +220,10 @@ final class UnitApplier {
     }
 
     private void commit(ClosedUnit unit) {
+        if (unit != closed || !mayCommit(unit)) {
+            throw new AssertionError(
+                    "the unit up to commit " + unit.cut.commit() + " is applied out of turn: " + context.session());
+        }
         Message.Cut cut = unit.cut;
         ResumeToken token =
                 tokens.after(cut, unit.unreported.get(), queries.wantedAt(cut.revision(), lanes.backfillQueries()));
@@ -233,8 +237,8 @@ final class UnitApplier {
             return;
         }
         unit.transitionTo(Phase.COMMITTING);
-        StagedUnit staged =
-                writer.prepare(segments, lanes.liveSegmentsOfUnit(), cut.forgetSeen(), token, prebuilder.takeUnit());
+        StagedUnit staged = writer.prepare(
+                segments, lanes.liveSegmentsOfUnit(), cut.forgetSeen(), token, prebuilder.takeUnit(segments));
         Decision decision = head -> {
             if (!tokens.isValidFor(head)) {
                 return Change.NOTHING;
@@ -333,6 +337,9 @@ final class UnitApplier {
                 break;
             }
             wanted.add(new Message.NeededDocument(document.key(), document.vector()));
+        }
+        if (wanted.isEmpty()) {
+            throw new AssertionError("the NEED for the CUT at commit " + unit.cut.commit() + " names no document");
         }
         lanes.dropFromUnit(wanted);
         context.session().send(new Message.Need(wanted));

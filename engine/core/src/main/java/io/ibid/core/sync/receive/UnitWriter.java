@@ -103,6 +103,9 @@ final class UnitWriter {
 
     /** Called after the ACK of a unit that the writer has decided. */
     void onAcknowledged(StagedUnit unit) {
+        if (unit.copies().hasSkipped() && isBusy()) {
+            throw new AssertionError("the requested copies change while the writer reads them: " + context.session());
+        }
         copies.requestSkipped(unit.copies());
     }
 

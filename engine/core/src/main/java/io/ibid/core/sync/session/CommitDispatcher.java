@@ -106,7 +106,9 @@ public final class CommitDispatcher {
     }
 
     private void deactivate(Session session) {
-        active.remove(session);
+        if (!active.remove(session) || dormant.contains(session)) {
+            throw new AssertionError("a session becomes dormant twice after commit " + head + ": " + session);
+        }
         index.put(session, session.sender().allQueries());
         dormant.add(session);
         dormantByStore

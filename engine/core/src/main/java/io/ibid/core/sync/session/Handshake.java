@@ -120,6 +120,9 @@ final class Handshake {
      * @throws ProtocolException if its database, frame limit or credential is unacceptable
      */
     RemotePeer validate(Message.Hello hello) {
+        if (received != null) {
+            throw new AssertionError("the frame reader has passed a second HELLO of " + link.remoteAddress());
+        }
         Clock clock = host.env().clock();
         long remoteMs = HybridClock.milliseconds(hello.hlc());
         received = new RemoteHello(

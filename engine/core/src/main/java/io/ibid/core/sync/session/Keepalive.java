@@ -151,6 +151,9 @@ final class Keepalive {
      *     of them
      */
     Verdict check(long nowMs, boolean hasHello, boolean hasResume, boolean isCrowded, IdleRole role) {
+        if (idle != null && traffic != Traffic.NONE) {
+            throw new AssertionError("traffic has not woken the idle link to " + link.remoteAddress());
+        }
         Inflow inflow = link.inflow();
         HandshakeTimeout late = hasResume ? null : checkHandshake(nowMs, hasHello, inflow);
         if (late != null) {

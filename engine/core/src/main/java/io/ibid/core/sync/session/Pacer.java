@@ -223,7 +223,11 @@ final class Pacer {
         if (isDue || (unprobed > 0 && allowance() == 0)) {
             probe();
         }
-        if (arrivedBytes > probedBytes || (probes.isEmpty() && allowance() == 0)) {
+        if (arrivedBytes > probedBytes || probedBytes > sentBytes) {
+            throw new AssertionError("of " + sentBytes + " sent bytes, " + probedBytes + " are probed and "
+                    + arrivedBytes + " have arrived: " + this);
+        }
+        if (probes.isEmpty() && allowance() == 0) {
             throw new AssertionError("no probe will reopen the window: " + this);
         }
     }
@@ -237,7 +241,7 @@ final class Pacer {
         Probe probe = new Probe(nextPayload++, clock.monotonicMs(), sentBytes, sentBytes - arrivedBytes, onResponse);
         probes.add(probe);
         probedBytes = sentBytes;
-        out.accept(new Message.Ping(false, probe.payload()));
+        out.accept(Message.Ping.request(probe.payload()));
     }
 
     @Override

@@ -88,6 +88,14 @@ public final class Session implements Link.Handler, SessionContext {
             return null;
         }
 
+        /** Only {@link Session#fail} sends ERROR, because no message may follow it. */
+        default boolean maySend(Message message) {
+            if (message instanceof Message.Hello) {
+                return this instanceof Handshaking;
+            }
+            return message instanceof Message.Ping || (this instanceof Open && !(message instanceof Message.Fault));
+        }
+
         @Override
         default boolean canBecome(Phase next) {
             return switch (next) {
@@ -240,7 +248,7 @@ public final class Session implements Link.Handler, SessionContext {
                 noteTraffic(false);
             }
             if (out.size() == 0 && keepalive.isPingDue(nowMs())) {
-                send(new Message.Ping(false, nowMs()));
+                send(Message.Ping.request(nowMs()));
             }
         });
     }
@@ -395,8 +403,8 @@ public final class Session implements Link.Handler, SessionContext {
         handshake.compareClocks(hello, peer);
         if (owner.hasWorseLink(this, peer)) {
             phase = phase.transitionTo(new Phase.Probation(peer), this);
-            send(new Message.Ping(
-                    false, nowMs())); // the remote peer may be on probation too, and then sends only the reply
+            // The remote peer may be on probation too, and then sends only the reply.
+            send(Message.Ping.request(nowMs()));
         } else {
             open(peer);
         }
@@ -461,7 +469,7 @@ public final class Session implements Link.Handler, SessionContext {
 
     private void onPing(Message.Ping ping) {
         if (!ping.isReply()) {
-            send(new Message.Ping(true, ping.payload()));
+            send(ping.reply());
         } else if (pacer.onResponse(ping.payload())) {
             sender().wake();
             wakeSideChannels();
@@ -562,6 +570,10 @@ public final class Session implements Link.Handler, SessionContext {
 
     @Override
     public void send(Message message) {
+        if (!isEnded() && !phase.maySend(message)) {
+            throw new AssertionError(
+                    "this phase must not send " + message.getClass().getSimpleName() + ": " + this);
+        }
         Message passed = isEnded() ? null : owner.interceptor().outbound(this, message);
         if (passed == null) {
             return;
@@ -651,6 +663,9 @@ public final class Session implements Link.Handler, SessionContext {
     /** Sends a frame of a side channel. The channels are woken when their frames have left. */
     void sendOnSideChannel(byte[] frame) {
         if (!isEnded()) {
+            if (!isOpen()) {
+                throw new AssertionError("a side channel sends before the remote peer is admitted: " + this);
+            }
             awaitsDrain = true;
             noteTraffic(true);
             transmit(frame, false);
@@ -723,7 +738,7 @@ public final class Session implements Link.Handler, SessionContext {
                 scheduleTick(nextCheckMs);
                 boolean hasSentCut = isOpen && sender().onTick();
                 if (needsPing && !hasSentCut) {
-                    send(new Message.Ping(false, nowMs()));
+                    send(Message.Ping.request(nowMs()));
                 }
                 if (isOpen && receiver().mustReconcileAgain() && sender().hasDeliveredResumedLanes()) {
                     fail(FaultCode.BUSY, "reconnecting to compare: a resumed transfer may have held evicted documents");
@@ -822,6 +837,9 @@ public final class Session implements Link.Handler, SessionContext {
 
     /** Frees the resources of an ended session. Idempotent. */
     private void release() {
+        if (!isEnded()) {
+            throw new AssertionError("a running session is released: " + this);
+        }
         if (tickTimer != null) {
             tickTimer.cancel();
         }

@@ -535,7 +535,15 @@ public sealed interface Message {
     }
 
     /** Both: a keepalive probe, or its reply with the same payload. */
-    record Ping(boolean isReply, long payload) implements Message {}
+    record Ping(boolean isReply, long payload) implements Message {
+        public static Ping request(long payload) {
+            return new Ping(false, payload);
+        }
+
+        public Ping reply() {
+            return new Ping(true, payload);
+        }
+    }
 
     /** Both: ERROR, the last message of a session. */
     record Fault(FaultCode code, String text, long retryAfterMs) implements Message {}

@@ -1,6 +1,7 @@
 package io.ibid.core.sync.receive;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ibid.core.auth.Grant;
 import io.ibid.core.env.Blobs;
@@ -22,11 +23,14 @@ import io.ibid.core.sync.context.SessionContext;
 import io.ibid.core.sync.context.SyncConfig;
 import io.ibid.core.sync.progress.ProgressiveSync;
 import io.ibid.core.sync.progress.TokenCache;
+import io.ibid.core.sync.subscription.QueryKey;
+import io.ibid.core.sync.wire.Message;
 import io.ibid.core.threshold.SyncThreshold;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -38,7 +42,11 @@ class ReceiverRegistryTest {
 
     private final List<String> calls = new ArrayList<>();
     private final List<Runnable> runningTimers = new ArrayList<>();
+    private boolean isHeapFull;
     private final Timers timers = (delayMs, task) -> {
+        if (isHeapFull) {
+            throw new OutOfMemoryError("injected");
+        }
         runningTimers.add(task);
         return () -> runningTimers.remove(task);
     };
@@ -180,5 +188,64 @@ class ReceiverRegistryTest {
         runningTimers.getFirst().run();
         assertThat(stagedBytes()).isZero();
         assertThat(registry.interrupted().take(SENDER)).isNull();
+    }
+
+    @Test
+    void a_second_discard_does_not_free_the_share_of_another_owner() {
+        Segment segment = transfer().reusable().getFirst();
+        segment.seal(1, null, () -> true);
+        Segment share = segment.share();
+        share.discard();
+
+        assertThatThrownBy(share::discard).isInstanceOf(AssertionError.class).hasMessageContaining("segment 1");
+        assertThat(stagedBytes()).isEqualTo(100);
+    }
+
+    @Test
+    void a_session_can_end_after_a_full_heap_has_aborted_its_start() {
+        registry.sessionStarted(SENDER, older);
+        registry.sessionEnded(SENDER, newer, transfer());
+        assertThat(stagedBytes()).isZero();
+    }
+
+    @Test
+    void a_session_can_end_after_a_full_heap_has_aborted_the_release_of_its_unit() {
+        ReceiveLanes lanes = newLanes();
+        ReceiveLane live = lanes.open(resumeOk(0), false);
+        Segment segment = transfer().reusable().getFirst();
+        segment.blocks().markSaved(); // so that its release needs a timer
+        live.reuse(segment, 1);
+        lanes.closeUnit(cut(0), Message.NO_TAGS);
+        isHeapFull = true;
+        assertThatThrownBy(lanes::discardUnit).isInstanceOf(OutOfMemoryError.class);
+        isHeapFull = false;
+
+        lanes.discardUnit();
+        assertThat(stagedBytes()).isZero();
+    }
+
+    @Test
+    void a_session_can_end_after_a_full_heap_has_aborted_the_cut_of_a_backfill() {
+        ReceiveLane lane = newLanes().open(resumeOk(1), false);
+        lane.staging().setCheckpoint(new Message.Checkpoint(1, null, 1, 0));
+        TreeSet<QueryKey> keys = new TreeSet<>(List.of(QueryKey.EVERYTHING));
+        lane.complete(keys, cut(1), Message.NO_TAGS);
+
+        assertThat(lane.interrupt(keys)).isNull();
+    }
+
+    private ReceiveLanes newLanes() {
+        return new ReceiveLanes(
+                new LocalSubscriptions(SyncConfig.of("t", PEER, false), false),
+                1 << 20,
+                credit -> new Staging(registry.staging().newAllowance(), credit, first -> 1, () -> {}, failure -> {}));
+    }
+
+    private static Message.ResumeOk resumeOk(int lane) {
+        return new Message.ResumeOk(1, lane, List.of(), List.of(), 0, 0, 0, 0);
+    }
+
+    private static Message.Cut cut(int backfillLane) {
+        return new Message.Cut(1, 0, backfillLane, 0, 0, 1, 0, Message.NO_TAGS);
     }
 }
