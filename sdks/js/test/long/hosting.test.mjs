@@ -26,11 +26,16 @@ function appWithScriptIn(folder) {
   return root;
 }
 
-test("a browser's download stays below 1.2 MB with brotli", () => {
+test("a browser's download does not grow by a quarter without a decision", () => {
+  const releasedBytes = 1_183_585; // of 0.5.0
+  const decidedBytes = 290_424; // the price of having no optimizer of our own
   const bytes = ['index.js', 'ibid-worker.js', 'ibid.wasm']
     .map((file) => brotliCompressSync(readFileSync(join(project(), DIST, file))).length)
     .reduce((sum, size) => sum + size);
-  assert(bytes < 1_200_000, `the download has ${bytes} bytes`);
+  assert(
+    bytes - decidedBytes < releasedBytes * 1.25,
+    `the download has ${bytes} bytes. Undo its growth, or record a decision in docs/internals/decisions/build.md`,
+  );
 });
 
 for (const name of browsers) {

@@ -34,7 +34,7 @@ record WebFigures(List<String> lines) {
         rows.add(alone("web/memory-100k", ours("memoryMb", LARGE), "MB", null));
         rows.add(growth("web/time-growth", "syncMs"));
         rows.add(growth("web/memory-growth", "memoryMb"));
-        rows.add(alone("web/download", ours("downloadMb", 0), "MB", 1.2));
+        rows.add(alone("web/download", ours("downloadMb", 0), "MB", null));
         return rows;
     }
 

@@ -27,6 +27,8 @@ final class StrictTarget extends WasmGCTarget implements TeaVMWasmGCHost {
         setStrict(true);
         setObfuscated(!keepsNames);
         contributeToCodeGen((context, registry) -> module = context.module());
+        contributeToCodeGen((context, registry) ->
+                context.initializerRegistry().register(start -> StartFunction.split(context.module(), start)));
     }
 
     @Override

@@ -104,7 +104,7 @@ public final class WasmCompiler {
             Problems.requireNone(vm);
             String runtime = read(resources, "runtime.js");
             Problems.requireImports(target.module(), runtime);
-            byte[] wasm = ModuleWriter.rewrite(target.module(), output.getContent(WASM), keepsNames);
+            byte[] wasm = output.getContent(WASM);
             Files.createDirectories(folder);
             Files.write(folder.resolve(WASM), wasm);
             Files.writeString(folder.resolve("runtime.js"), runtime + scripts.usedBy(wasm));

@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Small programs that TeaVM gets wrong without our corrections, or that our shrinking of its output could break. */
+/** Small programs that TeaVM gets wrong without our corrections, or that an optimizer could break. */
 final class MiscompilationCases {
     private static int initializations;
 
