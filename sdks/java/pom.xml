@@ -19,6 +19,7 @@
   <dependencies>
     <dependency><groupId>io.ibid</groupId><artifactId>ibid-jvm</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
+    <dependency><groupId>com.fasterxml.jackson.datatype</groupId><artifactId>jackson-datatype-jdk8</artifactId><version>${jackson}</version></dependency>
     <!-- Unused here. Ditto's SDK brings these annotations, so applications use them without declaring them. -->
     <dependency><groupId>org.jetbrains</groupId><artifactId>annotations</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
@@ -27,7 +28,6 @@
     <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-console</artifactId><version>${junit}</version><scope>test</scope></dependency>
     <dependency><groupId>io.ibid</groupId><artifactId>ibid-testkit</artifactId><scope>test</scope></dependency>
     <!-- JacksonDifferentialTest compares the stored values with what these libraries write. The last one is Android's org.json. -->
-    <dependency><groupId>com.fasterxml.jackson.datatype</groupId><artifactId>jackson-datatype-jdk8</artifactId><version>${jackson}</version><scope>test</scope></dependency>
     <dependency><groupId>com.fasterxml.jackson.datatype</groupId><artifactId>jackson-datatype-jsr310</artifactId><version>${jackson}</version><scope>test</scope></dependency>
     <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-databind</artifactId><version>${jackson3}</version><scope>test</scope></dependency>
     <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><version>${gson}</version><scope>test</scope></dependency>
@@ -60,18 +60,6 @@
                 <argument>${maven.multiModuleProjectDirectory}/engine/runtime/${ibid.target}/classes</argument>
                 <argument>${maven.multiModuleProjectDirectory}/hosts/jvm/${ibid.target}/classes</argument>
               </arguments>
-            </configuration>
-          </execution>
-          <!-- Compresses the jar more tightly, after the plugin above has added the module descriptor. -->
-          <execution>
-            <id>repack</id>
-            <phase>package</phase>
-            <goals><goal>java</goal></goals>
-            <configuration>
-              <mainClass>io.ibid.backport.Repack</mainClass>
-              <includePluginDependencies>true</includePluginDependencies>
-              <includeProjectDependencies>false</includeProjectDependencies>
-              <arguments><argument>${project.build.directory}/${project.build.finalName}.jar</argument></arguments>
             </configuration>
           </execution>
         </executions>

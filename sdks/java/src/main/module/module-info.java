@@ -6,6 +6,7 @@ open module ibid.lite {
     requires transitive com.fasterxml.jackson.databind;
     requires transitive ibid.jvm;
     requires transitive org.jspecify;
+    requires com.fasterxml.jackson.datatype.jdk8;
     requires ibid.core;
     requires org.slf4j;
 

@@ -59,6 +59,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.json.JSONArray;
 import org.json.JSONObject;
@@ -355,6 +356,8 @@ class JacksonDifferentialTest {
                 new Object(),
                 new BitSet(),
                 Stream.of(1),
+                IntStream.of(1),
+                Optional.of(Stream.of(1)),
                 CompletableFuture.completedFuture(1),
                 Map.of(new Tags(), 1),
                 Map.of(1, "a", "1", "b"),
@@ -402,6 +405,28 @@ class JacksonDifferentialTest {
                         .getFirst()
                         .as(Reminder.class))
                 .isEqualTo(emptyReminder());
+    }
+
+    @Test
+    void an_optional_number_obeys_the_annotations_of_its_field() {
+        record Account(
+                @JsonFormat(shape = JsonFormat.Shape.STRING) OptionalLong id,
+                @JsonInclude(JsonInclude.Include.NON_ABSENT) OptionalInt limit) {}
+        Account account = new Account(OptionalLong.of(7), OptionalInt.empty());
+        assertThat(storedEverywhere(account, "{\"id\":\"7\"}").as(Account.class))
+                .isEqualTo(account);
+    }
+
+    @Test
+    void null_and_a_missing_field_read_as_an_empty_optional_of_any_content() {
+        record Notes(Optional<JsonNode> cleared, Optional<JsonNode> missing) {}
+        assertThat(json("{\"cleared\":null}").as(Notes.class)).isEqualTo(new Notes(Optional.empty(), Optional.empty()));
+    }
+
+    @Test
+    void an_app_that_registers_the_module_for_optionals_gets_its_rules() {
+        DittoJackson.configure(mapper -> mapper.addModule(new Jdk8Module()));
+        assertThat(DittoCborSerializable.from(new Box<>(Stream.of(1)))).isEqualTo(json("{\"content\":[1]}"));
     }
 
     @Test

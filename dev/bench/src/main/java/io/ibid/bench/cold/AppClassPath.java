@@ -25,6 +25,7 @@ final class AppClassPath {
             "com.fasterxml.jackson.databind.ObjectMapper",
             "com.fasterxml.jackson.annotation.JsonProperty",
             "com.fasterxml.jackson.core.JsonParser",
+            "com.fasterxml.jackson.datatype.jdk8.Jdk8Module",
             "org.rocksdb.RocksDB");
 
     private AppClassPath() {}

@@ -24,7 +24,6 @@ import java.lang.reflect.AnnotatedElement;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Future;
-import java.util.stream.BaseStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -53,8 +52,7 @@ final class LostContent extends BeanSerializerModifier {
     /** Returns whether the getters only describe the content, as {@code isEmpty()} of a {@code BitSet} does. */
     private static boolean hidesContent(BeanDescription bean) {
         List<BeanPropertyDefinition> properties = bean.findProperties();
-        return bean.getType().isTypeOrSubTypeOf(BaseStream.class)
-                || bean.getType().isTypeOrSubTypeOf(Future.class)
+        return bean.getType().isTypeOrSubTypeOf(Future.class)
                 || (properties.size() == 1
                         && properties.get(0).getName().equals("empty")
                         && !properties.get(0).hasField()
@@ -82,7 +80,7 @@ final class LostContent extends BeanSerializerModifier {
                 : serializer;
     }
 
-    private static final class Rejected extends JsonSerializer<Object> {
+    static final class Rejected extends JsonSerializer<Object> {
         @Override
         public void serialize(Object value, JsonGenerator out, SerializerProvider serializers) throws IOException {
             throw JsonMappingException.from(

@@ -45,7 +45,7 @@ public final class UserObjects {
         return JsonMapper.builder()
                 .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES, DeserializationFeature.ACCEPT_FLOAT_AS_INT)
                 .enable(DeserializationFeature.USE_LONG_FOR_INTS)
-                .addModules(new JsonTrees(), new OptionalValues(), new TimeValues())
+                .addModules(new JsonTrees(), new Jdk8Optionals(), new TimeValues())
                 .addModule(new SimpleModule()
                         .setSerializerModifier(new LostContent())
                         .setDeserializerModifier(new WholeFloats()))
