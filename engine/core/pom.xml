@@ -14,8 +14,6 @@
   <properties>
     <ibid.reads>dev/distribution/src/archive/licenses/Unicode.txt</ibid.reads>
     <ibid.versioned>io/ibid/core/platform/JdkIntrinsics.class</ibid.versioned>
-    <!-- The names of local variables would take ibid-lite beyond its 8 MB. Stack traces keep their files and lines. -->
-    <maven.compiler.debuglevel>source,lines</maven.compiler.debuglevel>
   </properties>
 
   <dependencies>
@@ -57,18 +55,6 @@
                 <argument>android</argument>
                 <argument>${project.build.outputDirectory}</argument>
               </arguments>
-            </configuration>
-          </execution>
-          <!-- Compresses the jar more tightly, after the plugin above has added the module descriptor. -->
-          <execution>
-            <id>repack</id>
-            <phase>package</phase>
-            <goals><goal>java</goal></goals>
-            <configuration>
-              <mainClass>io.ibid.backport.Repack</mainClass>
-              <includePluginDependencies>true</includePluginDependencies>
-              <includeProjectDependencies>false</includeProjectDependencies>
-              <arguments><argument>${project.build.directory}/${project.build.finalName}.jar</argument></arguments>
             </configuration>
           </execution>
         </executions>

@@ -12,8 +12,6 @@
   <description>One open database without threads, files or sockets, which every host runs. Internal; applications depend on ibid-peer or ibid-lite.</description>
 
   <properties>
-    <!-- The names of local variables would take ibid-lite beyond its 8 MB. Stack traces keep their files and lines. -->
-    <maven.compiler.debuglevel>source,lines</maven.compiler.debuglevel>
     <ibid.test.jvms>1</ibid.test.jvms>
     <!-- Only a release names its commit. Otherwise each commit would change this jar, and all that is built from it. -->
     <ibid.commit/>
@@ -53,18 +51,6 @@
                 <argument>${project.build.outputDirectory}</argument>
                 <argument>${maven.multiModuleProjectDirectory}/engine/core/${ibid.target}/classes</argument>
               </arguments>
-            </configuration>
-          </execution>
-          <!-- Compresses the jar more tightly, after the plugin above has added the module descriptor. -->
-          <execution>
-            <id>repack</id>
-            <phase>package</phase>
-            <goals><goal>java</goal></goals>
-            <configuration>
-              <mainClass>io.ibid.backport.Repack</mainClass>
-              <includePluginDependencies>true</includePluginDependencies>
-              <includeProjectDependencies>false</includeProjectDependencies>
-              <arguments><argument>${project.build.directory}/${project.build.finalName}.jar</argument></arguments>
             </configuration>
           </execution>
         </executions>

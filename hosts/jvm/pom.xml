@@ -12,8 +12,6 @@
   <description>The threads, files, sockets and radios with which a JVM runs Ibid's engine. Internal; applications depend on ibid-peer or ibid-lite.</description>
 
   <properties>
-    <!-- The names of local variables would take ibid-lite beyond its 8 MB. Stack traces keep their files and lines. -->
-    <maven.compiler.debuglevel>source,lines</maven.compiler.debuglevel>
     <!-- Many of these tests wait for time limits to pass. -->
     <ibid.test.jvms>3</ibid.test.jvms>
   </properties>
@@ -53,18 +51,6 @@
                 <argument>${maven.multiModuleProjectDirectory}/engine/core/${ibid.target}/classes</argument>
                 <argument>${maven.multiModuleProjectDirectory}/engine/runtime/${ibid.target}/classes</argument>
               </arguments>
-            </configuration>
-          </execution>
-          <!-- Compresses the jar more tightly, after the plugin above has added the module descriptor. -->
-          <execution>
-            <id>repack</id>
-            <phase>package</phase>
-            <goals><goal>java</goal></goals>
-            <configuration>
-              <mainClass>io.ibid.backport.Repack</mainClass>
-              <includePluginDependencies>true</includePluginDependencies>
-              <includeProjectDependencies>false</includeProjectDependencies>
-              <arguments><argument>${project.build.directory}/${project.build.finalName}.jar</argument></arguments>
             </configuration>
           </execution>
         </executions>

@@ -72,7 +72,6 @@ public final class Backport {
             PatternSwitches.lower(type);
             waitClass.ifPresent(name -> RetryLoops.wrapInitializer(type, name));
             RetryLoops.lower(type);
-            UnusedAttributes.removeFrom(type);
         }
         if (violations.isEmpty()) {
             for (Map.Entry<Path, ClassNode> entry : pending.entrySet()) {
@@ -115,17 +114,12 @@ public final class Backport {
         return type;
     }
 
-    static byte[] encode(ClassNode type) {
-        ClassWriter writer = new ClassWriter(0);
-        type.accept(writer);
-        return writer.toByteArray();
-    }
-
     private static void write(Path file, ClassNode type) throws IOException {
         type.version = Opcodes.V17;
-        byte[] bytes = new ConstantPool(encode(type)).sortedClass();
+        ClassWriter writer = new ClassWriter(0);
+        type.accept(writer);
         // An interrupted build must not leave a partial class file, which the compiler would consider up to date.
-        Path partial = Files.write(file.resolveSibling("backport.partial"), bytes);
+        Path partial = Files.write(file.resolveSibling("backport.partial"), writer.toByteArray());
         Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
     }
 }

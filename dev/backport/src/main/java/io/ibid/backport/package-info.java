@@ -1,7 +1,4 @@
-/**
- * The build steps that turn the SDK's Java 21 classes into classes for JDK 17 and Android, and keep its jars small.
- * They are not shipped.
- */
+/** The build steps that turn the SDK's Java 21 classes into classes for JDK 17 and Android. They are not shipped. */
 @NullMarked
 package io.ibid.backport;
 

@@ -174,54 +174,20 @@ class BackportTest {
     }
 
     @Test
-    void only_the_private_methods_of_internal_classes_lose_their_signatures() throws Exception {
-        String source =
-                "class Lists { void shared(java.util.List<Long> a) {} private void own(java.util.List<Byte> a) {} }";
-        compile("io.ibid", source);
-        compile("io.ibid.core", source);
+    void an_internal_class_keeps_what_a_debugger_shows() throws Exception {
+        compile("io.ibid.core", """
+                class Lists {
+                    private static final int UNUSED_CONSTANT = 1;
+                    private int own(java.util.List<Byte> parameter) {
+                        Object local = parameter.get(0);
+                        return switch (local) { case Byte binding -> binding; default -> 0; };
+                    }
+                }
+                """);
         assertThat(Backport.run(false, folder, List.of())).isEmpty();
-        assertThat(folder.resolve("io/ibid/Lists.class"))
-                .content(StandardCharsets.ISO_8859_1)
-                .contains("lang/Long", "lang/Byte");
         assertThat(folder.resolve("io/ibid/core/Lists.class"))
                 .content(StandardCharsets.ISO_8859_1)
-                .contains("lang/Long")
-                .doesNotContain("lang/Byte");
-    }
-
-    @Test
-    void a_class_keeps_the_nested_classes_that_reflection_and_a_compiler_need() throws Exception {
-        compile("io.ibid.core", """
-                public class Source extends Exception {
-                    private static final long serialVersionUID = 7;
-                    private static final String INLINED = "constant";
-                    public static class Middle {
-                        public record Inner(java.util.Map.Entry<String, Thread.State> entry) {}
-                        public static Object local() { class Local {} return new Local(); }
-                        public static Runnable lambda() { return () -> {}; }
-                        public static String text() { return INLINED; }
-                    }
-                }
-                """);
-        assertThat(Backport.run(false, folder, List.of())).isEmpty();
-        assertThat(Backport.parse(Files.readAllBytes(folder.resolve("io/ibid/core/Source$Middle.class")), 0)
-                        .innerClasses)
-                .extracting(nested -> nested.innerName)
-                .containsExactlyInAnyOrder("Middle", "Inner", "Local");
-        compile("""
-                import io.ibid.core.Source;
-                import io.ibid.core.Source.Middle;
-                interface Program {
-                    static String run() {
-                        return new Middle.Inner(java.util.Map.entry("a", Thread.State.NEW)).entry().getValue().name()
-                                + " " + Middle.class.getDeclaredClasses()[0].getCanonicalName()
-                                + " " + Middle.local().getClass().getSimpleName() + " " + Middle.text()
-                                + " " + Source.class.getDeclaredFields().length
-                                + " " + java.io.ObjectStreamClass.lookup(Source.class).getSerialVersionUID();
-                    }
-                }
-                """);
-        assertThat(runProgram()).isEqualTo("NEW io.ibid.core.Source.Middle.Inner Local constant 1 7");
+                .contains("UNUSED_CONSTANT", "List<Ljava/lang/Byte;>", "parameter", "local", "binding");
     }
 
     @Test
@@ -261,6 +227,7 @@ class BackportTest {
                         .run(
                                 System.out,
                                 System.err,
+                                "-g",
                                 "--release",
                                 "21",
                                 "-cp",

@@ -122,7 +122,8 @@ class ArchiveTest {
     }
 
     @Test
-    void ibid_lite_has_at_most_8_mb_and_no_native_code() throws Exception {
+    void ibid_lite_has_no_native_code_and_does_not_grow_by_a_quarter_without_a_decision() throws Exception {
+        long releasedBytes = 7_990_719; // of 0.5.0
         long bytes = 0;
         for (String jar : classPath("lite").split(":")) {
             bytes += Files.size(Path.of(jar));
@@ -131,7 +132,9 @@ class ArchiveTest {
                         .noneMatch(name -> name.matches(".*\\.(so|dll|dylib|jnilib)"));
             }
         }
-        assertThat(bytes).isLessThanOrEqualTo(8_000_000);
+        assertThat(bytes)
+                .as("the size of ibid-lite. Undo its growth, or record a decision in docs/internals/decisions/build.md")
+                .isLessThan(releasedBytes + releasedBytes / 4);
     }
 
     /** The first run has the jars of ibid-peer merged, without their service files. */
