@@ -436,20 +436,20 @@ install_libraries() {
     folder=$(sed -n 's|^\[INFO\] Installing .* to \(.*\)/io/ibid/ibid/.*|\1|p' "$home/build.log")
   fi
   cat <<END
-ibid-peer, ibid-lite, ibid-core, ibid-server, ibid-kotlin, ibid-kotlin-sdk, ibid-android, ibid-bluez and ibid-rocksdb $version are in $folder
+ibid-lite, ibid-peer, ibid-core, ibid-server, ibid-kotlin, ibid-kotlin-sdk, ibid-android, ibid-bluez and ibid-rocksdb $version are in $folder
 
 Maven, in pom.xml${maven_lines:+, under repositories and dependencies}:$maven_lines
   <dependency>
     <groupId>io.ibid</groupId>
-    <artifactId>ibid-peer</artifactId>
+    <artifactId>ibid-lite</artifactId>
     <version>$version</version>
   </dependency>
 
 Gradle, in build.gradle.kts:
   repositories { $gradle_repository; mavenCentral() }
-  dependencies { implementation("io.ibid:ibid-peer:$version") }
+  dependencies { implementation("io.ibid:ibid-lite:$version") }
 
-Compile for Java 17 or newer. ibid-lite has the same API without native code; docs/guide/install.md helps to choose.
+Compile for Java 17 or newer. docs/guide/install.md describes the other artifacts.
 Add io.ibid:ibid-bluez:$version for Bluetooth LE on Linux.
 An Android app depends on io.ibid:ibid-android:$version instead; see docs/guide/android.md.
 END

@@ -23,7 +23,7 @@
 
   <dependencies>
     <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-webmvc</artifactId></dependency>
-    <dependency><groupId>io.ibid</groupId><artifactId>ibid-peer</artifactId><version>0.6.0</version></dependency>
+    <dependency><groupId>io.ibid</groupId><artifactId>ibid-lite</artifactId><version>0.6.0</version></dependency>
     <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-test</artifactId><scope>test</scope></dependency>
   </dependencies>
 

@@ -30,7 +30,7 @@ final class ClasspathCommand implements Callable<Integer> {
     private static final String PEER_JARS = LITE_JARS + "|ibid-peer|rocksdbjni";
     private static final String BLUETOOTH_JARS = "|ibid-bluez|dbus-java-[a-z-]+|jna";
 
-    @Option(names = "--lite", description = "Print that of ibid-lite, which has the same API and no native code.")
+    @Option(names = "--lite", description = "Print only ibid-lite, without the native code that opens RocksDB folders.")
     private boolean isLite;
 
     @Option(names = "--bluetooth", description = "Add ibid-bluez, the driver for Bluetooth LE on Linux.")

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ibid.Ditto;
 import io.ibid.DittoConfig;
 import io.ibid.DittoFactory;
+import io.ibid.peer.runtime.folder.DatabaseDirectory;
+import io.ibid.peer.runtime.folder.DatabaseOptions;
+import io.ibid.peer.runtime.folder.StoreKind;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.RandomAccessFile;
@@ -17,6 +20,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** The commands on a folder of this machine. */
 class FolderCommandsTest {
@@ -240,12 +245,14 @@ class FolderCommandsTest {
         assertThat(ended.out()).endsWith(" is whole\n");
     }
 
-    @Test
-    void a_flipped_bit_is_found() throws IOException {
+    @ParameterizedTest
+    @EnumSource(StoreKind.class)
+    void a_flipped_bit_is_found(StoreKind store) throws IOException {
+        DatabaseDirectory.lock(store.chosenIn(DatabaseOptions.peer(folder.resolve("data/demo"), "demo"))).close();
         run("dql", "INSERT INTO cars DOCUMENTS ({'color':'" + "red".repeat(500) + "'})");
         Path table;
         try (Stream<Path> files = Files.list(folder.resolve("data/demo/ditto_store"))) {
-            table = files.filter(file -> file.toString().endsWith(".sst"))
+            table = files.filter(file -> file.toString().endsWith(store == StoreKind.ROCKSDB ? ".sst" : ".table"))
                     .findFirst()
                     .orElseThrow();
         }
@@ -267,6 +274,7 @@ class FolderCommandsTest {
                 .contains(table.getFileName().toString(), "ibid_damaged-1")
                 .endsWith(" is whole\n");
         assertThat(run("check").code()).isZero();
+        assertThat(StoreKind.of(folder.resolve("data/demo"))).isEqualTo(store);
     }
 
     @Test

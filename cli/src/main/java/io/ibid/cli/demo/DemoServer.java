@@ -4,6 +4,7 @@ import io.ibid.core.error.IbidException;
 import io.ibid.peer.runtime.JvmMachine;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
+import io.ibid.peer.runtime.folder.StoreKind;
 import io.ibid.server.Server;
 import io.ibid.server.ServerOptions;
 import io.ibid.transfer.message.CommandFailure;
@@ -22,7 +23,8 @@ record DemoServer(OpenDatabase database, Server http, String url) implements End
 
     /** @param metadata the JSON object with which the server describes itself in the mesh */
     static DemoServer start(Path directory, ServerOptions options, String metadata) {
-        OpenDatabase database = OpenDatabase.open(DatabaseOptions.server(directory.resolve(DATABASE), DATABASE));
+        // Sorted files let the demo run on a platform for which RocksDB has no library.
+        OpenDatabase database = OpenDatabase.open(StoreKind.SORTED_FILES.preferredIn(DatabaseOptions.server(directory.resolve(DATABASE), DATABASE)));
         try {
             database.mesh().introduce(JvmMachine.described(NAME, metadata));
             database.sync().start(List.of("127.0.0.1:0"), List.of());

@@ -160,8 +160,13 @@ class FreshCloneTest {
                 + File.pathSeparator
                 + folder.resolve("build/classes/java/main");
         Project.assertTwoPeersRuns(
-                folder, Command.JDK, "--enable-native-access=ALL-UNNAMED", "-cp", path, "app.TwoPeers");
+                folder, Command.JDK, "--enable-native-access=ALL-UNNAMED", storeOption(path), "-cp", path, "app.TwoPeers");
         return path;
+    }
+
+    /** Makes a program that has RocksDB load its library. */
+    private static String storeOption(String classPath) {
+        return "-Dibid.store=" + (classPath.contains("ibid-peer-") ? "rocksdb" : "sorted-files");
     }
 
     private static String forThisPlatform(String documentedText) throws IOException {
@@ -206,10 +211,10 @@ class FreshCloneTest {
         String libraries = Files.readString(folder.resolve("libraries.txt")).strip();
         String path = libraries + File.pathSeparator + folder.resolve("target/classes");
         String unnamed = "--enable-native-access=ALL-UNNAMED";
-        Project.assertTwoPeersRuns(folder, Command.JDK, unnamed, "-cp", path, "app.TwoPeers");
-        Project.assertTwoPeersRuns(folder, Command.JDK, unnamed, "-jar", folder.resolve("target/app-1.jar"));
+        Project.assertTwoPeersRuns(folder, Command.JDK, unnamed, storeOption(path), "-cp", path, "app.TwoPeers");
+        Project.assertTwoPeersRuns(folder, Command.JDK, unnamed, storeOption(path), "-jar", folder.resolve("target/app-1.jar"));
         Project.assertTwoPeersRuns(
-                folder, runtime, "--enable-native-access=rocksdbjni", "-p", path, "-m", "app/app.TwoPeers");
+                folder, runtime, "--enable-native-access=rocksdbjni", storeOption(path), "-p", path, "-m", "app/app.TwoPeers");
         return Stream.of(libraries.split(File.pathSeparator)).map(File::new).toList();
     }
 

@@ -8,6 +8,9 @@ import io.ibid.DittoConfig;
 import io.ibid.DittoException;
 import io.ibid.DittoFactory;
 import io.ibid.DittoQueryResult;
+import io.ibid.peer.runtime.folder.DatabaseDirectory;
+import io.ibid.peer.runtime.folder.DatabaseOptions;
+import io.ibid.peer.runtime.folder.StoreKind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,6 +29,7 @@ class FailedFlushAcceptanceTest {
 
     @Test
     void the_error_says_to_reopen_the_database_which_then_has_every_acknowledged_write() throws IOException {
+        DatabaseDirectory.lock(StoreKind.ROCKSDB.chosenIn(DatabaseOptions.peer(folder, "shop"))).close();
         int acknowledged;
         try (Ditto ditto = open()) {
             List<Path> obstacles = blockSstFiles();

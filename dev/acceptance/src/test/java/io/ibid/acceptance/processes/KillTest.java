@@ -17,6 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * {@code kill -9} of a server, a relay and a leaf while all three write and sync.
@@ -50,13 +52,14 @@ class KillTest {
         killInRounds(reporter);
     }
 
-    @Test
+    @ParameterizedTest
+    @EnumSource(StoreKind.class)
     @Tag("long")
     @Timeout(value = 20, unit = TimeUnit.MINUTES)
-    void the_same_holds_on_sorted_files(TestReporter reporter) throws Exception {
+    void the_same_holds_if_all_roles_have_one_store(StoreKind store, TestReporter reporter) throws Exception {
         for (Role role : Role.values()) {
             DatabaseOptions options = DatabaseOptions.peer(folder.resolve(role + "/demo"), "demo");
-            DatabaseDirectory.lock(StoreKind.SORTED_FILES.chosenIn(options)).close();
+            DatabaseDirectory.lock(store.chosenIn(options)).close();
         }
         killInRounds(reporter);
     }

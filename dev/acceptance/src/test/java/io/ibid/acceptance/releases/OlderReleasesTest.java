@@ -30,6 +30,7 @@ class OlderReleasesTest {
         Path backup = folder.resolve("all.backup");
         Path archive = folder.resolve("all.ibid");
         query(data, "INSERT INTO products DOCUMENTS ({'_id': 1, 'name': 'green tea', 'tags': ['vegan']})");
+        current("convert", "--data", data, "--to", "rocksdb");
         query(data, "CREATE FULLTEXT INDEX by_words ON products (name)");
         query(data, "CREATE INDEX by_tag ON products (DISTINCT tags)");
         current("backup", backup, "--data", data);

@@ -1,6 +1,7 @@
 package io.ibid.bench.links;
 
 import io.ibid.bench.BenchmarkFailure;
+import io.ibid.bench.StoreVariant;
 import io.ibid.core.query.plan.StatementOptions;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
@@ -42,7 +43,7 @@ record Transfer(Backlog backlog, Direction direction, Shape link, Duration login
                 Server http =
                         Server.start(server, new ServerOptions("127.0.0.1", 0).providers(List.of(webhook.provider())));
                 ShapingRelay relay = new ShapingRelay(http.port(), FAST);
-                OpenDatabase device = OpenDatabase.open(DatabaseOptions.peer(folder.resolve("device"), DATABASE))) {
+                OpenDatabase device = OpenDatabase.open(StoreVariant.ROCKSDB.chosenIn(DatabaseOptions.peer(folder.resolve("device"), DATABASE)))) {
             String url = "http://127.0.0.1:" + relay.port();
             server.sync().start(List.of(), List.of());
             device.sync().logins().use(ServerAddress.parse(url), LoginWebhook.PROVIDER, "token");

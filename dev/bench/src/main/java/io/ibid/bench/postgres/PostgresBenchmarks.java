@@ -7,6 +7,7 @@ import io.ibid.bench.Figure;
 import io.ibid.bench.Measurement;
 import io.ibid.bench.Rounds;
 import io.ibid.bench.Settings;
+import io.ibid.bench.StoreVariant;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
@@ -81,7 +82,7 @@ public final class PostgresBenchmarks {
     /** From sending an INSERT to PostgreSQL until the observer of a device has the row. */
     private static List<Measurement> latency(Row row, LocalPostgres postgres, Settings settings)
             throws IOException, InterruptedException {
-        DatabaseOptions options = DatabaseOptions.peer(settings.folder().resolve("device"), LocalCluster.MAIN_DATABASE);
+        DatabaseOptions options = StoreVariant.ROCKSDB.chosenIn(DatabaseOptions.peer(settings.folder().resolve("device"), LocalCluster.MAIN_DATABASE));
         try (Connected ibid = new Connected(postgres, settings, "observed");
                 Decoded decoded = new Decoded(postgres);
                 OpenDatabase device = OpenDatabase.open(options)) {

@@ -10,6 +10,7 @@ import io.ibid.bench.Documents;
 import io.ibid.bench.Measurement;
 import io.ibid.bench.Rounds;
 import io.ibid.bench.Settings;
+import io.ibid.bench.StoreVariant;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
@@ -34,7 +35,7 @@ record OpenBenchmark(String name) implements Benchmark {
     @Override
     public List<Measurement> run(Settings settings) throws IOException, InterruptedException {
         Path ours = settings.folder().resolve("ours");
-        try (OpenDatabase database = OpenDatabase.open(DatabaseOptions.peer(ours, "bench"))) {
+        try (OpenDatabase database = OpenDatabase.open(StoreVariant.ROCKSDB.chosenIn(DatabaseOptions.peer(ours, "bench")))) {
             Documents.load(DOCUMENTS, documents -> {
                 List<Value> structs = documents.stream()
                         .<Value>map(Documents.Document::struct)

@@ -2,6 +2,7 @@ package io.ibid.bench.server;
 
 import io.ibid.bench.BenchmarkFailure;
 import io.ibid.bench.Resources;
+import io.ibid.bench.StoreVariant;
 import io.ibid.bench.links.LoginWebhook;
 import io.ibid.core.query.plan.StatementOptions;
 import io.ibid.core.value.Value;
@@ -53,7 +54,7 @@ final class Team {
                 resources.add(new ServerProcess(Files.createDirectories(folder.resolve("server")), false, Filter.SETS));
         for (int user = 0; user < users; user++) {
             devices.add(resources.add(
-                    OpenDatabase.open(DatabaseOptions.peer(folder.resolve("user" + user), BenchServer.DATABASE))));
+                    OpenDatabase.open(StoreVariant.ROCKSDB.chosenIn(DatabaseOptions.peer(folder.resolve("user" + user), BenchServer.DATABASE)))));
         }
         try (HttpConnection http = server.connect()) {
             load(http);

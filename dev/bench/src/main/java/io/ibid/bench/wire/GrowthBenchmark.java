@@ -4,6 +4,7 @@ import io.ibid.bench.Benchmark;
 import io.ibid.bench.Better;
 import io.ibid.bench.Measurement;
 import io.ibid.bench.Settings;
+import io.ibid.bench.StoreVariant;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
@@ -30,7 +31,7 @@ record GrowthBenchmark(String name, int documents, int updates) implements Bench
     public List<Measurement> run(Settings settings) throws IOException {
         Path folder = settings.folder().resolve("database");
         Random random = new Random(7);
-        try (OpenDatabase database = OpenDatabase.open(DatabaseOptions.peer(folder, "growth"))) {
+        try (OpenDatabase database = OpenDatabase.open(StoreVariant.ROCKSDB.chosenIn(DatabaseOptions.peer(folder, "growth")))) {
             NoiseDocuments.insert(database, documents);
         }
         double before = compacted(folder);

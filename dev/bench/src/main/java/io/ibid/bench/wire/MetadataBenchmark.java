@@ -4,6 +4,7 @@ import io.ibid.bench.Benchmark;
 import io.ibid.bench.Better;
 import io.ibid.bench.Measurement;
 import io.ibid.bench.Settings;
+import io.ibid.bench.StoreVariant;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import java.io.IOException;
@@ -20,7 +21,7 @@ record MetadataBenchmark(String name, int documents) implements Benchmark {
     public List<Measurement> run(Settings settings) throws IOException {
         Path folder = settings.folder().resolve("database");
         long jsonBytes;
-        try (OpenDatabase database = OpenDatabase.open(DatabaseOptions.peer(folder, "metadata"))) {
+        try (OpenDatabase database = OpenDatabase.open(StoreVariant.ROCKSDB.chosenIn(DatabaseOptions.peer(folder, "metadata")))) {
             jsonBytes = NoiseDocuments.insert(database, documents);
         }
         // Opening and closing the database flushes its log into tables.

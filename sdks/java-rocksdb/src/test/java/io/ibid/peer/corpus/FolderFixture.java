@@ -27,11 +27,11 @@ import java.util.function.BooleanSupplier;
  * {@code killed}:
  *
  * <pre>
- * java -cp "$(./ibid classpath)" FolderFixture.java DIR ENDING [encrypted]
+ * java -Dibid.store=rocksdb -cp "$(./ibid classpath)" FolderFixture.java DIR ENDING [encrypted]
  * cd DIR; zip -r RELEASE-ENDING.zip . -x '*LOG*'
  * </pre>
  *
- * <p>With {@code classpath --lite}, or if they are encrypted, the folders have sorted files. Their memtables have 8
+ * <p>With {@code sorted-files}, or if they are encrypted, the folders have sorted files. Their memtables have 8
  * KiB, so that they hold tables beside the journal.
  */
 final class FolderFixture {

@@ -6,6 +6,7 @@ import io.ibid.core.query.plan.StatementOptions;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
+import io.ibid.peer.runtime.folder.StoreKind;
 import io.ibid.runtime.statement.ExecuteOptions;
 import io.ibid.runtime.statement.Execution;
 import io.ibid.testkit.Wait;
@@ -61,8 +62,8 @@ class TourTest {
     void an_insert_passes_every_stop_in_the_order_of_the_tour() throws Exception {
         CountDownLatch first = new CountDownLatch(1);
         CountDownLatch arrived = new CountDownLatch(2);
-        try (OpenDatabase here = OpenDatabase.open(DatabaseOptions.peer(directory.resolve("here"), "tour"));
-                OpenDatabase there = OpenDatabase.open(DatabaseOptions.peer(directory.resolve("there"), "tour"))) {
+        try (OpenDatabase here = OpenDatabase.open(StoreKind.ROCKSDB.chosenIn(DatabaseOptions.peer(directory.resolve("here"), "tour")));
+                OpenDatabase there = OpenDatabase.open(StoreKind.ROCKSDB.chosenIn(DatabaseOptions.peer(directory.resolve("there"), "tour")))) {
             there.subscribe("SELECT * FROM cars", Value.Struct.EMPTY, StatementOptions.FLEXIBLE);
             there.observe("SELECT * FROM cars", Value.Struct.EMPTY, ExecuteOptions.FLEXIBLE, execution -> {
                 first.countDown();

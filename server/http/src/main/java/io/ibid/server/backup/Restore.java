@@ -21,7 +21,6 @@ import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.folder.Inspection;
 import io.ibid.peer.runtime.folder.Salvage;
 import io.ibid.peer.runtime.folder.SideFiles;
-import io.ibid.peer.runtime.folder.StoreKind;
 import io.ibid.peer.runtime.folder.StoreRecorder;
 import io.ibid.runtime.encryption.DataCipher;
 import java.io.DataInputStream;
@@ -144,7 +143,7 @@ public final class Restore {
 
     private void build(Manifest.Database database, Path folder) throws IOException {
         DatabaseOptions standard = DatabaseOptions.peer(folder, database.id()).encryptedWith(backup.key());
-        DatabaseOptions options = StoreKind.chosenOr(standard, database.store()).chosenIn(standard);
+        DatabaseOptions options = database.store().preferredIn(standard);
         DurableDirectory.createPrivate(folder);
         try (DatabaseDirectory.Lock lock = DatabaseDirectory.lock(options)) {
             DataCipher cipher = DatabaseDirectory.cipherOf(options);

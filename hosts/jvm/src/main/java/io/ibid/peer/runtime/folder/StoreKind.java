@@ -65,14 +65,14 @@ public enum StoreKind {
     }
 
     /**
-     * Returns the store of a new folder: sorted files if it is encrypted, or else the user's choice, or else RocksDB if
-     * the program has it.
+     * Returns the store of a new folder. A server gets RocksDB, and every other peer gets sorted files, which all SDKs
+     * open. The user may choose otherwise, except that only sorted files can be encrypted.
      */
     static StoreKind forNewFolder(DatabaseOptions options) {
         if (options.encryptionKey() != null) {
             return SORTED_FILES;
         }
-        return chosenOr(options, ROCKS_ENGINE == null ? SORTED_FILES : ROCKSDB);
+        return chosenOr(options, options.server() && ROCKSDB.isAvailable() ? ROCKSDB : SORTED_FILES);
     }
 
     /** Returns the user's choice for new folders, if there is one. */
@@ -90,6 +90,11 @@ public enum StoreKind {
         Map<String, String> variables = new HashMap<>(options.environment());
         variables.put(VARIABLE, label);
         return options.under(variables);
+    }
+
+    /** Returns options under which a new folder gets this store, unless the user has chosen one. */
+    public DatabaseOptions preferredIn(DatabaseOptions options) {
+        return chosenOr(options, this).chosenIn(options);
     }
 
     boolean isAvailable() {

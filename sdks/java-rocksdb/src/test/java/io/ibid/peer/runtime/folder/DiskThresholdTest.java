@@ -284,7 +284,7 @@ class DiskThresholdTest {
     }
 
     private void findingsAndLossesAreBounded() throws IOException {
-        DatabaseOptions options = DatabaseOptions.peer(temporary.resolve("findings"), "t");
+        DatabaseOptions options = StoreKind.ROCKSDB.chosenIn(DatabaseOptions.peer(temporary.resolve("findings"), "t"));
         try (OpenDatabase database = OpenDatabase.open(options)) {
             Folders.fill(database, "c", 20, 10);
         }
@@ -339,7 +339,7 @@ class DiskThresholdTest {
     }
 
     private void theLocalStateIsBounded() {
-        DatabaseOptions options = DatabaseOptions.peer(temporary.resolve("local"), "t");
+        DatabaseOptions options = StoreKind.ROCKSDB.chosenIn(DatabaseOptions.peer(temporary.resolve("local"), "t"));
         Value value = Value.of("x".repeat(600));
         try (Tuning.Scope scope =
                 smallest().with(DiskThreshold.LOCAL_STATE_BYTES, 1_000).install()) {
@@ -358,7 +358,7 @@ class DiskThresholdTest {
     }
 
     private void aBackupContinuesWithNewCursors() {
-        try (OpenDatabase database = OpenDatabase.open(DatabaseOptions.peer(temporary.resolve("backup"), "t"))) {
+        try (OpenDatabase database = OpenDatabase.open(StoreKind.ROCKSDB.chosenIn(DatabaseOptions.peer(temporary.resolve("backup"), "t")))) {
             Folders.fill(database, "c", 20, 10);
             try (BackupSource source = database.backupSource()) {
                 List<String> atOnce = entriesOf(source);

@@ -37,7 +37,7 @@ public class Hello {
         }
     }
 }`,
-  run: 'java --enable-native-access=ALL-UNNAMED -cp "$(ibid classpath)" Hello.java',
+  run: 'java -cp "$(ibid classpath)" Hello.java',
   caOption: 'serverCaFile',
   variant: {
     title: 'Use it in a Maven project',
@@ -46,7 +46,7 @@ public class Hello {
   <repository><id>ibid</id><url>file://\${project.basedir}/ibid-maven</url></repository>
 </repositories>
 <dependencies>
-  <dependency><groupId>io.ibid</groupId><artifactId>ibid-peer</artifactId><version>${version}</version></dependency>
+  <dependency><groupId>io.ibid</groupId><artifactId>ibid-lite</artifactId><version>${version}</version></dependency>
 </dependencies>`,
   },
 };
