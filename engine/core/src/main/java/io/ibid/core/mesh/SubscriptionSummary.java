@@ -64,10 +64,6 @@ public record SubscriptionSummary(List<Topic> topics) {
         return 1 + topics.size() * TOPIC_BYTES;
     }
 
-    public boolean hasSubscriptions() {
-        return topics.stream().anyMatch(topic -> topic.filter() != Topic.NONE);
-    }
-
     /** Returns whether the peer subscribes to the collection, with or without a filter. */
     public boolean subscribesTo(String collection) {
         int hash = Topic.whole(collection).collection();

@@ -8,6 +8,8 @@ import io.ibid.DittoConfig;
 import io.ibid.DittoFactory;
 import io.ibid.runtime.version.Release;
 import io.ibid.scenarios.NotesServer;
+import io.ibid.scenarios.SdkPackage;
+import io.ibid.scenarios.TaskListExample;
 import io.ibid.testkit.Checkout;
 import io.ibid.testkit.Command;
 import io.ibid.testkit.FreePort;
@@ -38,18 +40,8 @@ final class CsharpPackageTest {
     @BeforeAll
     static void writePackage() throws Exception {
         Programs.require("dotnet");
-        // The library for HotSpot comes without the licences of an archive.
-        Path archive = folder.resolve("native archive");
-        Files.writeString(Files.createDirectories(archive.resolve("licenses")).resolve("README.md"), "Licences");
-        Files.createSymbolicLink(archive.resolve("lib"), NativeLibrary.folder().resolve("lib"));
         packages = Files.createDirectory(folder.resolve("packages"));
-        shell("bash package.sh", new CsharpSdk().sources())
-                .with("IBID_VERSION", Release.VERSION)
-                .with("IBID_PLATFORM", "linux-x64")
-                .with("IBID_NATIVE", archive)
-                .with("IBID_OUT", packages)
-                .with("IBID_WORK", Files.createDirectory(folder.resolve("work")))
-                .output();
+isolated(SdkPackage.command(new CsharpSdk().sources(), Release.VERSION, folder, packages)).output();
     }
 
     @Test
@@ -99,36 +91,17 @@ final class CsharpPackageTest {
         }
         Files.copy(packages.resolve(PACKAGE), app.resolve(PACKAGE));
         shell("dotnet build --output built", app).output();
-        int port = FreePort.choose();
-        Path screen = app.resolve("screen.txt");
-        DittoConfig config = new DittoConfig.Builder("tasks")
-                .persistenceDirectory(app.resolve("java").toString())
-                .build();
-        Process list = shell("exec dotnet built/Tasks.dll --data ann --listen " + port, app)
-                .with("IBID_LAN_INTERFACES", "none")
-                .with("IBID_BLUETOOTH_ADAPTER", "none")
-                .outputTo(screen)
-                .start();
-        try (Ditto java = DittoFactory.create(config);
-                Writer keys = list.outputWriter(UTF_8)) {
-            java.updateTransportConfig(transports -> {
-                transports.setAllPeerToPeerEnabled(false);
-                transports.connect().addTcpServers("127.0.0.1:" + port);
-            });
-            java.sync.registerSubscription("SELECT * FROM tasks");
-            java.sync.start();
-            keys.append("add milk\n").flush();
-            String tickOff = "UPDATE tasks SET done = true WHERE title = 'milk' AND NOT deleted AND createdAt > 0";
-            Wait.until(() -> !java.store.execute(tickOff).mutatedDocumentIds().isEmpty());
-            Wait.until(() -> Files.readString(screen), text -> text.contains("1 [x] milk"));
-        }
-        assertThat(list.waitFor()).isZero();
+        TaskListExample.assertSharesListWithJava(isolated(Command.of("dotnet", "built/Tasks.dll").in(app)), app);
     }
 
-    /** NuGet's usual cache would keep the package of an earlier run, which has the same version. */
     private static Command shell(String script, Path workingFolder) {
-        return Command.shell("set -e\n" + script)
-                .in(workingFolder)
+return isolated(Command.shell("set -e\n" + script)
+                .in(workingFolder));
+}
+
+    /** NuGet's usual cache would keep the package of an earlier run, which has the same version. */
+private static Command isolated(Command dotnet) {
+return dotnet
                 .with(CsharpSdk.QUIET)
                 .with("NUGET_PACKAGES", folder.resolve("cache"))
                 .without("LD_LIBRARY_PATH");

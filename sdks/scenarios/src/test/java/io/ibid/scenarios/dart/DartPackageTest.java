@@ -9,6 +9,8 @@ import io.ibid.DittoFactory;
 import io.ibid.peer.runtime.folder.FileTree;
 import io.ibid.scenarios.GuidePage;
 import io.ibid.scenarios.NotesServer;
+import io.ibid.scenarios.SdkPackage;
+import io.ibid.scenarios.TaskListExample;
 import io.ibid.testkit.Checkout;
 import io.ibid.testkit.Command;
 import io.ibid.testkit.FreePort;
@@ -59,20 +61,8 @@ final class DartPackageTest {
     void writePackage() throws Exception {
         server = new NotesServer(folder);
         Programs.require("dart");
-        // The library for HotSpot comes without the licences of an archive.
-        Path library =
-                Files.createDirectories(folder.resolve("native/licenses")).getParent();
-        Files.copy(Checkout.ROOT.resolve("LICENSE"), library.resolve("LICENSE"));
-        Files.createSymbolicLink(library.resolve("lib"), NativeLibrary.folder().resolve("lib"));
         app = Files.createDirectory(folder.resolve("my app"));
-        Command.of("bash", "package.sh")
-                .in(dart.sources())
-                .with("IBID_VERSION", "0.0.0")
-                .with("IBID_PLATFORM", "linux-x64")
-                .with("IBID_NATIVE", library)
-                .with("IBID_OUT", app)
-                .with("IBID_WORK", Files.createDirectory(folder.resolve("work")))
-                .output();
+SdkPackage.command(dart.sources(), "0.0.0", folder, app).output();
     }
 
     @Test
@@ -115,31 +105,7 @@ final class DartPackageTest {
         Files.copy(EXAMPLE.resolve("pubspec.yaml"), app.resolve("pubspec.yaml"));
         Files.copy(EXAMPLE.resolve("bin/tasks.dart"), app.resolve("tasks.dart"));
         shell("tar -xzf ibid-dart-*.tar.gz").output();
-        int port = FreePort.choose();
-        Path screen = folder.resolve("screen.txt");
-        DittoConfig config = new DittoConfig.Builder("tasks")
-                .persistenceDirectory(folder.resolve("java").toString())
-                .build();
-        Process list = dart.dart("run", "tasks.dart", "--data", "ann", "--listen", port)
-                .in(app)
-                .with("IBID_LAN_INTERFACES", "none")
-                .with("IBID_BLUETOOTH_ADAPTER", "none")
-                .outputTo(screen)
-                .start();
-        try (Ditto java = DittoFactory.create(config);
-                Writer keys = list.outputWriter(UTF_8)) {
-            java.updateTransportConfig(transports -> {
-                transports.setAllPeerToPeerEnabled(false);
-                transports.connect().addTcpServers("127.0.0.1:" + port);
-            });
-            java.sync.registerSubscription("SELECT * FROM tasks");
-            java.sync.start();
-            keys.append("add milk\n").flush();
-            String tickOff = "UPDATE tasks SET done = true WHERE title = 'milk' AND NOT deleted AND createdAt > 0";
-            Wait.until(() -> !java.store.execute(tickOff).mutatedDocumentIds().isEmpty());
-            Wait.until(() -> Files.readString(screen), text -> text.contains("1 [x] milk"));
-        }
-        assertThat(list.waitFor()).isZero();
+        TaskListExample.assertSharesListWithJava(dart.dart("run", "tasks.dart").in(app), folder);
     }
 
     private Command shell(String script) {

@@ -3,6 +3,7 @@ package io.ibid.scenarios.node;
 import io.ibid.runtime.version.Release;
 import io.ibid.scenarios.DriverProgram;
 import io.ibid.scenarios.Sdk;
+import io.ibid.scenarios.SdkPackage;
 import io.ibid.testkit.Checkout;
 import io.ibid.testkit.Command;
 import io.ibid.testkit.NativeLibrary;
@@ -55,19 +56,7 @@ public final class NodeSdk extends Sdk {
 
     /** Packs {@code @ibid/native} into the folder, with the library of the tests, and returns the file. */
     static Path packNative(Path folder) throws Exception {
-        // The library for HotSpot comes without the licences of an archive.
-        Path library =
-                Files.createDirectories(folder.resolve("native/licenses")).getParent();
-        Files.copy(Checkout.ROOT.resolve("LICENSE"), library.resolve("LICENSE"));
-        Files.createSymbolicLink(library.resolve("lib"), NativeLibrary.folder().resolve("lib"));
-        Command.of("bash", "package.sh")
-                .in(new NodeSdk().sources())
-                .with("IBID_VERSION", Release.VERSION)
-                .with("IBID_PLATFORM", "linux-x64")
-                .with("IBID_NATIVE", library)
-                .with("IBID_OUT", folder)
-                .with("IBID_WORK", Files.createDirectory(folder.resolve("work")))
-                .output();
+SdkPackage.command(new NodeSdk().sources(), Release.VERSION, folder, folder).output();
         return folder.resolve("ibid-node-" + Release.VERSION + "-linux-x64.tgz");
     }
 

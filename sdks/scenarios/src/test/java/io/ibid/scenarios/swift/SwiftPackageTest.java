@@ -8,6 +8,8 @@ import io.ibid.DittoConfig;
 import io.ibid.DittoFactory;
 import io.ibid.scenarios.GuidePage;
 import io.ibid.scenarios.NotesServer;
+import io.ibid.scenarios.SdkPackage;
+import io.ibid.scenarios.TaskListExample;
 import io.ibid.testkit.Checkout;
 import io.ibid.testkit.Command;
 import io.ibid.testkit.FreePort;
@@ -55,20 +57,8 @@ final class SwiftPackageTest {
     @BeforeEach
     void writePackage() throws Exception {
         server = new NotesServer(folder);
-        // The library for HotSpot comes without the licences of an archive.
-        Path library =
-                Files.createDirectories(folder.resolve("native/licenses")).getParent();
-        Files.copy(Checkout.ROOT.resolve("LICENSE"), library.resolve("LICENSE"));
-        Files.createSymbolicLink(library.resolve("lib"), NativeLibrary.folder().resolve("lib"));
         app = Files.createDirectory(folder.resolve("app"));
-        Command.of("bash", "package.sh")
-                .in(swift.sources())
-                .with("IBID_VERSION", "0.0.0")
-                .with("IBID_PLATFORM", "linux-x64")
-                .with("IBID_NATIVE", library)
-                .with("IBID_OUT", app)
-                .with("IBID_WORK", Files.createDirectory(folder.resolve("work")))
-                .output();
+SdkPackage.command(swift.sources(), "0.0.0", folder, app).output();
     }
 
     @Test
@@ -108,32 +98,15 @@ final class SwiftPackageTest {
         Command.of("cp", "-R", example.resolve("Package.swift"), example.resolve("Sources"), app)
                 .output();
         assertThat(shell("tar -xzf ibid-swift-*.tar.gz; swift build").output()).doesNotContain("warning:");
-        int port = FreePort.choose();
-        Path screen = folder.resolve("screen.txt");
-        DittoConfig config = new DittoConfig.Builder("tasks")
-                .persistenceDirectory(folder.resolve("java").toString())
-                .build();
-        Process list = shell("exec .build/debug/Tasks --data ann --listen " + port)
-                .outputTo(screen)
-                .start();
-        try (Ditto java = DittoFactory.create(config);
-                Writer keys = list.outputWriter(UTF_8)) {
-            java.updateTransportConfig(transports -> {
-                transports.setAllPeerToPeerEnabled(false);
-                transports.connect().addTcpServers("127.0.0.1:" + port);
-            });
-            java.sync.registerSubscription("SELECT * FROM tasks");
-            java.sync.start();
-            keys.append("add milk\n").flush();
-            String tickOff = "UPDATE tasks SET done = true WHERE title = 'milk' AND NOT deleted AND createdAt > 0";
-            Wait.until(() -> !java.store.execute(tickOff).mutatedDocumentIds().isEmpty());
-            Wait.until(() -> Files.readString(screen), text -> text.contains("1 [x] milk"));
-        }
-        assertThat(list.waitFor()).isZero();
+        TaskListExample.assertSharesListWithJava(inApp(swift.run(app.resolve(".build/debug/Tasks"))), folder);
     }
 
     private Command shell(String script) throws Exception {
-        return swift.run("bash", "-e", "-c", script)
+        return inApp(swift.run("bash", "-e", "-c", script));
+}
+
+private Command inApp(Command command) {
+return command
                 .in(app)
                 .without("LD_LIBRARY_PATH")
                 .without("IBID_NATIVE")

@@ -181,10 +181,4 @@ public final class Dictionary<T> {
         }
         size = written;
     }
-
-    /** Returns the name, or null when the number is unknown. */
-    @Nullable
-    T nameOrNull(int number) {
-        return number < 1 || number > size ? null : name(number);
-    }
 }

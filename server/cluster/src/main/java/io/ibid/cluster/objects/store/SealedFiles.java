@@ -138,17 +138,6 @@ public final class SealedFiles {
         return names;
     }
 
-    /** Returns the names of the finished files below a prefix that are {@linkplain #isWhole whole}. */
-    public List<String> listWhole(String prefix) {
-        List<String> names = new ArrayList<>();
-        forEachListed(prefix, "", file -> {
-            if (isWhole(file)) {
-                names.add(file.name());
-            }
-        });
-        return names;
-    }
-
     /**
      * Returns whether a file lacks no part. Of a file with several parts it reads the last one, whose seal confirms
      * their number. A file of which only the last part is left counts as whole. After {@link Output#finishWithTrailer},
@@ -243,7 +232,7 @@ public final class SealedFiles {
             return length;
         }
 
-        /** Finishes the file for {@link SealedFiles#listWhole}: if it has several parts, an empty last one follows. */
+        /** Finishes the file for {@link SealedFiles#isWhole}: if it has several parts, an empty last one follows. */
         public void finishWithTrailer() {
             if (parts > 0) {
                 putPart(false);
