@@ -62,7 +62,6 @@ public final class LiveQuery {
     private final Listener listener;
     private final Delivery delivery = new Delivery();
     private volatile @Nullable LiveResult newest;
-    private volatile boolean parked;
     private volatile boolean closed;
 
     // Tests documents on the loop; null if the query is not testable.
@@ -70,7 +69,9 @@ public final class LiveQuery {
     /** The query's watchers, by collection. */
     private final SortedMap<String, List<Watcher>> watchers = new TreeMap<>();
 
-    private Mode mode = Mode.RUN;
+    /** Only the loop writes the mode. The listener reads it in {@link #ready}, to resume a parked query. */
+    private volatile Mode mode = Mode.RUN;
+
     private @Nullable KeptResult result;
     private long reservedBytes;
     private final Map<DocumentId, Missed> missed = new LinkedHashMap<>();
@@ -123,7 +124,7 @@ public final class LiveQuery {
     public void ready() {
         if (delivery.ready()) {
             listener.changed(this);
-        } else if (parked) {
+        } else if (mode == Mode.PARKED) {
             listener.resume(this);
         }
     }
@@ -146,8 +147,7 @@ public final class LiveQuery {
 
     /** Loads the result of a parked query, because its listener is ready again. See {@link Listener#resume}. */
     public void resume() {
-        if (parked && !closed) {
-            parked = false;
+        if (mode == Mode.PARKED && !closed) {
             load();
         }
     }
@@ -168,7 +168,6 @@ public final class LiveQuery {
     void restart() {
         if (!closed) {
             stopCaching();
-            parked = false;
             affected = false;
             if (canKeepResult()) {
                 reload(); // a run in flight may read a newer snapshot than a load that starts now
@@ -349,7 +348,6 @@ public final class LiveQuery {
     private void reload() {
         dropResult();
         mode = Mode.PARKED;
-        parked = true;
         if (delivery.isWaiting()) {
             resume();
         }

@@ -98,6 +98,7 @@ public final class OpenDatabase implements AutoCloseable {
 
     private final SupportBundles supportBundles;
     private final RemoteQueryClient remoteQueries;
+    private final ClusterControl cluster;
     private final InFlight calls = new InFlight();
     private final CommitWatch commits = new CommitWatch(this::publishedCommit);
 
@@ -200,7 +201,8 @@ public final class OpenDatabase implements AutoCloseable {
         database.store().register(supportBundles);
 
         loop.runSoon(() -> database.listen(commit -> commits.published(commit.id())));
-        deferRebuildWhile(() -> options.leadership() != null); // until the cluster has reported its releases
+        this.cluster = new ClusterControl(database.indexing(), settings, options.leadership());
+        cluster.deferRebuildWhile(() -> options.leadership() != null); // until the cluster has reported its releases
         loop.runSoon(engine::start);
         if (options.server()) {
             attachments.fetchAutomatically();
@@ -569,45 +571,9 @@ public final class OpenDatabase implements AutoCloseable {
         return loop.backlog();
     }
 
-    /** See {@link StoredSettings#rejectSchemaWhile}. Only a server has replicas. */
-    public void rejectSchemaWhile(BooleanSupplier hasOlderServer) {
-        if (settings instanceof StoredSettings stored) {
-            stored.rejectSchemaWhile(hasOlderServer);
-        }
-    }
-
-    /** See {@link io.ibid.core.database.Indexing#setHasOlderReplica}. */
-    public void setHasOlderReplica(BooleanSupplier condition) {
-        database.indexing().setHasOlderReplica(condition);
-    }
-
-    /** See {@link io.ibid.core.database.Indexing#deferRebuildWhile}. */
-    public void deferRebuildWhile(BooleanSupplier condition) {
-        database.indexing().deferRebuildWhile(condition);
-    }
-
-    /**
-     * Calls {@link Leadership#barrier} on the leader of a replicated database, and otherwise returns at once.
-     *
-     * @throws IbidException {@code cluster/unavailable}
-     */
-    public void barrier() {
-        Leadership leadership = options.leadership();
-        if (leadership != null) {
-            leadership.barrier();
-        }
-    }
-
-    /**
-     * Calls {@link Leadership#checkAvailable} on the leader of a replicated database, and otherwise does nothing.
-     *
-     * @throws IbidException {@code cluster/unavailable}
-     */
-    public void checkAvailable() {
-        Leadership leadership = options.leadership();
-        if (leadership != null) {
-            leadership.checkAvailable();
-        }
+    /** Returns the control through which a cluster restricts this database, and checks its leadership. */
+    public ClusterControl cluster() {
+        return cluster;
     }
 
     public boolean isClosed() {

@@ -78,7 +78,7 @@ class IndexStatementsTest {
     void only_ordered_indexes_are_created_while_a_replica_runs_an_older_release() {
         try (OpenDatabase database = OpenDatabase.open(DatabaseOptions.peer(null, "test"))) {
             run(database, "CREATE FULLTEXT INDEX earlier ON cars (name)");
-            database.setHasOlderReplica(() -> true);
+            database.cluster().setHasOlderReplica(() -> true);
             assertThatThrownBy(() -> run(database, "CREATE INDEX by_tag ON cars (DISTINCT tags)"))
                     .hasMessageContaining("upgrade every server first");
             run(database, "CREATE FULLTEXT INDEX IF NOT EXISTS earlier ON cars (name)");
@@ -91,12 +91,12 @@ class IndexStatementsTest {
     void a_full_text_index_is_built_once_no_replica_runs_release_0_4_0() {
         String building = "SELECT _id FROM system:indexes WHERE state = 'building'";
         try (OpenDatabase database = OpenDatabase.open(DatabaseOptions.peer(null, "test"))) {
-            database.deferRebuildWhile(() -> true);
+            database.cluster().deferRebuildWhile(() -> true);
             run(database, "CREATE FULLTEXT INDEX words ON cars (name)");
             run(database, "CREATE FULLTEXT INDEX IF NOT EXISTS words ON cars (name)");
             run(database, "CREATE INDEX by_tag ON cars (DISTINCT tags)");
             assertThat(run(database, building)).hasSize(1);
-            database.deferRebuildWhile(() -> false);
+            database.cluster().deferRebuildWhile(() -> false);
             Wait.until(() -> run(database, building).isEmpty());
         }
     }

@@ -77,14 +77,14 @@ class StoredSettingsTest {
         String longest = definition + " ".repeat(SchemaParser.BYTES_MAX - definition.length());
         try (OpenDatabase database = server()) {
             run(database, "ALTER SYSTEM SET schema = '" + longest + "'");
-            database.rejectSchemaWhile(() -> true);
+            database.cluster().rejectSchemaWhile(() -> true);
             assertThatThrownBy(() -> run(database, "ALTER SYSTEM SET SCHEMA = 'COLLECTION c (a MAP)'"))
                     .hasMessageContaining("upgrade every server");
         }
         try (OpenDatabase database = server()) {
             String misspelt = "SELECT COUNT(nmae) AS n FROM c";
             assertThatThrownBy(() -> run(database, misspelt)).hasMessageContaining("did you mean name?");
-            database.rejectSchemaWhile(() -> true);
+            database.cluster().rejectSchemaWhile(() -> true);
             run(database, "ALTER SYSTEM RESET schema");
             assertThat(run(database, misspelt)).endsWith(":0}");
         }

@@ -38,9 +38,9 @@ record ServingListener(Member server, NodeOptions options, Supplier<List<String>
                 database.databaseId().equals(options.main().databaseId())
                         ? options.upstream()
                         : NodeOptions.Upstream.NONE;
-        database.setHasOlderReplica(() -> serverVersions.get().stream().anyMatch(Release::isBefore040));
-        database.deferRebuildWhile(() -> serverVersions.get().stream().anyMatch(Release::isBefore050));
-        database.rejectSchemaWhile(() -> serverVersions.get().stream().anyMatch(Release::isBefore050));
+        database.cluster().setHasOlderReplica(() -> serverVersions.get().stream().anyMatch(Release::isBefore040));
+        database.cluster().deferRebuildWhile(() -> serverVersions.get().stream().anyMatch(Release::isBefore050));
+        database.cluster().rejectSchemaWhile(() -> serverVersions.get().stream().anyMatch(Release::isBefore050));
         upstream.setUp().accept(database);
         server.serve(
                 database,

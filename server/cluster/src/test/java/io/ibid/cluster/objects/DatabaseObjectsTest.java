@@ -157,7 +157,7 @@ class DatabaseObjectsTest {
             CheckpointName changed = checkpoints.list().getFirst();
 
             Wait.until("the next checkpoint", () -> {
-                database.barrier();
+                database.cluster().barrier();
                 return !checkpoints.list().getFirst().equals(changed);
             });
             assertThat(checkpoints.list().getFirst().offset()).isGreaterThanOrEqualTo(changed.offset() + 20);

@@ -64,7 +64,7 @@ class KafkaLogTest {
 
             OpenDatabase second = b.lead();
             assertThat(count(second)).isEqualTo(9);
-            assertThatThrownBy(first::barrier).isInstanceOf(IbidException.class);
+            assertThatThrownBy(first.cluster()::barrier).isInstanceOf(IbidException.class);
             insert(second, "later");
             a.await(() -> a.hash().equals(b.hash()));
             assertThat(a.await(ReplicaStatus.State.FOLLOWING).leader()).isEqualTo("b");

@@ -207,7 +207,7 @@ class ReplicaTest {
                     CompletableFuture.runAsync(() -> insert(stale, "refused"), Thread.ofPlatform()::start);
             a.await(() -> paused.sent.stream().anyMatch(record -> record.contains("refused")));
             paused.reads = true;
-            assertCode(stale::barrier, CLUSTER_UNAVAILABLE);
+            assertCode(stale.cluster()::barrier, CLUSTER_UNAVAILABLE);
             assertCode(() -> join(write), CLUSTER_OUTCOME_UNKNOWN);
 
             assertThat(a.await(FOLLOWING).leader()).isEqualTo("b");
@@ -230,7 +230,7 @@ class ReplicaTest {
             try (Tuning.Scope impatient =
                     Tuning.inForce().with(LOG_STALL_MS, 50).install()) {
                 a.await(() -> String.valueOf(a.replica.status().problem()).contains("cut off"));
-                assertCode(database::checkAvailable, CLUSTER_UNAVAILABLE);
+                assertCode(database.cluster()::checkAvailable, CLUSTER_UNAVAILABLE);
                 assertThat(a.replica.status().problem()).isEqualTo("cannot append to the log memory: cut off");
             }
 
@@ -254,7 +254,7 @@ class ReplicaTest {
                     .install()) {
                 a.await(first::isClosed);
             }
-            assertCode(first::checkAvailable, CLUSTER_UNAVAILABLE);
+            assertCode(first.cluster()::checkAvailable, CLUSTER_UNAVAILABLE);
             assertThat(a.await(CLAIMING).leader()).isNull();
             assertThatThrownBy(() -> a.replica.confirmedSnapshot(Duration.ofMillis(1)))
                     .hasMessageContaining("cut off");

@@ -51,7 +51,7 @@ final class Fence implements ResponseGuard {
     private void run(Runnable handler) {
         exchange.serveFrom(term.database());
         if (kind == RouteKind.STATEMENT) {
-            term.database().open().checkAvailable();
+            term.database().open().cluster().checkAvailable();
         } else {
             awaitBarrier(mark, false);
         }
