@@ -2,6 +2,7 @@ package io.ibid.runtime.statement;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.error.StatementTooLarge;
 import io.ibid.core.memory.MemoryAccount;
 import io.ibid.core.memory.MemoryAccounts;
 import io.ibid.core.memory.MemoryUse;
@@ -108,7 +109,7 @@ public final class StatementMemory implements MemoryPool {
         String raise =
                 ", or raise " + (heapOption == null ? "" : "the heap (" + heapOption + ") or ") + "dql_total_memory_mb";
         return isTooLargeAlone
-                ? new IbidException(ErrorCode.QUERY_EVALUATION, cause + "; " + remedy + raise)
+                ? new StatementTooLarge(ErrorCode.QUERY_EVALUATION, cause + "; " + remedy + raise)
                 : new MemoryContention(cause + "; try again, " + remedy + raise);
     }
 }

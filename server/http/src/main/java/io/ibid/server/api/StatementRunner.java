@@ -4,6 +4,7 @@ import static io.ibid.server.threshold.ServerThreshold.HTTP_CHECK_INTERVAL_ROWS;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.error.StatementTooLarge;
 import io.ibid.core.value.RoundedNumbers;
 import io.ibid.server.audit.StatementAudit;
 import io.ibid.server.http.ApiResponse;
@@ -124,7 +125,7 @@ final class StatementRunner {
     }
 
     private static IbidException tooLarge(int count, Job job) {
-        return new IbidException(
+        return new StatementTooLarge(
                 ErrorCode.QUERY_EXECUTION,
                 "query result is too large: its first " + count + " documents fill the response limit of "
                         + Failure.size(job.limits().resultBytes().value()) + "; add LIMIT");

@@ -104,10 +104,7 @@ final class CborFormat implements Format {
     private static Value error(@Nullable Failure failure) {
         return failure == null
                 ? Value.Struct.EMPTY
-                : Value.Struct.builder()
-                        .put("code", Value.of(failure.code()))
-                        .put("description", Value.of(failure.description()))
-                        .build();
+                : failure.toValue();
     }
 
     private static Value warnings(List<Warning> warnings) {

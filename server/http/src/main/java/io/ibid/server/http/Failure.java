@@ -4,7 +4,9 @@ import static io.ibid.server.threshold.ServerThreshold.HTTP_REQUEST_TIMEOUT_MS;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.error.StatementTooLarge;
 import io.ibid.core.storage.SnapshotExpiredException;
+import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.statement.WriteLockTimeout;
 import io.ibid.runtime.statement.MemoryContention;
 import io.ibid.runtime.statement.StatementTimeout;
@@ -20,19 +22,37 @@ import org.slf4j.LoggerFactory;
  * @param code a stable code, like {@code query/invalid}
  * @param description one sentence that names the object and the cause
  * @param headers additional response headers, like {@code Allow}
+ * @param isTooLarge whether a statement or its result has exceeded a limit of memory or size
  */
-public record Failure(int status, String code, String description, Map<String, String> headers) {
+public record Failure(int status, String code, String description, Map<String, String> headers, boolean isTooLarge) {
 
     private static final Logger LOG = LoggerFactory.getLogger(Failure.class);
 
     public Failure(int status, String code, String description) {
-        this(status, code, description, Map.of());
+        this(status, code, description, Map.of(), false);
     }
 
     public Failure with(String header, String value) {
         Map<String, String> all = new HashMap<>(headers);
         all.put(header, value);
-        return new Failure(status, code, description, Map.copyOf(all));
+        return new Failure(status, code, description, Map.copyOf(all), isTooLarge);
+    }
+
+    public Failure describedAs(String text) {
+        return new Failure(status, code, text, headers, isTooLarge);
+    }
+
+    private Failure asTooLarge() {
+        return new Failure(status, code, description, headers, true);
+    }
+
+    /** Returns the {@code error} of a response. */
+    public Value.Struct toValue() {
+        Value.Struct.Builder error = Value.Struct.builder().put("code", Value.of(code)).put("description", Value.of(description));
+        if (isTooLarge) {
+            error.put("tooLarge", Value.of(true));
+        }
+        return error.build();
     }
 
     /**
@@ -87,7 +107,10 @@ public record Failure(int status, String code, String description, Map<String, S
             LOG.error("A request failed", cause);
             return new Failure(500, "internal", "internal error, see the server's log");
         }
-        if (WriteLockTimeout.caused(known) || MemoryContention.caused(known)) {
+        if (MemoryContention.caused(known)) {
+            return tooManyRequests(String.valueOf(known.getMessage()), 1).asTooLarge();
+        }
+        if (WriteLockTimeout.caused(known)) {
             return tooManyRequests(String.valueOf(known.getMessage()), 1);
         }
         if (known instanceof StatementTimeout || (known.code() == ErrorCode.QUERY_EXECUTION && deadline.hasPassed())) {
@@ -101,6 +124,9 @@ public record Failure(int status, String code, String description, Map<String, S
             LOG.error("A request failed", cause);
         }
         Failure failure = new Failure(status, known.code().text(), String.valueOf(known.getMessage()));
+        if (StatementTooLarge.caused(known)) {
+            return failure.asTooLarge();
+        }
         if (known.code() == ErrorCode.CLUSTER_UNAVAILABLE) {
             return failure.with("Retry-After", "1");
         }

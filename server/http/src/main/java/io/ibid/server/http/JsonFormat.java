@@ -66,13 +66,9 @@ final class JsonFormat implements Format {
                 out.setLength(0);
             }
         }
-        out.append("],\"error\":{");
         Failure failure = summary.failure();
-        if (failure != null) {
-            Json.append(out.append("\"code\":"), Value.of(failure.code()));
-            Json.append(out.append(",\"description\":"), Value.of(failure.description()));
-        }
-        out.append("},\"warnings\":[");
+Json.append(out.append("],\"error\":"), failure == null ? Value.Struct.EMPTY : failure.toValue());
+out.append(",\"warnings\":[");
         separator = "";
         for (Warning warning : summary.warnings()) {
             out.append(separator).append('{');

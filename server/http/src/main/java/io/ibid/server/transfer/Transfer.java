@@ -153,6 +153,6 @@ public final class Transfer {
         Failure statement = databaseFailure;
         return statement == null || reported.status() != 400
                 ? reported
-                : new Failure(statement.status(), statement.code(), reported.description(), statement.headers());
+                : statement.describedAs(reported.description());
     }
 }

@@ -210,11 +210,7 @@ public final class TransferHandler {
     private static Rejection explain(Failure failure, @Nullable Failure reasonToCancel) {
         return reasonToCancel == null
                 ? failure.rejection()
-                : new Failure(
-                                reasonToCancel.status(),
-                                reasonToCancel.code(),
-                                reasonToCancel.description() + ": " + failure.description(),
-                                reasonToCancel.headers())
+                : reasonToCancel.describedAs(reasonToCancel.description() + ": " + failure.description())
                         .rejection();
     }
 }

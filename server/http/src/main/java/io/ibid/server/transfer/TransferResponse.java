@@ -103,12 +103,8 @@ sealed interface TransferResponse {
                 work.run(this);
             } catch (Rejection rejection) {
                 Failure failure = exchange.guarded(rejection.failure());
-                Value error = Value.Struct.builder()
-                        .put("code", Value.of(failure.code()))
-                        .put("description", Value.of(failure.description()))
-                        .build();
                 events.send(Value.Struct.builder()
-                        .put("error", error)
+                        .put("error", failure.toValue())
                         .put("warnings", transfer.warnings())
                         .build());
             }

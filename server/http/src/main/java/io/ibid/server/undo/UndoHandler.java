@@ -82,10 +82,7 @@ public final class UndoHandler {
             audit.recordFailure(exchange, action, failure.description());
             events.send(field(
                     "error",
-                    Value.Struct.builder()
-                            .put("code", Value.of(failure.code()))
-                            .put("description", Value.of(failure.description()))
-                            .build()));
+                    failure.toValue()));
         }
         events.end();
     }
@@ -147,11 +144,7 @@ public final class UndoHandler {
         Failure failure = cancellation == null ? Failure.of(cause, Deadline.ofRequest()) : cancellation;
         return run.written() == 0
                 ? failure
-                : new Failure(
-                        failure.status(),
-                        failure.code(),
-                        "the undo has stopped after " + run.written() + " documents, and continues if you repeat it: "
-                                + failure.description(),
-                        failure.headers());
+                : failure.describedAs("the undo has stopped after " + run.written() + " documents, and continues if you repeat it: "
+                                + failure.description());
     }
 }

@@ -1362,6 +1362,7 @@ components:
       properties: &problem
         code: {type: string, description: 'Stable, unlike the description.', example: query/invalid}
         description: {type: string}
+        tooLarge: {type: boolean, description: 'True if the statement or its result has exceeded a limit of memory or size, and otherwise absent.'}
     OptionalProblem: {description: Empty after a success., type: object, properties: *problem}
     Warning:
       type: object

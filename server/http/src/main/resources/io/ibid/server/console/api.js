@@ -42,6 +42,11 @@ export class ApiError extends Error {
     return this.isDisconnected || this.code === REPEATED || this.code === OUTCOME_UNKNOWN;
   }
 
+  /** Whether a statement has exceeded a limit of memory or of the response, so that one with fewer rows may succeed. */
+  get isTooLarge() {
+    return this.body?.error?.tooLarge === true;
+  }
+
   /** Whether the same request may succeed later. */
   get isTransient() {
     return this.isDisconnected || this.status === 429 || this.status === 503;

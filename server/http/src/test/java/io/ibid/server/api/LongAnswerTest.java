@@ -61,6 +61,7 @@ final class LongAnswerTest {
         assertThat(TestServer.error(response, "description"))
                 .matches(
                         "query result is too large: its first 4\\d{3} documents fill the response limit of 4 MiB; add LIMIT");
+        assertThat(response.body()).contains("\"tooLarge\":true");
         assertThat(server.database.open).hasValue(0);
         assertThat(leftovers()).isZero();
     }

@@ -1,6 +1,7 @@
 package io.ibid.core.query.expression;
 
 import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.StatementTooLarge;
 import io.ibid.core.query.syntax.QueryException;
 import io.ibid.core.value.ParseBudget;
 
@@ -31,10 +32,9 @@ public final class Memory {
         if (usedBytes > reservedBytes) {
             long step = Math.max(STEP_BYTES, usedBytes - reservedBytes);
             if (!limits.reserve(step)) {
-                throw QueryException.withoutPosition(
-                        ErrorCode.QUERY_EVALUATION,
-                        operator + " needs more memory than a statement may use; " + remedy
-                                + ", or raise dql_statement_memory_mb");
+                String text = operator + " needs more memory than a statement may use; " + remedy
+                                + ", or raise dql_statement_memory_mb";
+throw QueryException.withoutPosition(ErrorCode.QUERY_EVALUATION, text, new StatementTooLarge(ErrorCode.QUERY_EVALUATION, text));
             }
             reservedBytes += step;
         }

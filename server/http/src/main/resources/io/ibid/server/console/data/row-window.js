@@ -8,9 +8,6 @@ import { cursorOf, selectBackwards, selectForwards } from './statements.js';
 
 export const WINDOW_ROWS = 150;
 
-/** A window may exceed the limit of a response, or one of the limits of memory. */
-const isTooLarge = (error) => /^query result is too large|needs? more memory than/.test(error?.message ?? '');
-
 /** Converts items to rows. An unchanged row keeps its object, so that a view can detect changes by identity. */
 function reuseRows(items, previous = []) {
   const known = new Map(previous.map((row) => [row.key, row]));
@@ -47,7 +44,7 @@ export function useRowWindow(selection, initialCursor) {
     return { rows: reuseRows(items, shown.current?.rows), position, size, isFirst: position.cursor === null, isLast: items.length < size };
   }, [items, position]);
 
-  const canShrink = isTooLarge(error) && size > 2;
+  const canShrink = error?.isTooLarge && size > 2;
   useEffect(() => {
     if (canShrink) setSize(Math.max(2, Math.floor(size / 4)));
   }, [error]);
