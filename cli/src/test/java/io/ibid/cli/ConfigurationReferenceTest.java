@@ -2,9 +2,11 @@ package io.ibid.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.testkit.GeneratedFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -16,26 +18,13 @@ import picocli.CommandLine.Model.OptionSpec;
  * The table of {@code docs/reference/configuration.md} is generated from the options of {@code serve} and {@code peer}.
  */
 class ConfigurationReferenceTest {
-    private static final Path PAGE = Path.of("../docs/reference/configuration.md");
-    private static final String HEADER = "| Key | Value | Command | Meaning |\n|---|---|---|---|\n";
-
     @Test
     void the_page_lists_every_key() throws IOException {
-        String page = Files.readString(PAGE);
-        String expected = page.substring(0, page.indexOf(HEADER)) + HEADER + rows();
-        if (Boolean.getBoolean("ibid.regenerate")) {
-            Files.writeString(PAGE, expected);
-        }
-        assertThat(Files.readString(PAGE))
-                .withFailMessage(
-                        "The options have changed. Regenerate the table of docs/reference/configuration.md with:%n"
-                                + "mvn -Dfast -pl cli -am test -Dtest=ConfigurationReferenceTest"
-                                + " -Dsurefire.failIfNoSpecifiedTests=false -Dibid.regenerate=true")
-                .isEqualTo(expected);
+        new GeneratedFile("docs/reference/configuration.md", getClass()).checkTable("| Key | Value | Command | Meaning |", rows());
     }
 
     /** An option that both commands describe alike has one row. */
-    private static String rows() {
+    private static List<List<String>> rows() {
         record Row(String key, String value, String meaning) {}
         Map<Row, String> commands = new TreeMap<>(Comparator.comparing(Row::key).thenComparing(Row::toString));
         for (String command : List.of("serve", "peer")) {
@@ -51,13 +40,8 @@ class ConfigurationReferenceTest {
                 }
             }
         }
-        StringBuilder rows = new StringBuilder();
-        commands.forEach((row, command) -> rows.append("| `%s` | `%s` | %s | %s |\n"
-                .formatted(
-                        row.key(),
-                        row.value().replace("|", "\\|"),
-                        command,
-                        row.meaning().replace("|", "\\|"))));
-        return rows.toString();
+        List<List<String>> rows = new ArrayList<>();
+commands.forEach((row, command) -> rows.add(List.of("`" + row.key() + "`", "`" + row.value() + "`", command, row.meaning())));
+return rows;
     }
 }

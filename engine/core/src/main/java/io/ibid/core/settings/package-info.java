@@ -4,7 +4,8 @@
  * {@link io.ibid.core.settings.Parameters#current}, and the code that runs the statement notifies these parts of a
  * change. Nothing is stored, so a reopened database starts from its initial values.
  *
- * <p>Each parameter is a constant of {@link io.ibid.core.settings.Catalogue} and a line in docs/reference/settings.md.
+ * <p>Each parameter is a constant of {@link io.ibid.core.settings.Catalogue} and a line in the server's
+ * {@code settings.properties}.
  * A test checks that the two agree.
  */
 @NullMarked

@@ -20,39 +20,9 @@ import java.util.List;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** Checks that docs/reference/settings.md agrees with the parameters. */
+/** Runs the examples of docs/reference/settings.md. */
 class SettingsDocumentTest {
     private static final Path DOCUMENT = Path.of("../../docs/reference/settings.md");
-
-    @Test
-    void the_table_lists_every_parameter_as_it_is() throws IOException {
-        List<String> written = new ArrayList<>();
-        boolean inTable = false;
-        for (String line : Files.readAllLines(DOCUMENT)) {
-            if (inTable && line.startsWith("| `")) {
-                // The last column, the description, is not compared.
-                written.add(line.substring(0, line.lastIndexOf(" | ")));
-                assertThat(line)
-                        .endsWith(" |")
-                        .hasSizeGreaterThan(written.getLast().length() + 8);
-            }
-            inTable |= line.startsWith("| Name | Default |");
-        }
-        List<String> expected = new ArrayList<>();
-        for (Parameter<?> parameter : Catalogue.all()) {
-            expected.add("| `" + parameter.name() + "` | `" + Json.write(parameter.standard()) + "` | "
-                    + parameter.values() + " | " + effect(parameter));
-        }
-        assertThat(String.join("\n", written)).isEqualTo(String.join("\n", expected));
-    }
-
-    private static String effect(Parameter<?> parameter) {
-        return switch (parameter.effect()) {
-            case AT_ONCE -> "at once";
-            case AT_START -> "at start";
-            case NONE -> "–";
-        };
-    }
 
     @Test
     void the_examples_give_what_the_document_says() throws IOException {

@@ -12,9 +12,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
 import java.util.Properties;
+import java.util.regex.Pattern;
 
 /** {@code GET /api/v5/settings}: describes the system parameters. Their values are read and changed by statements. */
 public final class SettingsHandler {
+    private static final Pattern MARKDOWN_LINK = Pattern.compile("\\[([^]]+)]\\([^)]+\\)");
+
     private SettingsHandler() {}
 
     public static void list(Exchange exchange) {
@@ -46,7 +49,7 @@ public final class SettingsHandler {
         };
         return Value.Struct.builder(5)
                 .put("name", Value.of(parameter.name()))
-                .put("description", Value.of(description))
+                .put("description", Value.of(MARKDOWN_LINK.matcher(description).replaceAll("$1")))
                 .put("default", isServer ? parameter.serverStandard() : parameter.standard())
                 .put("values", Value.of(parameter.values()))
                 .put("effect", Value.of(effect))

@@ -1,5 +1,6 @@
 # Served as JSON at /openapi.json. OpenApiTest compares this file with the route table, and sends its examples to a server in the order
 # in which they stand here. `&name` labels a node, `*name` repeats it, and `<<: *name` copies its members.
+# OpenApiTest also generates the table of routes in docs/reference/http.md from this file.
 openapi: 3.0.3
 info:
   title: Ibid HTTP API
@@ -8,7 +9,7 @@ info:
   description: |
     The API of `ibid serve` and `ibid peer --http`. Each operation names the least role that may call it in `x-role`:
     `none`, `read`, `write`, `admin` or `operator`. A peer refuses the operations that have `x-server-only`.
-    Those with `x-demo-only` exist only on the server of `ibid demo`.
+    Those with `x-demo-only` exist only on the server of `ibid demo`. `x-manual` names the page of the manual that explains an operation.
 
     Every GET also serves HEAD. A JSON body may be sent as `application/cbor` instead, and with `Content-Encoding: gzip`, except in a login.
     Later versions may add fields to a response.
@@ -38,6 +39,7 @@ paths:
       operationId: execute
       tags: [store]
       summary: Run one DQL statement as one transaction
+      x-manual: reference/http.md#statements
       description: A mutation needs the role `write`, and an administrative statement `admin`.
       x-role: read
       parameters: [{$ref: '#/components/parameters/TransactionId'}, {$ref: '#/components/parameters/RequestId'}]
@@ -83,6 +85,7 @@ paths:
       operationId: observe
       tags: [store]
       summary: Stream the results of a SELECT as they change
+      x-manual: reference/http.md#live-queries
       x-role: read
       parameters: &afterCommit [{$ref: '#/components/parameters/TransactionId'}]
       requestBody:
@@ -105,6 +108,7 @@ paths:
       operationId: importFile
       tags: [store]
       summary: Import a file of JSON, JSON lines, CSV or TSV, or an archive
+      x-manual: reference/http.md#import-and-export
       description: The whole file is validated, and then written in batches. The parameters are the options of `ibid import`.
       x-role: write
       parameters:
@@ -145,6 +149,7 @@ paths:
       operationId: exportFile
       tags: [store]
       summary: Export a collection, or the whole database as an archive
+      x-manual: reference/http.md#import-and-export
       description: The parameters are the options of `ibid export`.
       x-role: read
       parameters:
@@ -168,6 +173,7 @@ paths:
       operationId: uploadAttachment
       tags: [attachments]
       summary: Store the content of an attachment
+      x-manual: reference/http.md#attachments
       description: 'The credential needs a write rule. Afterwards, put the token `{"id": …, "len": …, "metadata": {}}` into a document.'
       x-role: write
       requestBody:
@@ -186,6 +192,7 @@ paths:
       operationId: downloadAttachment
       tags: [attachments]
       summary: Download an attachment, or a range of it
+      x-manual: reference/http.md#attachments
       x-role: read
       parameters:
         - {name: id, in: path, required: true, schema: {type: string}, example: RUFdAkMfKkaMhMzamyWW5aoiLUw27PNfri8qI7FFu6c5lw}
@@ -213,6 +220,7 @@ paths:
       operationId: eraseAttachment
       tags: [attachments]
       summary: Erase an attachment that no document refers to
+      x-manual: operations/erasing.md
       x-role: admin
       parameters: [{name: id, in: path, required: true, schema: {type: string}, example: RUFdAkMfKkaMhMzamyWW5aoiLUw27PNfri8qI7FFu6c5lw}]
       responses:
@@ -228,6 +236,7 @@ paths:
       operationId: listUnreferencedAttachments
       tags: [attachments]
       summary: List the attachments that no document refers to
+      x-manual: operations/erasing.md
       x-role: admin
       parameters: [{name: after, in: query, description: The `next` of the page before., schema: {type: string}}]
       responses:
@@ -255,6 +264,7 @@ paths:
       operationId: eraseUnreferencedAttachments
       tags: [attachments]
       summary: Erase all attachments that no document refers to
+      x-manual: operations/erasing.md
       description: It keeps those that are being transferred, and uploads of the last hour that still await their document.
       x-role: admin
       responses:
@@ -276,6 +286,7 @@ paths:
       operationId: write
       tags: [legacy]
       summary: Upsert, update and remove documents in one transaction
+      x-manual: reference/http.md#legacy-routes
       x-role: write
       parameters: *afterCommit
       requestBody:
@@ -310,6 +321,7 @@ paths:
       operationId: find
       tags: [legacy]
       summary: List the documents that match a query
+      x-manual: reference/http.md#legacy-routes
       x-role: read
       parameters: *afterCommit
       requestBody:
@@ -332,6 +344,7 @@ paths:
       operationId: findById
       tags: [legacy]
       summary: Read one document
+      x-manual: reference/http.md#legacy-routes
       x-role: read
       parameters: *afterCommit
       requestBody:
@@ -356,6 +369,7 @@ paths:
       operationId: count
       tags: [legacy]
       summary: Count the documents that match a query
+      x-manual: reference/http.md#legacy-routes
       x-role: read
       parameters: *afterCommit
       requestBody:
@@ -380,6 +394,7 @@ paths:
       operationId: getChallenge
       tags: [devices]
       summary: Get the challenge for a login
+      x-manual: reference/http.md#logging-in-and-syncing
       x-role: none
       security: []
       responses:
@@ -393,6 +408,7 @@ paths:
       operationId: logIn
       tags: [devices]
       summary: Exchange a user's token for the credentials of a device
+      x-manual: reference/http.md#logging-in-and-syncing
       x-role: none
       security: []
       requestBody:
@@ -414,6 +430,7 @@ paths:
       operationId: sync
       tags: [devices]
       summary: Open the WebSocket of the sync protocol
+      x-manual: reference/http.md#logging-in-and-syncing
       description: The device presents the `jwt` of its login in its first message.
       x-role: none
       security: []
@@ -426,6 +443,7 @@ paths:
       operationId: getPresence
       tags: [devices]
       summary: List the devices that a server reaches, or the mesh of a peer
+      x-manual: reference/http.md#the-mesh
       description: The credential must be allowed to read all documents.
       x-role: read
       responses:
@@ -437,6 +455,7 @@ paths:
       operationId: getMesh
       tags: [devices]
       summary: Describe all known peers and the links between them
+      x-manual: reference/http.md#the-mesh
       description: The credential must be allowed to read all documents.
       x-role: read
       responses:
@@ -448,6 +467,7 @@ paths:
       operationId: forgetDevice
       tags: [devices]
       summary: Forget a peer that is not connected
+      x-manual: reference/http.md#the-mesh
       description: Drops its sync state and its last report, if there are any. If it returns, the two peers compare their documents.
       x-role: admin
       parameters: [{name: peerKey, in: path, required: true, schema: {type: string}, example: pkA2sX0fLhLEJH-Lzm5WOkQPJ3A32BLeszoPShOUXYmMKW}]
@@ -464,6 +484,7 @@ paths:
       operationId: remoteExecute
       tags: [devices]
       summary: Run a SELECT on devices, also through relays
+      x-manual: reference/http.md#asking-devices
       description: Needs the role `admin`, or the permissions `remoteQuery` and `read.everything`. Each device checks the credential of this server or peer.
       x-role: read
       requestBody:
@@ -485,6 +506,7 @@ paths:
       operationId: listProviders
       tags: [devices]
       summary: List the identity providers that are in effect for the database
+      x-manual: operations/security.md
       x-role: admin
       responses:
         '200': {description: 'The providers, without secrets.', content: {application/json: {schema: {$ref: '#/components/schemas/ProviderList'}}}}
@@ -493,6 +515,7 @@ paths:
       operationId: setProvider
       tags: [devices]
       summary: Give the database a provider of its own, or replace that of the same name
+      x-manual: operations/security.md#providers-of-one-database
       description: "A database other than the main one uses the server's providers only while it has none of its own."
       x-role: operator
       x-server-only: true
@@ -512,6 +535,7 @@ paths:
       operationId: deleteProvider
       tags: [devices]
       summary: Delete a provider of the database's own
+      x-manual: operations/security.md#providers-of-one-database
       x-role: operator
       x-server-only: true
       parameters: [{name: name, in: path, required: true, schema: {type: string}, example: __playgroundProvider}]
@@ -525,6 +549,7 @@ paths:
       operationId: showAuthority
       tags: [devices]
       summary: Show the CA and the state of its rotation
+      x-manual: operations/security.md#rotating-the-ca-and-the-signing-key
       x-role: admin
       x-server-only: true
       responses:
@@ -537,6 +562,7 @@ paths:
       operationId: rotateAuthority
       tags: [devices]
       summary: Create a new CA and signing key, and keep trusting the previous ones
+      x-manual: operations/security.md#rotating-the-ca-and-the-signing-key
       x-role: operator
       x-server-only: true
       responses:
@@ -550,6 +576,7 @@ paths:
       operationId: retireAuthority
       tags: [devices]
       summary: Stop trusting the previous CA and signing key
+      x-manual: operations/security.md#rotating-the-ca-and-the-signing-key
       x-role: operator
       x-server-only: true
       responses:
@@ -563,6 +590,7 @@ paths:
       operationId: getUserPermissions
       tags: [devices]
       summary: Show a user's sets and rules, and whether they cover a document
+      x-manual: operations/access.md#over-http
       x-role: admin
       x-server-only: true
       parameters:
@@ -584,6 +612,7 @@ paths:
       operationId: revokeLogins
       tags: [devices]
       summary: Revoke the earlier logins that match a filter
+      x-manual: operations/security.md#revoking-logins
       x-role: admin
       x-server-only: true
       requestBody:
@@ -601,6 +630,7 @@ paths:
       operationId: listRevocations
       tags: [devices]
       summary: List the revocations
+      x-manual: operations/security.md#revoking-logins
       x-role: admin
       responses:
         '200': {description: The oldest comes first., content: {application/json: {schema: {$ref: '#/components/schemas/RevocationList'}}}}
@@ -612,7 +642,8 @@ paths:
     get:
       operationId: whoAmI
       tags: [keys]
-      summary: Describe the credential and the database of this request
+      summary: Read the name, the role and the database of this request's credential
+      x-manual: operations/security.md#api-keys
       x-role: read
       responses:
         '200': {description: The credential is valid., content: {application/json: {schema: {$ref: '#/components/schemas/Identity'}}}}
@@ -623,6 +654,7 @@ paths:
       operationId: createKey
       tags: [keys]
       summary: Create an API key
+      x-manual: operations/security.md#api-keys
       x-role: admin
       requestBody:
         required: true
@@ -641,6 +673,7 @@ paths:
       operationId: listKeys
       tags: [keys]
       summary: List the API keys
+      x-manual: operations/security.md#api-keys
       x-role: admin
       responses:
         '200': {description: 'The keys, expired ones too.', content: {application/json: {schema: {$ref: '#/components/schemas/ApiKeyList'}}}}
@@ -651,6 +684,7 @@ paths:
       operationId: revokeKey
       tags: [keys]
       summary: Revoke an API key
+      x-manual: operations/security.md#api-keys
       x-role: admin
       parameters: [{name: name, in: path, required: true, description: 'The name of the key, or the key itself.', schema: {type: string}, example: reports}]
       responses:
@@ -665,6 +699,7 @@ paths:
       operationId: createFeed
       tags: [feeds]
       summary: Create a change feed
+      x-manual: operations/feeds.md
       x-role: admin
       requestBody:
         required: true
@@ -680,6 +715,7 @@ paths:
       operationId: listFeeds
       tags: [feeds]
       summary: List the change feeds, with their lag and their errors
+      x-manual: operations/feeds.md
       x-role: admin
       responses:
         '200': {description: The feeds by name., content: {application/json: {schema: {$ref: '#/components/schemas/FeedList'}}}}
@@ -690,6 +726,7 @@ paths:
       operationId: updateFeedSink
       tags: [feeds]
       summary: Change where a feed's events go
+      x-manual: operations/feeds.md
       description: Pending events are kept. Unless the type changes, so are the fields that the body leaves out; null resets one.
       x-role: admin
       parameters: &feedName [{name: name, in: path, required: true, schema: {type: string}, example: billing}]
@@ -707,6 +744,7 @@ paths:
       operationId: skipFeedEvent
       tags: [feeds]
       summary: Give up the one event at which a feed fails
+      x-manual: operations/feeds.md
       description: Later events are kept. Name the event, so that a repeated request cannot skip another one.
       x-role: admin
       parameters: *feedName
@@ -726,6 +764,7 @@ paths:
       operationId: setFeedHosts
       tags: [feeds]
       summary: Limit the hosts to which the feeds of a database send
+      x-manual: operations/feeds.md#limiting-the-hosts
       description: A feed to another host fails from now on, and keeps its events.
       x-role: operator
       requestBody:
@@ -739,6 +778,7 @@ paths:
       operationId: getFeedHosts
       tags: [feeds]
       summary: List the hosts to which feeds may send
+      x-manual: operations/feeds.md
       x-role: admin
       responses:
         '200': {description: The list., content: *feedHosts}
@@ -749,6 +789,7 @@ paths:
       operationId: getFeed
       tags: [feeds]
       summary: Show a change feed
+      x-manual: operations/feeds.md
       x-role: admin
       parameters: *feedName
       responses:
@@ -759,6 +800,7 @@ paths:
       operationId: deleteFeed
       tags: [feeds]
       summary: Delete a change feed and its pending events
+      x-manual: operations/feeds.md
       x-role: admin
       parameters: *feedName
       responses:
@@ -773,6 +815,7 @@ paths:
       operationId: createConnector
       tags: [connectors]
       summary: Connect tables of PostgreSQL to collections
+      x-manual: operations/postgres.md
       description: The server first checks PostgreSQL. An error names the SQL that fixes it.
       x-role: admin
       requestBody:
@@ -789,6 +832,7 @@ paths:
       operationId: listConnectors
       tags: [connectors]
       summary: List the connectors, with their state and their lag
+      x-manual: operations/postgres.md
       x-role: admin
       responses:
         '200': {description: The connectors by name., content: {application/json: {schema: {$ref: '#/components/schemas/ConnectorList'}}}}
@@ -799,6 +843,7 @@ paths:
       operationId: updateConnectorConnection
       tags: [connectors]
       summary: Change the address, the credentials, the retention or the tables of a connector
+      x-manual: operations/postgres.md
       description: >-
         Each given field replaces the stored one, and `tables` with options also replaces `readOnly` and `counters`. Only the tables that are new or
         have new options are read. A removed table keeps its documents, and its waiting writes become rejections. A new address or CA needs the password.
@@ -818,6 +863,7 @@ paths:
       operationId: resyncConnector
       tags: [connectors]
       summary: Compare all rows with their documents, and restart a halted connector
+      x-manual: operations/postgres.md
       description: Where they differ, the side of `keep` wins, and the losing values become documents of `connector_rejections`.
       x-role: admin
       parameters: *connectorName
@@ -837,6 +883,7 @@ paths:
       operationId: retryRejections
       tags: [connectors]
       summary: Write rejected values into their documents again
+      x-manual: operations/postgres.md
       description: Each retry removes its rejection, so it applies once. If PostgreSQL refuses it again, it gets a new rejection.
       x-role: admin
       parameters: *connectorName
@@ -862,7 +909,8 @@ paths:
     post:
       operationId: giveUpWaitingWrites
       tags: [connectors]
-      summary: End the wait of writes
+      summary: End the wait of a connector's writes
+      x-manual: operations/postgres.md
       description: Each gets a last attempt. If that fails, it is undone and listed as rejected.
       x-role: admin
       parameters: *connectorName
@@ -879,6 +927,7 @@ paths:
       operationId: getConnector
       tags: [connectors]
       summary: Show a connector
+      x-manual: operations/postgres.md
       x-role: admin
       parameters: *connectorName
       responses:
@@ -889,6 +938,7 @@ paths:
       operationId: deleteConnector
       tags: [connectors]
       summary: Delete a connector and its replication slot
+      x-manual: operations/postgres.md
       description: Rows and documents stay. Changes that wait for PostgreSQL never reach it.
       x-role: admin
       parameters:
@@ -903,7 +953,8 @@ paths:
     get:
       operationId: diagnoseConnectors
       tags: [connectors]
-      summary: List the connectors that have halted, fail, lag or retain much WAL
+      summary: List the connectors that have halted, fail, lag or retain much WAL, as `doctor` does
+      x-manual: operations/postgres.md#monitoring
       description: The credential must be allowed to read all documents. Only an administrator gets the text of an error.
       x-role: read
       responses:
@@ -917,6 +968,7 @@ paths:
       operationId: createDatabase
       tags: [databases]
       summary: Create a database
+      x-manual: operations/servers.md#several-databases
       x-role: operator
       x-server-only: true
       requestBody:
@@ -931,6 +983,7 @@ paths:
       operationId: listDatabases
       tags: [databases]
       summary: List the databases
+      x-manual: operations/servers.md#several-databases
       x-role: operator
       responses:
         '200': {description: The databases., content: {application/json: {schema: {$ref: '#/components/schemas/DatabaseList'}}}}
@@ -941,6 +994,7 @@ paths:
       operationId: dropDatabase
       tags: [databases]
       summary: Drop a database and delete its folder
+      x-manual: operations/servers.md#several-databases
       x-role: operator
       x-server-only: true
       parameters: [{name: id, in: path, required: true, schema: {type: string}, example: shop}]
@@ -964,6 +1018,7 @@ paths:
       operationId: recoverDatabase
       tags: [databases]
       summary: Continue a database of a cluster that is halted because its log has lost records
+      x-manual: operations/cluster-storage.md#when-kafka-loses-records
       x-role: operator
       x-server-only: true
       parameters: [{name: id, in: path, required: true, schema: {type: string}, example: shop}]
@@ -991,6 +1046,7 @@ paths:
       operationId: describeCluster
       tags: [databases]
       summary: List the servers of the cluster, the leader of each database, and the lag of its followers
+      x-manual: reference/http.md#administration
       x-role: admin
       parameters:
         - {name: hashes, in: query, schema: {type: boolean}, description: Also hash every replica. Needs the operator key.}
@@ -1005,6 +1061,7 @@ paths:
       operationId: getHealth
       tags: [operations]
       summary: Check that the process responds
+      x-manual: operations/monitoring.md#health-and-readiness
       x-role: none
       security: []
       responses:
@@ -1015,6 +1072,7 @@ paths:
       operationId: getReadiness
       tags: [operations]
       summary: Check that the server should get traffic
+      x-manual: operations/monitoring.md#health-and-readiness
       x-role: none
       security: []
       responses:
@@ -1026,6 +1084,7 @@ paths:
       operationId: getMetrics
       tags: [operations]
       summary: Read the metrics
+      x-manual: operations/monitoring.md#metrics
       description: The credential must be allowed to read all documents. Only the operator key sees other databases.
       x-role: read
       responses:
@@ -1037,6 +1096,7 @@ paths:
       operationId: downloadBackup
       tags: [operations]
       summary: Download a backup
+      x-manual: reference/http.md#administration
       description: With the operator key it holds all databases, unless the URL names one. With another key it holds that key's database. The main database needs the operator key if its CA also signs the TLS certificate of other databases.
       x-role: admin
       parameters:
@@ -1055,6 +1115,7 @@ paths:
       operationId: getBackupStatus
       tags: [operations]
       summary: Read the lag of the archive and the age of the last backup
+      x-manual: operations/monitoring.md#backups-and-the-archive
       description: The credential must be allowed to read all documents.
       x-role: read
       responses:
@@ -1066,6 +1127,7 @@ paths:
       operationId: undo
       tags: [operations]
       summary: Preview or apply the undo of a mistaken DELETE or UPDATE
+      x-manual: operations/undo.md
       description: The server reads the span from its archive. The request has no time limit, and can be repeated.
       x-role: admin
       requestBody:
@@ -1086,6 +1148,7 @@ paths:
       operationId: describeSchema
       tags: [operations]
       summary: Describe the declared collections that the credential may read
+      x-manual: reference/schema-tools.md#a-servers-schema
       x-role: read
       responses:
         '200': {description: Both fields are empty without a schema., content: {application/json: {schema: {$ref: '#/components/schemas/DeclaredSchema'}}}}
@@ -1096,6 +1159,7 @@ paths:
       operationId: listSettings
       tags: [operations]
       summary: Describe the system parameters
+      x-manual: reference/settings.md
       description: The statement `SHOW ALL` reads their values, and `ALTER SYSTEM` changes them.
       x-role: admin
       responses:
@@ -1107,6 +1171,7 @@ paths:
       operationId: getLimits
       tags: [operations]
       summary: Read the limits of the database, and what it uses
+      x-manual: operations/limits.md
       x-role: admin
       responses:
         '200': &limits {description: The limits in force., content: {application/json: {schema: {$ref: '#/components/schemas/LimitsReport'}}}}
@@ -1115,6 +1180,7 @@ paths:
       operationId: setLimits
       tags: [operations]
       summary: Change some limits of the database
+      x-manual: operations/limits.md
       x-role: operator
       requestBody:
         required: true
@@ -1129,6 +1195,7 @@ paths:
       operationId: listAuditEntries
       tags: [operations]
       summary: Read the latest entries of the audit log
+      x-manual: operations/monitoring.md#the-audit-log
       description: Only the operator key sees the entries of other databases.
       x-role: admin
       parameters:
@@ -1143,7 +1210,8 @@ paths:
     get: &describe
       operationId: getOpenApi
       tags: [operations]
-      summary: Read this document
+      summary: Read the OpenAPI document
+      x-manual: reference/http.md#openapi
       x-role: none
       security: []
       responses:
@@ -1157,6 +1225,7 @@ paths:
       operationId: getDemo
       tags: [demo]
       summary: Describe the peers and links of the demo
+      x-manual: operations/console.md#the-demo
       description: The credential must be allowed to read all documents.
       x-role: read
       x-demo-only: true
@@ -1169,6 +1238,7 @@ paths:
       operationId: changeDemoLink
       tags: [demo]
       summary: Cut a link, or let it reconnect
+      x-manual: operations/console.md#the-demo
       x-role: admin
       x-demo-only: true
       parameters: [{name: id, in: path, required: true, schema: {type: string}, example: anna-server}]
@@ -1186,6 +1256,7 @@ paths:
       operationId: writeDemoNote
       tags: [demo]
       summary: Write the note on one peer, also while its links are cut
+      x-manual: operations/console.md#the-demo
       x-role: admin
       x-demo-only: true
       parameters: [{name: name, in: path, required: true, schema: {type: string}, example: anna}]
@@ -1203,6 +1274,7 @@ paths:
       operationId: getDemoCabin
       tags: [demo]
       summary: Describe the flight attendants of the radio demo
+      x-manual: operations/console.md#the-radio-demo
       description: The credential must be allowed to read all documents.
       x-role: read
       x-demo-only: true
@@ -1215,6 +1287,7 @@ paths:
       operationId: moveDemoAttendant
       tags: [demo]
       summary: Move an attendant and its simulated radio
+      x-manual: operations/console.md#the-radio-demo
       x-role: admin
       x-demo-only: true
       parameters: [{name: name, in: path, required: true, schema: {type: string}, example: Economy}]
@@ -1234,6 +1307,7 @@ paths:
       operationId: takeDemoOrder
       tags: [demo]
       summary: Take an order on one tablet
+      x-manual: operations/console.md#the-radio-demo
       x-role: admin
       x-demo-only: true
       parameters: [{name: name, in: path, required: true, schema: {type: string}, example: Economy}]
@@ -1253,6 +1327,7 @@ paths:
       operationId: serveDemoOrder
       tags: [demo]
       summary: Mark an order as served on one tablet
+      x-manual: operations/console.md#the-radio-demo
       x-role: admin
       x-demo-only: true
       parameters: [{name: name, in: path, required: true, schema: {type: string}, example: Economy}]

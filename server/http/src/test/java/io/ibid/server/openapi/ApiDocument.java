@@ -65,12 +65,14 @@ final class ApiDocument {
 
     /** In the order of the document, without those that only the demo serves. */
     List<Operation> operations() {
+        return operationsWithDemo().stream().filter(operation -> !operation.node().has("x-demo-only")).toList();
+    }
+
+    List<Operation> operationsWithDemo() {
         List<Operation> all = new ArrayList<>();
         for (Map.Entry<String, JsonNode> path : root.required("paths").properties()) {
             for (Map.Entry<String, JsonNode> method : path.getValue().properties()) {
-                if (!method.getValue().has("x-demo-only")) {
-                    all.add(new Operation(method.getKey().toUpperCase(Locale.ROOT), path.getKey(), method.getValue()));
-                }
+                all.add(new Operation(method.getKey().toUpperCase(Locale.ROOT), path.getKey(), method.getValue()));
             }
         }
         return all;
