@@ -1,11 +1,7 @@
 package io.ibid.cli;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.ibid.testkit.GeneratedFile;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -20,7 +16,8 @@ import picocli.CommandLine.Model.OptionSpec;
 class ConfigurationReferenceTest {
     @Test
     void the_page_lists_every_key() throws IOException {
-        new GeneratedFile("docs/reference/configuration.md", getClass()).checkTable("| Key | Value | Command | Meaning |", rows());
+        new GeneratedFile("docs/reference/configuration.md", getClass())
+                .checkTable("| Key | Value | Command | Meaning |", rows());
     }
 
     /** An option that both commands describe alike has one row. */
@@ -41,7 +38,8 @@ class ConfigurationReferenceTest {
             }
         }
         List<List<String>> rows = new ArrayList<>();
-commands.forEach((row, command) -> rows.add(List.of("`" + row.key() + "`", "`" + row.value() + "`", command, row.meaning())));
-return rows;
+        commands.forEach((row, command) ->
+                rows.add(List.of("`" + row.key() + "`", "`" + row.value() + "`", command, row.meaning())));
+        return rows;
     }
 }

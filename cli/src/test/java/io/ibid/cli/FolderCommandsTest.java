@@ -213,11 +213,16 @@ class FolderCommandsTest {
 
     @Test
     void a_folder_whose_name_the_store_cannot_take_is_refused_before_anything_is_made() throws IOException {
-        StringWriter err = new StringWriter();
         String smile = folder + "/\uD83D\uDE00";
-        int code =
-                Main.run(new PrintWriter(new StringWriter()), new PrintWriter(err), "dql", "SELECT 1", "--data", smile);
-        assertThat(code).isNotZero();
+        StringWriter err = new StringWriter();
+        String[] dql = {"dql", "SELECT 1", "--data", smile};
+        System.setProperty(StoreKind.PROPERTY, "rocksdb");
+        try {
+            int code = Main.run(new PrintWriter(new StringWriter()), new PrintWriter(err), dql);
+            assertThat(code).isNotZero();
+        } finally {
+            System.clearProperty(StoreKind.PROPERTY);
+        }
         assertThat(err.toString()).startsWith("error: ").contains(smile);
         assertThat(folder).isEmptyDirectory();
     }
@@ -248,7 +253,8 @@ class FolderCommandsTest {
     @ParameterizedTest
     @EnumSource(StoreKind.class)
     void a_flipped_bit_is_found(StoreKind store) throws IOException {
-        DatabaseDirectory.lock(store.chosenIn(DatabaseOptions.peer(folder.resolve("data/demo"), "demo"))).close();
+        DatabaseDirectory.lock(store.chosenIn(DatabaseOptions.peer(folder.resolve("data/demo"), "demo")))
+                .close();
         run("dql", "INSERT INTO cars DOCUMENTS ({'color':'" + "red".repeat(500) + "'})");
         Path table;
         try (Stream<Path> files = Files.list(folder.resolve("data/demo/ditto_store"))) {

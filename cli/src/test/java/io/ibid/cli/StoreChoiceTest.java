@@ -33,7 +33,10 @@ final class StoreChoiceTest {
     @Test
     void an_app_and_a_command_create_sorted_files() {
         Path app = root.resolve("app");
-        DittoFactory.create(new DittoConfig.Builder("shop").persistenceDirectory(app).build()).close();
+        DittoFactory.create(new DittoConfig.Builder("shop")
+                        .persistenceDirectory(app)
+                        .build())
+                .close();
         ibid("dql", "--data", root, "INSERT INTO cars DOCUMENTS ({'_id': 1})");
 
         assertThat(StoreKind.of(app)).isEqualTo(SORTED_FILES);
@@ -44,8 +47,10 @@ final class StoreChoiceTest {
     void the_variable_chooses_the_store_and_the_folder_keeps_it() {
         Path device = root.resolve("device");
         Path server = root.resolve("server");
-        OpenDatabase.open(DatabaseOptions.peer(device, "demo").under(Map.of("IBID_STORE", "rocksdb"))).close();
-        OpenDatabase.open(DatabaseOptions.server(server, "demo").under(Map.of("IBID_STORE", "sorted-files"))).close();
+        OpenDatabase.open(DatabaseOptions.peer(device, "demo").under(Map.of("IBID_STORE", "rocksdb")))
+                .close();
+        OpenDatabase.open(DatabaseOptions.server(server, "demo").under(Map.of("IBID_STORE", "sorted-files")))
+                .close();
         ibid("dql", "--data", device, "INSERT INTO cars DOCUMENTS ({'_id': 1})");
 
         assertThat(StoreKind.of(device)).isEqualTo(ROCKSDB);
@@ -57,7 +62,13 @@ final class StoreChoiceTest {
         Path data = root.resolve("data");
         Path backup = root.resolve("all.backup");
         Path restored = root.resolve("restored");
-        ibid("import", Files.writeString(root.resolve("cars.jsonl"), "{\"_id\": \"red\"}"), "--collection", "cars", "--data", data);
+        ibid(
+                "import",
+                Files.writeString(root.resolve("cars.jsonl"), "{\"_id\": \"red\"}"),
+                "--collection",
+                "cars",
+                "--data",
+                data);
         try (OpenDatabase database = OpenDatabase.open(DatabaseOptions.server(data.resolve("demo"), "demo"));
                 Server server = Server.start(database, new ServerOptions("127.0.0.1", 0).operatorKey(API_KEY))) {
             String url = "http://127.0.0.1:" + server.port();
@@ -75,7 +86,9 @@ final class StoreChoiceTest {
     private static String ibid(Object... words) {
         StringWriter output = new StringWriter();
         String[] arguments = Stream.of(words).map(Object::toString).toArray(String[]::new);
-        assertThat(Main.run(new PrintWriter(output), new PrintWriter(output), arguments)).as(output::toString).isZero();
+        assertThat(Main.run(new PrintWriter(output), new PrintWriter(output), arguments))
+                .as(output::toString)
+                .isZero();
         return output.toString();
     }
 }

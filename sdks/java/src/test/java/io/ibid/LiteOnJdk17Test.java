@@ -51,7 +51,7 @@ class LiteOnJdk17Test {
                         "-Dlogback.configurationFile=" + System.getProperty("logback.configurationFile"))
                 .arguments("-cp", tests + File.pathSeparator + libraries(), AcceptanceRun.class.getName())
                 .without("IBID_STORE")
-.with("IBID_TEST_ENCRYPTED", isEncrypted)
+                .with("IBID_TEST_ENCRYPTED", isEncrypted)
                 .output();
         assertThat(output).containsPattern("[0-9]{2,} passed on Java 17");
         System.out.println(output.lines().toList().getLast());

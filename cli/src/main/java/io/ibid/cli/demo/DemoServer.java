@@ -24,7 +24,8 @@ record DemoServer(OpenDatabase database, Server http, String url) implements End
     /** @param metadata the JSON object with which the server describes itself in the mesh */
     static DemoServer start(Path directory, ServerOptions options, String metadata) {
         // Sorted files let the demo run on a platform for which RocksDB has no library.
-        OpenDatabase database = OpenDatabase.open(StoreKind.SORTED_FILES.preferredIn(DatabaseOptions.server(directory.resolve(DATABASE), DATABASE)));
+        OpenDatabase database = OpenDatabase.open(
+                StoreKind.SORTED_FILES.preferredIn(DatabaseOptions.server(directory.resolve(DATABASE), DATABASE)));
         try {
             database.mesh().introduce(JvmMachine.described(NAME, metadata));
             database.sync().start(List.of("127.0.0.1:0"), List.of());

@@ -143,7 +143,10 @@ class ArchiveTest {
     void an_app_moves_from_ibid_peer_to_ibid_lite_by_the_command_that_its_error_names() throws Exception {
         compile(Project.writeTwoPeers(folder.resolve("sources")));
         Path app = Files.createDirectory(folder.resolve("app"));
-        assertThat(twoPeers(app, merge(classPath("peer"))).with("IBID_STORE", "rocksdb").output()).contains("The phone has");
+        assertThat(twoPeers(app, merge(classPath("peer")))
+                        .with("IBID_STORE", "rocksdb")
+                        .output())
+                .contains("The phone has");
         List<Path> databases = files(app).stream()
                 .filter(file -> file.endsWith("ditto_store/CURRENT"))
                 .map(file -> app.resolve(file).getParent().getParent())
@@ -328,7 +331,7 @@ class ArchiveTest {
                 folder,
                 archive.runtime(),
                 "--enable-native-access=rocksdbjni",
-"-Dibid.store=rocksdb",
+                "-Dibid.store=rocksdb",
                 "-p",
                 modulePath,
                 "-m",
@@ -352,7 +355,7 @@ class ArchiveTest {
                 archive.runtime().resolve("bin/java"),
                 "-XX:TieredStopAtLevel=1",
                 "--enable-native-access=rocksdbjni",
-"-Dibid.store=rocksdb",
+                "-Dibid.store=rocksdb",
                 "-p",
                 modulePath,
                 "-m",

@@ -160,7 +160,13 @@ class FreshCloneTest {
                 + File.pathSeparator
                 + folder.resolve("build/classes/java/main");
         Project.assertTwoPeersRuns(
-                folder, Command.JDK, "--enable-native-access=ALL-UNNAMED", storeOption(path), "-cp", path, "app.TwoPeers");
+                folder,
+                Command.JDK,
+                "--enable-native-access=ALL-UNNAMED",
+                storeOption(path),
+                "-cp",
+                path,
+                "app.TwoPeers");
         return path;
     }
 
@@ -212,9 +218,17 @@ class FreshCloneTest {
         String path = libraries + File.pathSeparator + folder.resolve("target/classes");
         String unnamed = "--enable-native-access=ALL-UNNAMED";
         Project.assertTwoPeersRuns(folder, Command.JDK, unnamed, storeOption(path), "-cp", path, "app.TwoPeers");
-        Project.assertTwoPeersRuns(folder, Command.JDK, unnamed, storeOption(path), "-jar", folder.resolve("target/app-1.jar"));
         Project.assertTwoPeersRuns(
-                folder, runtime, "--enable-native-access=rocksdbjni", storeOption(path), "-p", path, "-m", "app/app.TwoPeers");
+                folder, Command.JDK, unnamed, storeOption(path), "-jar", folder.resolve("target/app-1.jar"));
+        Project.assertTwoPeersRuns(
+                folder,
+                runtime,
+                "--enable-native-access=rocksdbjni",
+                storeOption(path),
+                "-p",
+                path,
+                "-m",
+                "app/app.TwoPeers");
         return Stream.of(libraries.split(File.pathSeparator)).map(File::new).toList();
     }
 

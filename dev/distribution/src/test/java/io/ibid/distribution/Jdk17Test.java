@@ -58,9 +58,17 @@ class Jdk17Test {
     void a_program_runs_on_both_libraries_with_the_jdks_intrinsics() throws Exception {
         Path loaded = folder.resolve("loaded.txt");
         for (String store : List.of("sorted-files", "rocksdb")) {
-String jars = store.equals("rocksdb") ? archive.ibid(folder, "classpath").output().strip() : lite;
+            String jars = store.equals("rocksdb")
+                    ? archive.ibid(folder, "classpath").output().strip()
+                    : lite;
             Project.assertTwoPeersRuns(
-                    folder, jdk, "-Xlog:class+load:file=" + loaded, "-Dibid.store=" + store, "-cp", withPrograms(jars), "app.TwoPeers");
+                    folder,
+                    jdk,
+                    "-Xlog:class+load:file=" + loaded,
+                    "-Dibid.store=" + store,
+                    "-cp",
+                    withPrograms(jars),
+                    "app.TwoPeers");
             assertThat(loaded).content().contains("JdkIntrinsics");
         }
     }

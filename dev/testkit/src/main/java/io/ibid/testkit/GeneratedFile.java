@@ -40,7 +40,8 @@ public record GeneratedFile(String path, Class<?> test) {
         } else if (!Files.readAllLines(file).equals(lines)) {
             Path module = Checkout.ROOT.relativize(Path.of("").toAbsolutePath());
             throw new AssertionError(path + " differs from the source from which " + test.getSimpleName()
-                    + " generates it. Make your change in that source, and run:\nmvn -Dfast -pl " + module + " -am test -Dtest="
+                    + " generates it. Make your change in that source, and run:\nmvn -Dfast -pl " + module
+                    + " -am test -Dtest="
                     + test.getSimpleName() + " -Dsurefire.failIfNoSpecifiedTests=false -Dibid.regenerate=true");
         }
     }

@@ -29,7 +29,8 @@ class FailedFlushAcceptanceTest {
 
     @Test
     void the_error_says_to_reopen_the_database_which_then_has_every_acknowledged_write() throws IOException {
-        DatabaseDirectory.lock(StoreKind.ROCKSDB.chosenIn(DatabaseOptions.peer(folder, "shop"))).close();
+        DatabaseDirectory.lock(StoreKind.ROCKSDB.chosenIn(DatabaseOptions.peer(folder, "shop")))
+                .close();
         int acknowledged;
         try (Ditto ditto = open()) {
             List<Path> obstacles = blockSstFiles();

@@ -26,7 +26,7 @@ class OldReadersTest {
     @Tag("long")
     void the_oldest_readers_fail_and_the_writer_never_does(@TempDir Path directory) throws Exception {
         Command.java(OldReadersTest.class, "-Xmx64m", "-XX:+ExitOnOutOfMemoryError", "-Dibid.store=sorted-files")
-.without("IBID_STORE")
+                .without("IBID_STORE")
                 .arguments(directory)
                 .output();
     }

@@ -43,7 +43,8 @@ record Transfer(Backlog backlog, Direction direction, Shape link, Duration login
                 Server http =
                         Server.start(server, new ServerOptions("127.0.0.1", 0).providers(List.of(webhook.provider())));
                 ShapingRelay relay = new ShapingRelay(http.port(), FAST);
-                OpenDatabase device = OpenDatabase.open(StoreVariant.ROCKSDB.chosenIn(DatabaseOptions.peer(folder.resolve("device"), DATABASE)))) {
+                OpenDatabase device = OpenDatabase.open(
+                        StoreVariant.ROCKSDB.chosenIn(DatabaseOptions.peer(folder.resolve("device"), DATABASE)))) {
             String url = "http://127.0.0.1:" + relay.port();
             server.sync().start(List.of(), List.of());
             device.sync().logins().use(ServerAddress.parse(url), LoginWebhook.PROVIDER, "token");

@@ -82,7 +82,8 @@ public final class PostgresBenchmarks {
     /** From sending an INSERT to PostgreSQL until the observer of a device has the row. */
     private static List<Measurement> latency(Row row, LocalPostgres postgres, Settings settings)
             throws IOException, InterruptedException {
-        DatabaseOptions options = StoreVariant.ROCKSDB.chosenIn(DatabaseOptions.peer(settings.folder().resolve("device"), LocalCluster.MAIN_DATABASE));
+        DatabaseOptions options = StoreVariant.ROCKSDB.chosenIn(
+                DatabaseOptions.peer(settings.folder().resolve("device"), LocalCluster.MAIN_DATABASE));
         try (Connected ibid = new Connected(postgres, settings, "observed");
                 Decoded decoded = new Decoded(postgres);
                 OpenDatabase device = OpenDatabase.open(options)) {

@@ -35,7 +35,8 @@ record OpenBenchmark(String name) implements Benchmark {
     @Override
     public List<Measurement> run(Settings settings) throws IOException, InterruptedException {
         Path ours = settings.folder().resolve("ours");
-        try (OpenDatabase database = OpenDatabase.open(StoreVariant.ROCKSDB.chosenIn(DatabaseOptions.peer(ours, "bench")))) {
+        try (OpenDatabase database =
+                OpenDatabase.open(StoreVariant.ROCKSDB.chosenIn(DatabaseOptions.peer(ours, "bench")))) {
             Documents.load(DOCUMENTS, documents -> {
                 List<Value> structs = documents.stream()
                         .<Value>map(Documents.Document::struct)

@@ -53,8 +53,8 @@ final class Team {
         server =
                 resources.add(new ServerProcess(Files.createDirectories(folder.resolve("server")), false, Filter.SETS));
         for (int user = 0; user < users; user++) {
-            devices.add(resources.add(
-                    OpenDatabase.open(StoreVariant.ROCKSDB.chosenIn(DatabaseOptions.peer(folder.resolve("user" + user), BenchServer.DATABASE)))));
+            devices.add(resources.add(OpenDatabase.open(StoreVariant.ROCKSDB.chosenIn(
+                    DatabaseOptions.peer(folder.resolve("user" + user), BenchServer.DATABASE)))));
         }
         try (HttpConnection http = server.connect()) {
             load(http);

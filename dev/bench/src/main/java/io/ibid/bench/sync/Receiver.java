@@ -92,7 +92,8 @@ final class Receiver {
 
     private String open(Path folder, String sender) throws Exception {
         collection = "orders";
-        return open(StoreVariant.ROCKSDB.chosenIn(DatabaseOptions.peer(folder, Sender.DATABASE)), sender, ALL, List.of());
+        return open(
+                StoreVariant.ROCKSDB.chosenIn(DatabaseOptions.peer(folder, Sender.DATABASE)), sender, ALL, List.of());
     }
 
     private String openTill(Path folder, String sender, CatalogueBenchmark.Till till) throws Exception {

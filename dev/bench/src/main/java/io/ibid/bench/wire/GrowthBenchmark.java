@@ -31,7 +31,8 @@ record GrowthBenchmark(String name, int documents, int updates) implements Bench
     public List<Measurement> run(Settings settings) throws IOException {
         Path folder = settings.folder().resolve("database");
         Random random = new Random(7);
-        try (OpenDatabase database = OpenDatabase.open(StoreVariant.ROCKSDB.chosenIn(DatabaseOptions.peer(folder, "growth")))) {
+        try (OpenDatabase database =
+                OpenDatabase.open(StoreVariant.ROCKSDB.chosenIn(DatabaseOptions.peer(folder, "growth")))) {
             NoiseDocuments.insert(database, documents);
         }
         double before = compacted(folder);

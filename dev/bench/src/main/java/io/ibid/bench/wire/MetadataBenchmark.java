@@ -21,7 +21,8 @@ record MetadataBenchmark(String name, int documents) implements Benchmark {
     public List<Measurement> run(Settings settings) throws IOException {
         Path folder = settings.folder().resolve("database");
         long jsonBytes;
-        try (OpenDatabase database = OpenDatabase.open(StoreVariant.ROCKSDB.chosenIn(DatabaseOptions.peer(folder, "metadata")))) {
+        try (OpenDatabase database =
+                OpenDatabase.open(StoreVariant.ROCKSDB.chosenIn(DatabaseOptions.peer(folder, "metadata")))) {
             jsonBytes = NoiseDocuments.insert(database, documents);
         }
         // Opening and closing the database flushes its log into tables.

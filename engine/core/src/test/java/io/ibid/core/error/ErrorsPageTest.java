@@ -17,14 +17,15 @@ import org.junit.jupiter.api.Test;
 /** Keeps docs/reference/errors.md equal to the codes that the engine, the HTTP API and the npm package raise. */
 class ErrorsPageTest {
     private static final Pattern ROW_OF_PAGE = Pattern.compile("(?m)^\\| `([^`]+)`( \\| [^|\\n]+){2,} \\|$");
-    private static final Pattern ROW_WITH_TYPE = Pattern.compile("(?m)^\\| `([^`]+)`(?: \\| [^|\\n]+){2} \\| `(\\w+)\\.(\\w+)` \\|$");
+    private static final Pattern ROW_WITH_TYPE =
+            Pattern.compile("(?m)^\\| `([^`]+)`(?: \\| [^|\\n]+){2} \\| `(\\w+)\\.(\\w+)` \\|$");
     private static final Pattern HTTP_FAILURE = Pattern.compile("new Failure\\(\\s*[\\w.()]+,\\s*\"([^\"]+)\"");
     private static final Pattern DECLARED_IN_JAVASCRIPT = Pattern.compile("(?m)^  '?([a-z/-]+)'?: '.*',$");
 
     @Test
     void the_page_has_one_row_with_a_cause_and_a_remedy_for_each_code_and_no_other() throws IOException {
         Set<String> raised = new TreeSet<>();
-Stream.of(ErrorCode.values()).map(ErrorCode::text).forEach(raised::add);
+        Stream.of(ErrorCode.values()).map(ErrorCode::text).forEach(raised::add);
         raised.addAll(matches(HTTP_FAILURE, text("server/http/src/main/java")));
         raised.addAll(matches(HTTP_FAILURE, text("server/cluster/src/main/java")));
         raised.addAll(raisedInJavaScript());
@@ -35,9 +36,13 @@ Stream.of(ErrorCode.values()).map(ErrorCode::text).forEach(raised::add);
     /** The tests of each SDK check its error types against that table. */
     @Test
     void the_table_for_the_sdks_is_generated_from_the_page() throws IOException {
-        Stream<String> rows = ROW_WITH_TYPE.matcher(text("docs/reference/errors.md")).results()
-                .map(row -> String.join("\t", row.group(1), row.group(2), row.group(3))).sorted();
-        new GeneratedFile("hosts/native/error-codes.tsv", getClass()).check(Stream.concat(Stream.of("code\tcategory\treason"), rows).toList());
+        Stream<String> rows = ROW_WITH_TYPE
+                .matcher(text("docs/reference/errors.md"))
+                .results()
+                .map(row -> String.join("\t", row.group(1), row.group(2), row.group(3)))
+                .sorted();
+        new GeneratedFile("hosts/native/error-codes.tsv", getClass())
+                .check(Stream.concat(Stream.of("code\tcategory\treason"), rows).toList());
     }
 
     /** The package also declares codes of Ditto that it never uses. */

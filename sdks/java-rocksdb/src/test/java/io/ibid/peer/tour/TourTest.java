@@ -62,8 +62,10 @@ class TourTest {
     void an_insert_passes_every_stop_in_the_order_of_the_tour() throws Exception {
         CountDownLatch first = new CountDownLatch(1);
         CountDownLatch arrived = new CountDownLatch(2);
-        try (OpenDatabase here = OpenDatabase.open(StoreKind.ROCKSDB.chosenIn(DatabaseOptions.peer(directory.resolve("here"), "tour")));
-                OpenDatabase there = OpenDatabase.open(StoreKind.ROCKSDB.chosenIn(DatabaseOptions.peer(directory.resolve("there"), "tour")))) {
+        try (OpenDatabase here = OpenDatabase.open(
+                        StoreKind.ROCKSDB.chosenIn(DatabaseOptions.peer(directory.resolve("here"), "tour")));
+                OpenDatabase there = OpenDatabase.open(
+                        StoreKind.ROCKSDB.chosenIn(DatabaseOptions.peer(directory.resolve("there"), "tour")))) {
             there.subscribe("SELECT * FROM cars", Value.Struct.EMPTY, StatementOptions.FLEXIBLE);
             there.observe("SELECT * FROM cars", Value.Struct.EMPTY, ExecuteOptions.FLEXIBLE, execution -> {
                 first.countDown();

@@ -1,22 +1,14 @@
 package io.ibid.scenarios.csharp;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.Ditto;
-import io.ibid.DittoConfig;
-import io.ibid.DittoFactory;
 import io.ibid.runtime.version.Release;
 import io.ibid.scenarios.NotesServer;
 import io.ibid.scenarios.SdkPackage;
 import io.ibid.scenarios.TaskListExample;
 import io.ibid.testkit.Checkout;
 import io.ibid.testkit.Command;
-import io.ibid.testkit.FreePort;
-import io.ibid.testkit.NativeLibrary;
 import io.ibid.testkit.Programs;
-import io.ibid.testkit.Wait;
-import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -41,7 +33,8 @@ final class CsharpPackageTest {
     static void writePackage() throws Exception {
         Programs.require("dotnet");
         packages = Files.createDirectory(folder.resolve("packages"));
-isolated(SdkPackage.command(new CsharpSdk().sources(), Release.VERSION, folder, packages)).output();
+        isolated(SdkPackage.command(new CsharpSdk().sources(), Release.VERSION, folder, packages))
+                .output();
     }
 
     @Test
@@ -91,18 +84,17 @@ isolated(SdkPackage.command(new CsharpSdk().sources(), Release.VERSION, folder, 
         }
         Files.copy(packages.resolve(PACKAGE), app.resolve(PACKAGE));
         shell("dotnet build --output built", app).output();
-        TaskListExample.assertSharesListWithJava(isolated(Command.of("dotnet", "built/Tasks.dll").in(app)), app);
+        TaskListExample.assertSharesListWithJava(
+                isolated(Command.of("dotnet", "built/Tasks.dll").in(app)), app);
     }
 
     private static Command shell(String script, Path workingFolder) {
-return isolated(Command.shell("set -e\n" + script)
-                .in(workingFolder));
-}
+        return isolated(Command.shell("set -e\n" + script).in(workingFolder));
+    }
 
     /** NuGet's usual cache would keep the package of an earlier run, which has the same version. */
-private static Command isolated(Command dotnet) {
-return dotnet
-                .with(CsharpSdk.QUIET)
+    private static Command isolated(Command dotnet) {
+        return dotnet.with(CsharpSdk.QUIET)
                 .with("NUGET_PACKAGES", folder.resolve("cache"))
                 .without("LD_LIBRARY_PATH");
     }

@@ -1,11 +1,7 @@
 package io.ibid.scenarios.dart;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.Ditto;
-import io.ibid.DittoConfig;
-import io.ibid.DittoFactory;
 import io.ibid.peer.runtime.folder.FileTree;
 import io.ibid.scenarios.GuidePage;
 import io.ibid.scenarios.NotesServer;
@@ -13,11 +9,7 @@ import io.ibid.scenarios.SdkPackage;
 import io.ibid.scenarios.TaskListExample;
 import io.ibid.testkit.Checkout;
 import io.ibid.testkit.Command;
-import io.ibid.testkit.FreePort;
-import io.ibid.testkit.NativeLibrary;
 import io.ibid.testkit.Programs;
-import io.ibid.testkit.Wait;
-import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -62,7 +54,7 @@ final class DartPackageTest {
         server = new NotesServer(folder);
         Programs.require("dart");
         app = Files.createDirectory(folder.resolve("my app"));
-SdkPackage.command(dart.sources(), "0.0.0", folder, app).output();
+        SdkPackage.command(dart.sources(), "0.0.0", folder, app).output();
     }
 
     @Test

@@ -1,13 +1,9 @@
 package io.ibid.scenarios.go;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
-import io.ibid.Ditto;
-import io.ibid.DittoConfig;
-import io.ibid.DittoFactory;
 import io.ibid.peer.runtime.folder.FileTree;
 import io.ibid.scenarios.GuidePage;
 import io.ibid.scenarios.NotesServer;
@@ -15,11 +11,7 @@ import io.ibid.scenarios.SdkPackage;
 import io.ibid.scenarios.TaskListExample;
 import io.ibid.testkit.Checkout;
 import io.ibid.testkit.Command;
-import io.ibid.testkit.FreePort;
-import io.ibid.testkit.NativeLibrary;
 import io.ibid.testkit.Programs;
-import io.ibid.testkit.Wait;
-import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -64,7 +56,7 @@ final class GoPackageTest {
         server = new NotesServer(folder);
         Programs.require("go");
         app = Files.createDirectory(folder.resolve("app"));
-SdkPackage.command(new GoSdk().sources(), "0.0.0", folder, app).output();
+        SdkPackage.command(new GoSdk().sources(), "0.0.0", folder, app).output();
     }
 
     @Test

@@ -4,9 +4,7 @@ import io.ibid.runtime.version.Release;
 import io.ibid.scenarios.DriverProgram;
 import io.ibid.scenarios.Sdk;
 import io.ibid.scenarios.SdkPackage;
-import io.ibid.testkit.Checkout;
 import io.ibid.testkit.Command;
-import io.ibid.testkit.NativeLibrary;
 import io.ibid.testkit.NpmPackage;
 import io.ibid.testkit.Programs;
 import io.ibid.testkit.Reads;
@@ -56,7 +54,8 @@ public final class NodeSdk extends Sdk {
 
     /** Packs {@code @ibid/native} into the folder, with the library of the tests, and returns the file. */
     static Path packNative(Path folder) throws Exception {
-SdkPackage.command(new NodeSdk().sources(), Release.VERSION, folder, folder).output();
+        SdkPackage.command(new NodeSdk().sources(), Release.VERSION, folder, folder)
+                .output();
         return folder.resolve("ibid-node-" + Release.VERSION + "-linux-x64.tgz");
     }
 

@@ -1,21 +1,13 @@
 package io.ibid.scenarios.swift;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.Ditto;
-import io.ibid.DittoConfig;
-import io.ibid.DittoFactory;
 import io.ibid.scenarios.GuidePage;
 import io.ibid.scenarios.NotesServer;
 import io.ibid.scenarios.SdkPackage;
 import io.ibid.scenarios.TaskListExample;
 import io.ibid.testkit.Checkout;
 import io.ibid.testkit.Command;
-import io.ibid.testkit.FreePort;
-import io.ibid.testkit.NativeLibrary;
-import io.ibid.testkit.Wait;
-import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -58,7 +50,7 @@ final class SwiftPackageTest {
     void writePackage() throws Exception {
         server = new NotesServer(folder);
         app = Files.createDirectory(folder.resolve("app"));
-SdkPackage.command(swift.sources(), "0.0.0", folder, app).output();
+        SdkPackage.command(swift.sources(), "0.0.0", folder, app).output();
     }
 
     @Test
@@ -103,11 +95,10 @@ SdkPackage.command(swift.sources(), "0.0.0", folder, app).output();
 
     private Command shell(String script) throws Exception {
         return inApp(swift.run("bash", "-e", "-c", script));
-}
+    }
 
-private Command inApp(Command command) {
-return command
-                .in(app)
+    private Command inApp(Command command) {
+        return command.in(app)
                 .without("LD_LIBRARY_PATH")
                 .without("IBID_NATIVE")
                 .with("IBID_LAN_INTERFACES", "none")

@@ -38,7 +38,8 @@ record ServingListener(Member server, NodeOptions options, Supplier<List<String>
                 database.databaseId().equals(options.main().databaseId())
                         ? options.upstream()
                         : NodeOptions.Upstream.NONE;
-        database.cluster().setHasOlderReplica(() -> serverVersions.get().stream().anyMatch(Release::isBefore040));
+        database.cluster()
+                .setHasOlderReplica(() -> serverVersions.get().stream().anyMatch(Release::isBefore040));
         database.cluster().deferRebuildWhile(() -> serverVersions.get().stream().anyMatch(Release::isBefore050));
         database.cluster().rejectSchemaWhile(() -> serverVersions.get().stream().anyMatch(Release::isBefore050));
         upstream.setUp().accept(database);

@@ -55,6 +55,8 @@ class JoinTest {
     void runSingleServer() {
         cluster = new Replicas(folder);
         main = cluster.options("single", "main");
+        // A command has created the main database, so it has sorted files. The other folders get RocksDB.
+        OpenDatabase.open(DatabaseOptions.peer(main.directory(), "main")).close();
         try (OpenDatabase database = OpenDatabase.open(main);
                 LocalDatabases databases = new LocalDatabases(database)) {
             insert(database);

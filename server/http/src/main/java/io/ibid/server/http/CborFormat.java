@@ -102,9 +102,7 @@ final class CborFormat implements Format {
     public void closeList(Consumer<byte[]> pieces) {} // the list's header has its length, so no end marker is needed
 
     private static Value error(@Nullable Failure failure) {
-        return failure == null
-                ? Value.Struct.EMPTY
-                : failure.toValue();
+        return failure == null ? Value.Struct.EMPTY : failure.toValue();
     }
 
     private static Value warnings(List<Warning> warnings) {

@@ -48,7 +48,8 @@ public record Failure(int status, String code, String description, Map<String, S
 
     /** Returns the {@code error} of a response. */
     public Value.Struct toValue() {
-        Value.Struct.Builder error = Value.Struct.builder().put("code", Value.of(code)).put("description", Value.of(description));
+        Value.Struct.Builder error =
+                Value.Struct.builder().put("code", Value.of(code)).put("description", Value.of(description));
         if (isTooLarge) {
             error.put("tooLarge", Value.of(true));
         }

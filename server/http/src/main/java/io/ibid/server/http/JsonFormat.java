@@ -67,8 +67,8 @@ final class JsonFormat implements Format {
             }
         }
         Failure failure = summary.failure();
-Json.append(out.append("],\"error\":"), failure == null ? Value.Struct.EMPTY : failure.toValue());
-out.append(",\"warnings\":[");
+        Json.append(out.append("],\"error\":"), failure == null ? Value.Struct.EMPTY : failure.toValue());
+        out.append(",\"warnings\":[");
         separator = "";
         for (Warning warning : summary.warnings()) {
             out.append(separator).append('{');

@@ -151,8 +151,6 @@ public final class Transfer {
     Failure failure(Throwable cause) {
         Failure reported = Failure.of(cause, Deadline.ofRequest());
         Failure statement = databaseFailure;
-        return statement == null || reported.status() != 400
-                ? reported
-                : statement.describedAs(reported.description());
+        return statement == null || reported.status() != 400 ? reported : statement.describedAs(reported.description());
     }
 }

@@ -210,7 +210,8 @@ public final class TransferHandler {
     private static Rejection explain(Failure failure, @Nullable Failure reasonToCancel) {
         return reasonToCancel == null
                 ? failure.rejection()
-                : reasonToCancel.describedAs(reasonToCancel.description() + ": " + failure.description())
+                : reasonToCancel
+                        .describedAs(reasonToCancel.description() + ": " + failure.description())
                         .rejection();
     }
 }

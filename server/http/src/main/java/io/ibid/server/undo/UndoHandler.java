@@ -80,9 +80,7 @@ public final class UndoHandler {
         } catch (Rejection rejection) {
             Failure failure = exchange.guarded(rejection.failure());
             audit.recordFailure(exchange, action, failure.description());
-            events.send(field(
-                    "error",
-                    failure.toValue()));
+            events.send(field("error", failure.toValue()));
         }
         events.end();
     }
@@ -144,7 +142,7 @@ public final class UndoHandler {
         Failure failure = cancellation == null ? Failure.of(cause, Deadline.ofRequest()) : cancellation;
         return run.written() == 0
                 ? failure
-                : failure.describedAs("the undo has stopped after " + run.written() + " documents, and continues if you repeat it: "
-                                + failure.description());
+                : failure.describedAs("the undo has stopped after " + run.written()
+                        + " documents, and continues if you repeat it: " + failure.description());
     }
 }

@@ -24,18 +24,28 @@ class SettingsReferenceTest {
         List<List<String>> rows = new ArrayList<>();
         for (Parameter<?> parameter : Catalogue.all()) {
             String description = (String) descriptions.remove(parameter.name());
-            assertThat(description).as("%s in settings.properties", parameter.name()).isNotBlank();
-            rows.add(List.of("`" + parameter.name() + "`", "`" + Json.write(parameter.standard()) + "`", parameter.values(), effect(parameter), description));
+            assertThat(description)
+                    .as("%s in settings.properties", parameter.name())
+                    .isNotBlank();
+            rows.add(List.of(
+                    "`" + parameter.name() + "`",
+                    "`" + Json.write(parameter.standard()) + "`",
+                    parameter.values(),
+                    effect(parameter),
+                    description));
         }
         assertThat(descriptions).as("descriptions without a parameter").isEmpty();
-        new GeneratedFile("docs/reference/settings.md", getClass()).checkTable("| Name | Default | Values | Takes effect | What it does |", rows);
+        new GeneratedFile("docs/reference/settings.md", getClass())
+                .checkTable("| Name | Default | Values | Takes effect | What it does |", rows);
     }
 
     @Test
     @Tag("slow")
     void the_server_omits_the_targets_of_links(@TempDir Path folder) {
         try (RealServer server = new RealServer(folder)) {
-            assertThat(server.call("GET", "/api/v5/settings", null).body()).contains("an attachment is kept").doesNotContain("](");
+            assertThat(server.call("GET", "/api/v5/settings", null).body())
+                    .contains("an attachment is kept")
+                    .doesNotContain("](");
         }
     }
 

@@ -234,7 +234,8 @@ public final class NeighboursTest {
         assertThat(takeAll(() -> tenant.observe(admin))).isEqualTo(1);
         assertThat(statusOf(tenant.observe(other))).isEqualTo("503");
         String distinct = "SELECT DISTINCT a._id AS x, b._id AS y FROM orders a JOIN orders b ON b.k = a.k LIMIT 9000";
-        assertThat(tenant.run(admin, distinct).body()).contains("more memory than this credential's share", "\"tooLarge\":true");
+        assertThat(tenant.run(admin, distinct).body())
+                .contains("more memory than this credential's share", "\"tooLarge\":true");
         assertThat(tenant.run(KEY, distinct).statusCode()).isEqualTo(200);
         assertThat(tenant.used("statementMemoryBytes")).isZero();
 

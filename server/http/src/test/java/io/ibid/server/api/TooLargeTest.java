@@ -17,13 +17,19 @@ final class TooLargeTest {
     void only_a_statement_that_exceeds_a_limit_has_the_field(String limit, @TempDir Path folder) {
         try (RealServer server = new RealServer(folder)) {
             for (int n = 0; n < 12; n++) {
-                server.execute("v5", "INSERT INTO notes DOCUMENTS ({'text': :text})", "{\"text\": \"" + n + "x".repeat(200_000) + "\"}");
+                server.execute(
+                        "v5",
+                        "INSERT INTO notes DOCUMENTS ({'text': :text})",
+                        "{\"text\": \"" + n + "x".repeat(200_000) + "\"}");
             }
             server.execute("ALTER SYSTEM SET " + limit + " = 1");
 
-            assertThat(server.ask("v5", "SELECT * FROM notes ORDER BY text LIMIT 150", "{}").body())
+            assertThat(server.ask("v5", "SELECT * FROM notes ORDER BY text LIMIT 150", "{}")
+                            .body())
                     .contains("query/evaluation", limit, "\"tooLarge\":true");
-            assertThat(server.ask("v5", "SELECT * FORM notes", "{}").body()).contains("query/invalid").doesNotContain("tooLarge");
+            assertThat(server.ask("v5", "SELECT * FORM notes", "{}").body())
+                    .contains("query/invalid")
+                    .doesNotContain("tooLarge");
         }
     }
 }

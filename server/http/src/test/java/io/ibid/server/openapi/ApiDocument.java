@@ -65,7 +65,9 @@ final class ApiDocument {
 
     /** In the order of the document, without those that only the demo serves. */
     List<Operation> operations() {
-        return operationsWithDemo().stream().filter(operation -> !operation.node().has("x-demo-only")).toList();
+        return operationsWithDemo().stream()
+                .filter(operation -> !operation.node().has("x-demo-only"))
+                .toList();
     }
 
     List<Operation> operationsWithDemo() {

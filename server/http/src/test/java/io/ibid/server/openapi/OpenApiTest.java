@@ -19,7 +19,6 @@ import io.ibid.server.routing.Role;
 import io.ibid.testkit.GeneratedFile;
 import io.ibid.testkit.Wait;
 import java.net.http.HttpRequest;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -77,8 +76,12 @@ final class OpenApiTest {
     }
 
     private static List<String> rowOfManual(Operation operation) {
-        assertThat(operation.node().has("x-manual")).as("%s has x-manual in openapi.yaml", operation).isTrue();
-        String link = ("../" + operation.node().get("x-manual").asText()).replace("../reference/http.md", "").replace("../reference/", "");
+        assertThat(operation.node().has("x-manual"))
+                .as("%s has x-manual in openapi.yaml", operation)
+                .isTrue();
+        String link = ("../" + operation.node().get("x-manual").asText())
+                .replace("../reference/http.md", "")
+                .replace("../reference/", "");
         String purpose = "[" + operation.node().required("summary").asText() + "](" + link + ")";
         return List.of("`" + operation + "`", "`" + operation.role().text() + "`", purpose);
     }

@@ -33,8 +33,9 @@ public final class Memory {
             long step = Math.max(STEP_BYTES, usedBytes - reservedBytes);
             if (!limits.reserve(step)) {
                 String text = operator + " needs more memory than a statement may use; " + remedy
-                                + ", or raise dql_statement_memory_mb";
-throw QueryException.withoutPosition(ErrorCode.QUERY_EVALUATION, text, new StatementTooLarge(ErrorCode.QUERY_EVALUATION, text));
+                        + ", or raise dql_statement_memory_mb";
+                throw QueryException.withoutPosition(
+                        ErrorCode.QUERY_EVALUATION, text, new StatementTooLarge(ErrorCode.QUERY_EVALUATION, text));
             }
             reservedBytes += step;
         }

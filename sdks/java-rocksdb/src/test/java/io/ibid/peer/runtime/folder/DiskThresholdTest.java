@@ -358,7 +358,8 @@ class DiskThresholdTest {
     }
 
     private void aBackupContinuesWithNewCursors() {
-        try (OpenDatabase database = OpenDatabase.open(StoreKind.ROCKSDB.chosenIn(DatabaseOptions.peer(temporary.resolve("backup"), "t")))) {
+        try (OpenDatabase database =
+                OpenDatabase.open(StoreKind.ROCKSDB.chosenIn(DatabaseOptions.peer(temporary.resolve("backup"), "t")))) {
             Folders.fill(database, "c", 20, 10);
             try (BackupSource source = database.backupSource()) {
                 List<String> atOnce = entriesOf(source);

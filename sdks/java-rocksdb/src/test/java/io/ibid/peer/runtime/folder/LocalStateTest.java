@@ -27,7 +27,8 @@ class LocalStateTest {
 
     @Test
     void an_update_is_fsynced_and_readable_when_it_returns_and_makes_no_commit() {
-        try (OpenDatabase database = OpenDatabase.open(StoreKind.ROCKSDB.chosenIn(DatabaseOptions.peer(temporary, "t")))) {
+        try (OpenDatabase database =
+                OpenDatabase.open(StoreKind.ROCKSDB.chosenIn(DatabaseOptions.peer(temporary, "t")))) {
             BlockingLocalState state = database.localState();
             state.put("keys", "gone", ONE);
             long fsyncs = database.syncs();
@@ -50,7 +51,8 @@ class LocalStateTest {
     @Test
     @Tag("slow")
     void entries_survive_a_new_store_id_and_a_salvage_which_drops_only_a_damaged_one() throws Exception {
-        try (OpenDatabase database = OpenDatabase.open(StoreKind.ROCKSDB.chosenIn(DatabaseOptions.peer(temporary.resolve("first"), "t")))) {
+        try (OpenDatabase database =
+                OpenDatabase.open(StoreKind.ROCKSDB.chosenIn(DatabaseOptions.peer(temporary.resolve("first"), "t")))) {
             database.localState().put("keys", "a", ONE);
         }
         Folders.copy(temporary.resolve("first"), temporary.resolve("copy"));
