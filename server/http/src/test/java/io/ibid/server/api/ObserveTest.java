@@ -60,7 +60,7 @@ public class ObserveTest {
                     Events events = new Events(server, KEY, "SELECT * FROM cars")) {
                 assertThat(events.next("items")).isEqualTo("[]");
                 server.execute("INSERT INTO cars DOCUMENTS ({'color': 'red'})");
-                assertThat(events.next("error")).contains("query result is too large", "\"tooLarge\":true");
+                assertThat(events.next("error")).contains("query result is too large", "'tooLarge':true");
                 assertThat(events.line()).isNull();
             }
         }

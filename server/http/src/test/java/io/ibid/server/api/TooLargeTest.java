@@ -24,10 +24,10 @@ final class TooLargeTest {
             }
             server.execute("ALTER SYSTEM SET " + limit + " = 1");
 
-            assertThat(server.ask("v5", "SELECT * FROM notes ORDER BY text LIMIT 150", "{}")
+            assertThat(server.execute("v5", "SELECT * FROM notes ORDER BY text LIMIT 150", "{}")
                             .body())
                     .contains("query/evaluation", limit, "\"tooLarge\":true");
-            assertThat(server.ask("v5", "SELECT * FORM notes", "{}").body())
+            assertThat(server.execute("v5", "SELECT * FORM notes", "{}").body())
                     .contains("query/invalid")
                     .doesNotContain("tooLarge");
         }
