@@ -51,6 +51,7 @@ class PublicApiTest {
         assertThat(lostSince("/public-api-0.1.0.txt")).isEmpty();
         assertThat(lostSince("/public-api-0.2.0.txt")).isEmpty();
         assertThat(lostSince("/public-api-0.3.0.txt")).isEmpty();
+        assertThat(lostSince("/public-api-0.5.0.txt")).isEmpty();
     }
 
     /** Returns the lines of a golden file that describe no current member. */

@@ -40,7 +40,7 @@ class ReleasedRoutesTest {
 
     /** {@code OpenApiTest} calls each route of the table. */
     @ParameterizedTest
-    @ValueSource(strings = {"0.2.0", "0.3.0"})
+    @ValueSource(strings = {"0.2.0", "0.3.0", "0.5.0"})
     void every_released_route_is_in_the_table_with_its_role(String release) throws Exception {
         List<String> released =
                 Files.readAllLines(Path.of("src/test/resources/io/ibid/server/routes-" + release + ".txt"));

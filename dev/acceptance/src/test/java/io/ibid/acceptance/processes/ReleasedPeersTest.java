@@ -229,7 +229,7 @@ final class ReleasedPeersTest {
 
     /** Release 0.1.0 has no certificates of logins. */
     @ParameterizedTest
-    @CsvSource({"V0_2_0, TCP", "V0_2_0, WEBSOCKET", "V0_3_0, TCP", "V0_3_0, WEBSOCKET", "V0_4_0, TCP"})
+    @CsvSource({"V0_2_0, TCP", "V0_2_0, WEBSOCKET", "V0_3_0, TCP", "V0_3_0, WEBSOCKET", "V0_4_0, TCP", "V0_5_0, TCP"})
     void with_a_login_either_release_dials_the_other_without_their_server(ReleasedBuild release, Link link)
             throws Exception {
         Node server = server(CURRENT);

@@ -13,7 +13,8 @@ public enum ReleasedBuild {
     V0_1_0("0.1.0", "addb5be1"),
     V0_2_0("0.2.0", "8ffc6b6b"),
     V0_3_0("0.3.0", "700fd64e"),
-    V0_4_0("0.4.0", "1969dfc2a");
+    V0_4_0("0.4.0", "1969dfc2a"),
+    V0_5_0("0.5.0", "378dd47cf");
 
     private final String version;
     private final String commit;

@@ -63,7 +63,10 @@ class StoredFoldersTest {
             "0.3.0-sorted-files-closed",
             "0.3.0-sorted-files-killed",
             "0.3.0-encrypted-closed",
-            "0.3.0-encrypted-killed");
+            "0.3.0-encrypted-killed",
+            "0.5.0-killed",
+            "0.5.0-sorted-files-killed",
+            "0.5.0-encrypted-closed");
 
     @TempDir
     private Path folder;
