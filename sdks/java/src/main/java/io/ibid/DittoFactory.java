@@ -14,6 +14,7 @@ import io.ibid.peer.runtime.folder.DatabaseDeletion;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.folder.KeyChange;
 import io.ibid.peer.sdk.FieldPath;
+import io.ibid.peer.sdk.LibraryVersions;
 import io.ibid.peer.sdk.PlainValues;
 import io.ibid.peer.transport.tls.SharedKey;
 import io.ibid.peer.transport.tls.TrustedCertificates;
@@ -55,6 +56,7 @@ public final class DittoFactory {
      * @throws DittoException as {@link #create}
      */
     public static void changeEncryptionKey(DittoConfig config, DittoEncryptionKey newKey) {
+        LibraryVersions.requireSlf4j();
         Objects.requireNonNull(config, "config");
         Objects.requireNonNull(newKey, "newKey");
         try {
@@ -76,6 +78,7 @@ public final class DittoFactory {
      *     it holds the store of another SDK
      */
     public static void deleteStore(DittoConfig config) {
+        LibraryVersions.requireSlf4j();
         Objects.requireNonNull(config, "config");
         try {
             DatabaseOptions options = options(config);
@@ -113,6 +116,7 @@ public final class DittoFactory {
     }
 
     static OpenDatabase open(DittoConfig config) {
+        LibraryVersions.requireSlf4j();
         Preloading.startForOpening();
         return MainThread.callOff(() -> openHere(config));
     }

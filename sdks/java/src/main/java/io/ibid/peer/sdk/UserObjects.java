@@ -1,6 +1,6 @@
 package io.ibid.peer.sdk;
 
-import com.fasterxml.jackson.core.JacksonException;
+import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.Module;
@@ -26,18 +26,40 @@ public final class UserObjects {
     /** The path of a cycle is as long as the stack was deep. */
     private static final int NAMED_STEPS_MAX = 16;
 
-    private static volatile ObjectMapper mapper = builder().build();
+    /** Null until the first use. A failure in a static initializer would be explained only once. */
+    private static volatile @Nullable ObjectMapper mapper;
 
     private UserObjects() {}
 
     /** Replaces the mapper by one with the application's settings, or with none. */
     public static synchronized void configure(@Nullable Consumer<JsonMapper.Builder> settings) {
-        JsonMapper.Builder builder = builder();
-        if (settings != null) {
-            settings.accept(builder);
-        }
-        mapper = builder.build();
+        mapper = newMapper(settings);
         PlainValues.setMapsEverything(settings != null);
+    }
+
+    private static ObjectMapper mapper() {
+        ObjectMapper current = mapper;
+        return current != null ? current : createMapperIfAbsent();
+    }
+
+    private static synchronized ObjectMapper createMapperIfAbsent() {
+        if (mapper == null) {
+            mapper = newMapper(null);
+        }
+        return mapper;
+    }
+
+    private static ObjectMapper newMapper(@Nullable Consumer<JsonMapper.Builder> settings) {
+        try {
+            JsonMapper.Builder builder = builder();
+            if (settings != null) {
+                settings.accept(builder);
+            }
+            return builder.build();
+        } catch (LinkageError e) {
+            LibraryVersions.requireJackson(e, !kotlinSupport().isEmpty());
+            throw e;
+        }
     }
 
     /** A later module takes precedence over an earlier one. */
@@ -94,13 +116,16 @@ public final class UserObjects {
      *     one that cannot be read
      */
     public static @Nullable Object plain(Object object, FieldPath path) {
-        ObjectMapper current = mapper;
+        ObjectMapper current = mapper();
         try (TokenBuffer tokens = new TokenBuffer(current, false)) {
             current.writeValue(tokens, object);
             return JacksonTokens.read(tokens.asParser(), path);
         } catch (IOException e) {
             String problem = "cannot convert an object of " + object.getClass().getName() + " to a value: " + reason(e);
             throw placeOf(e, path).invalid(problem, e);
+        } catch (LinkageError e) {
+            LibraryVersions.requireJackson(e, !kotlinSupport().isEmpty());
+            throw e;
         } catch (StackOverflowError e) { // Jackson catches this only in beans
             throw path.invalid("an object of " + object.getClass().getName() + " contains itself", e);
         }
@@ -124,7 +149,7 @@ public final class UserObjects {
      * @throws IbidException {@code validation/invalid}, naming the class and the property that does not fit
      */
     public static <T> @Nullable T as(@Nullable Object plain, Class<T> type) {
-        ObjectMapper current = mapper;
+        ObjectMapper current = mapper();
         try (TokenBuffer tokens = new TokenBuffer(current, false)) {
             JacksonTokens.write(plain, tokens);
             return current.readValue(tokens.asParser(), type);
@@ -137,6 +162,9 @@ public final class UserObjects {
                     ErrorCode.VALIDATION,
                     "cannot convert the value to " + type.getSimpleName() + ": " + reason(e) + place + kotlinRemedy(e),
                     e);
+        } catch (LinkageError e) {
+            LibraryVersions.requireJackson(e, !kotlinSupport().isEmpty());
+            throw e;
         } catch (IllegalArgumentException e) { // a deserializer outside any property has thrown it
             throw new IbidException(
                     ErrorCode.VALIDATION,
@@ -147,7 +175,8 @@ public final class UserObjects {
 
     /** Leaves out Jackson's advice to switch off a check, which would store or read a wrong value. */
     private static String reason(IOException failure) {
-        String message = failure instanceof JacksonException known ? known.getOriginalMessage() : failure.getMessage();
+        String message =
+                failure instanceof JsonProcessingException known ? known.getOriginalMessage() : failure.getMessage();
         return String.valueOf(message)
                 .replaceFirst(" \\((to avoid exception|but could if)[^)]*\\)", "")
                 .replaceFirst(": add Module .*", "");
