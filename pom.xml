@@ -49,49 +49,49 @@
 
     <android.oldest>8.0.0_r4-robolectric-r1</android.oldest>
     <android.newest>17-robolectric-16653203</android.newest>
-    <animal-sniffer>1.28</animal-sniffer>
-    <archunit>1.5.0</archunit>
-    <asm>9.10.1</asm>
+    <animal-sniffer>1.29.1</animal-sniffer>
+    <archunit>1.5.1</archunit>
+    <asm>9.11.1</asm>
     <assertj>3.27.7</assertj>
-    <awaitility>4.3.0</awaitility>
+    <awaitility>4.4.1</awaitility>
     <aws-client>0.1.24</aws-client>
     <aws-sdk>2.61.7</aws-sdk>
     <axe>4.11.1</axe>
-    <bouncycastle>1.84</bouncycastle>
-    <conscrypt>2.9.0</conscrypt>
+    <bouncycastle>1.87</bouncycastle>
+    <conscrypt>2.10.0</conscrypt>
     <conscrypt.android>2.7.0</conscrypt.android>
     <mock-oauth2>6.0.2</mock-oauth2>
-    <networknt>2.0.8</networknt>
-    <nimbus>10.6</nimbus>
+    <networknt>2.0.8</networknt> <!-- 3 takes the nodes of Jackson 3, and Ibid uses Jackson 2. -->
+    <nimbus>10.11.1</nimbus>
     <android-json>0.0.20131108.vaadin1</android-json>
-    <bytebuddy>1.18.3</bytebuddy>
+    <bytebuddy>1.18.17</bytebuddy>
     <dbus-java>5.2.2</dbus-java>
-    <errorprone>2.49.0</errorprone>
+    <errorprone>2.49.0</errorprone> <!-- 2.54 widens ReferenceEquality and MixedMutabilityReturnType, whose findings need a review first. -->
     <fastcsv>4.4.0</fastcsv>
     <snakeyaml>3.2</snakeyaml>
-    <micrometer>1.18.0</micrometer>
-    <mime4j>0.8.15</mime4j>
+    <micrometer>1.18.1</micrometer>
+    <mime4j>0.8.16</mime4j>
     <prometheus>1.10.0</prometheus>
-    <gson>2.13.2</gson>
+    <gson>2.15.0</gson>
     <gummy-bears>0.15.0</gummy-bears>
     <helidon>4.5.0</helidon>
     <httpcore>4.4.16</httpcore>
     <httpmime>4.5.14</httpmime>
-    <jackson>2.20.1</jackson>
-    <jackson3>3.1.8</jackson3>
-    <jackson.android-record>2.19.4</jackson.android-record>
-    <jackson.annotations>2.22</jackson.annotations>
+    <jackson>2.23.1</jackson>
+    <jackson3>3.3.1</jackson3>
+    <jackson.android-record>2.22.1</jackson.android-record>
+    <jackson.annotations>2.23</jackson.annotations>
     <jakarta.annotation>3.0.0</jakarta.annotation>
     <jazzer>0.30.0</jazzer>
     <jetbrains.annotations>26.1.0</jetbrains.annotations>
-    <jline>3.30.16</jline>
+    <jline>4.7.1</jline>
     <jmh>1.37</jmh>
     <jmdns>3.6.5</jmdns>
-    <jna>5.18.1</jna>
-    <jspecify>1.0.0</jspecify>
+    <jna>5.19.1</jna>
+    <jspecify>1.0.1</jspecify>
     <junit>6.1.3</junit>
     <kafka>4.4.0</kafka>
-    <kotlin>2.2.21</kotlin>
+    <kotlin>2.4.21</kotlin> <!-- 2.5 drops language version 2.1. The modules suppress the warning that 2.4 deprecates it. -->
     <!-- An app with Kotlin 2.0 reads the metadata of 2.1 at most. That limits our classes, the standard library and the two libraries below. -->
     <kotlin.compiler.languageVersion>2.1</kotlin.compiler.languageVersion>
     <kotlin.compiler.apiVersion>2.1</kotlin.compiler.apiVersion>
@@ -99,23 +99,24 @@
     <coroutines>1.10.2</coroutines>
     <serialization>1.8.1</serialization>
     <ktlint>1.8.0</ktlint>
-    <logback>1.5.21</logback>
-    <lz4>1.10.1</lz4>
-    <nullaway>0.14.3</nullaway>
+    <logback>1.6.10</logback>
+    <lz4>1.17.1</lz4>
+    <nullaway>0.14.4</nullaway>
     <openapi-generator>7.27.0</openapi-generator>
     <palantir>2.103.0</palantir>
     <pgjdbc>42.7.15</pgjdbc>
-    <checker.qual>3.49.5</checker.qual>
+    <checker.qual>4.5.0</checker.qual>
     <picocli>4.7.7</picocli>
-    <re2j>1.8</re2j>
+    <re2j>1.9</re2j>
     <robolectric>4.18.1</robolectric>
     <robolectric.instrumentation>i7</robolectric.instrumentation>
-    <rocksdb>11.8.1</rocksdb>
-    <selenium>4.53.0</selenium>
-    <slf4j>2.0.17</slf4j>
-    <spotbugs>4.9.8</spotbugs>
-    <sqlite>3.51.3.0</sqlite>
-    <typescript>5.9.3</typescript>
+    <rocksdb>11.14.0</rocksdb>
+    <selenium>4.55.0</selenium>
+    <slf4j>2.0.20</slf4j>
+    <snappy>1.1.10.13</snappy>
+    <spotbugs>4.10.5</spotbugs>
+    <sqlite>3.55.0.0</sqlite>
+    <typescript>6.0.3</typescript>
 
     <!-- Checked and fast builds keep their classes apart: javac is incremental, and classes that a fast build has
          compiled would never be seen by Error Prone again. -->
@@ -166,6 +167,8 @@
       <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-jdk-platform-logging</artifactId><version>${slf4j}</version></dependency>
       <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId><version>${re2j}</version></dependency>
       <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId><version>${lz4}</version></dependency>
+      <!-- Kafka's client would bring an older version. -->
+      <dependency><groupId>org.xerial.snappy</groupId><artifactId>snappy-java</artifactId><version>${snappy}</version></dependency>
       <dependency><groupId>org.jmdns</groupId><artifactId>jmdns</artifactId><version>${jmdns}</version></dependency>
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><version>${kafka}</version></dependency>
       <dependency><groupId>com.github.davidmoten</groupId><artifactId>aws-lightweight-client-java</artifactId><version>${aws-client}</version></dependency>
@@ -242,28 +245,28 @@
     <directory>${project.basedir}/${ibid.target}</directory>
     <pluginManagement>
       <plugins>
-        <plugin><artifactId>maven-antrun-plugin</artifactId><version>3.1.0</version></plugin>
+        <plugin><artifactId>maven-antrun-plugin</artifactId><version>3.2.0</version></plugin>
         <plugin><artifactId>maven-assembly-plugin</artifactId><version>3.8.0</version></plugin>
         <plugin><artifactId>maven-clean-plugin</artifactId><version>3.5.0</version></plugin>
         <plugin><artifactId>maven-compiler-plugin</artifactId><version>3.16.0</version></plugin>
-        <plugin><artifactId>maven-dependency-plugin</artifactId><version>3.9.0</version></plugin>
-        <plugin><artifactId>maven-enforcer-plugin</artifactId><version>3.7.0</version></plugin>
+        <plugin><artifactId>maven-dependency-plugin</artifactId><version>3.11.0</version></plugin>
+        <plugin><artifactId>maven-enforcer-plugin</artifactId><version>3.7.0</version></plugin> <!-- 3.8 needs Maven 3.9. -->
         <plugin><artifactId>maven-gpg-plugin</artifactId><version>3.2.8</version></plugin>
-        <plugin><artifactId>maven-install-plugin</artifactId><version>3.1.4</version></plugin>
-        <plugin><artifactId>maven-deploy-plugin</artifactId><version>3.1.4</version></plugin>
-        <plugin><artifactId>maven-jar-plugin</artifactId><version>3.4.2</version></plugin>
+        <plugin><artifactId>maven-install-plugin</artifactId><version>3.2.0</version></plugin>
+        <plugin><artifactId>maven-deploy-plugin</artifactId><version>3.2.0</version></plugin>
+        <plugin><artifactId>maven-jar-plugin</artifactId><version>3.5.1</version></plugin>
         <plugin><artifactId>maven-javadoc-plugin</artifactId><version>3.12.0</version></plugin>
-        <plugin><artifactId>maven-resources-plugin</artifactId><version>3.3.1</version></plugin>
-        <plugin><artifactId>maven-site-plugin</artifactId><version>3.21.0</version></plugin>
-        <plugin><artifactId>maven-source-plugin</artifactId><version>3.4.0</version></plugin>
-        <plugin><artifactId>maven-surefire-plugin</artifactId><version>3.6.1</version></plugin>
-        <plugin><groupId>com.diffplug.spotless</groupId><artifactId>spotless-maven-plugin</artifactId><version>3.11.0</version></plugin>
-        <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.6.2</version></plugin>
+        <plugin><artifactId>maven-resources-plugin</artifactId><version>3.5.0</version></plugin>
+        <plugin><artifactId>maven-site-plugin</artifactId><version>3.22.0</version></plugin>
+        <plugin><artifactId>maven-source-plugin</artifactId><version>3.4.0</version></plugin> <!-- 3.5 needs Maven 3.9. -->
+        <plugin><artifactId>maven-surefire-plugin</artifactId><version>3.6.1</version></plugin> <!-- 3.7 needs Maven 3.9. -->
+        <plugin><groupId>com.diffplug.spotless</groupId><artifactId>spotless-maven-plugin</artifactId><version>3.12.0</version></plugin>
+        <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.6.4</version></plugin> <!-- 3.7 needs Maven 3.9. -->
         <!-- Adds the module descriptor to the finished jar, so that the compiler and the tests stay on the class path. -->
         <plugin>
           <groupId>org.moditect</groupId>
           <artifactId>moditect-maven-plugin</artifactId>
-          <version>1.2.2.Final</version>
+          <version>1.2.2.Final</version> <!-- 1.3 needs Maven 3.9. -->
           <executions>
             <execution>
               <id>module-descriptor</id>

@@ -49,7 +49,7 @@
         <version>${kotlin}</version>
         <configuration>
           <jvmTarget>17</jvmTarget>
-          <args><arg>-Werror</arg></args>
+          <args><arg>-Werror</arg><arg>-Xsuppress-version-warnings</arg></args>
           <compilerPlugins><plugin>kotlinx-serialization</plugin></compilerPlugins>
           <sourceDirs>
             <sourceDir>${project.basedir}/src/main/kotlin</sourceDir>

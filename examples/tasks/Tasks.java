@@ -42,7 +42,10 @@ public final class Tasks {
     public static void main(String[] args) throws Exception {
         Map<String, String> options = options(args);
         // The database closes first, so that its observer never prints to a closed terminal.
-        try (Terminal terminal = TerminalBuilder.builder().dumb(true).build();
+        try (Terminal terminal = TerminalBuilder.builder()
+                        .graphemeCluster(false)
+                        .dumb(true)
+                        .build();
                 Ditto ditto = open(options)) {
             LineReader reader = LineReaderBuilder.builder()
                     .terminal(terminal)

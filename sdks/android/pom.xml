@@ -46,7 +46,7 @@
         <version>${kotlin}</version>
         <configuration>
           <jvmTarget>${maven.compiler.release}</jvmTarget>
-          <args><arg>-Werror</arg></args>
+          <args><arg>-Werror</arg><arg>-Xsuppress-version-warnings</arg></args>
         </configuration>
         <executions>
           <execution><id>compile</id><goals><goal>compile</goal></goals></execution>

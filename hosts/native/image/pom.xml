@@ -8,6 +8,7 @@
   <packaging>pom</packaging>
 
   <properties>
+    <!-- The substitutions in src depend on this version. Change it only with a run of the long tests of the native image. -->
     <graalvm>25.0.2</graalvm>
   </properties>
 
@@ -17,7 +18,7 @@
 
   <build>
     <plugins>
-      <plugin><artifactId>maven-dependency-plugin</artifactId><version>3.9.0</version></plugin>
+      <plugin><artifactId>maven-dependency-plugin</artifactId><version>3.11.0</version></plugin>
     </plugins>
   </build>
 </project>

@@ -5,5 +5,5 @@
 open module ibid.core {
     requires org.jspecify;
     requires org.slf4j;
-    requires re2j;
+    requires com.google.re2j;
 }

@@ -30,7 +30,7 @@ final class TerminalScreen implements Screen {
 
     @Override
     public int columns() {
-        int width = terminal.getWidth();
+        int width = terminal.getColumns();
         return width > 0 ? width : COLUMNS_UNKNOWN;
     }
 

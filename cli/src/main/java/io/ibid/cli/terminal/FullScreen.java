@@ -65,7 +65,7 @@ public final class FullScreen implements AutoCloseable {
                 .name("ibid")
                 .system(true)
                 .providers("ffm,exec,jni")
-                .jna(false) // JNA is there for Bluetooth, and loading it would slow the start
+                .graphemeCluster(false) // JLine would query the terminal, and wait for its reply
                 .dumb(true)
                 .encoding(StandardCharsets.UTF_8)
                 .nativeSignals(true)
@@ -125,7 +125,7 @@ public final class FullScreen implements AutoCloseable {
             lines.add(AttributedString.EMPTY);
         }
         lines.add(new AttributedString(footer, AttributedStyle.DEFAULT.faint()));
-        display.resize(height, columns);
+        display.resize(Size.of(columns, height));
         lines.replaceAll(line -> line.columnSubSequence(0, columns));
         display.update(lines, 0);
         terminal.flush();

@@ -65,7 +65,7 @@ final class Keycloak implements AutoCloseable {
     }
 
     private static Path unpack(Path folder) throws IOException, InterruptedException {
-        Command.of(Programs.require("mvn"), "-B", "-q", "org.apache.maven.plugins:maven-dependency-plugin:3.9.0:copy")
+        Command.of(Programs.require("mvn"), "-B", "-q", "org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy")
                 .arguments("-Dartifact=org.keycloak:keycloak-quarkus-dist:" + VERSION + ":tar.gz")
                 .arguments("-DoutputDirectory=" + folder)
                 .with("JAVA_HOME", Command.JDK)

@@ -10,12 +10,12 @@ import java.io.PipedInputStream;
 import java.io.PipedOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import org.jline.builtins.ScreenTerminal;
 import org.jline.terminal.Size;
 import org.jline.terminal.Terminal;
 import org.jline.terminal.Terminal.SignalHandler;
 import org.jline.terminal.impl.DumbTerminal;
 import org.jline.terminal.impl.LineDisciplineTerminal;
+import org.jline.utils.ScreenTerminal;
 import org.jspecify.annotations.Nullable;
 
 /** A simulated user, who types into the shell at an emulated terminal and reads its screen. */
@@ -65,7 +65,7 @@ final class Typist implements AutoCloseable {
             terminal = line;
             keys = bytes -> line.processInputBytes(bytes);
         }
-        terminal.setSize(new Size(columns, ROWS));
+        terminal.setSize(Size.of(columns, ROWS));
         return new Typist(terminal, keys, screen, client, history).await("ibid> ", 0);
     }
 

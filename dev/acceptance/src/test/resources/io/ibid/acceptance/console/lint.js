@@ -53,6 +53,7 @@ window.lint = (files, libraries) => {
     allowJs: true,
     checkJs: true,
     noEmit: true,
+    strict: false,
     target: ts.ScriptTarget.ESNext,
     module: ts.ModuleKind.ESNext,
     moduleResolution: ts.ModuleResolutionKind.Bundler,

@@ -28,7 +28,7 @@ public record ListedPeer(String address, boolean isForced) {
         Matcher matcher = ADDRESS.matcher(address);
         Value type = fields.get("type");
         return matcher.matches() && Integer.parseInt(matcher.group(2)) <= MAX_PORT && TYPES.contains(type)
-                ? new ListedPeer(matcher.group(1), type.equals(FORCE))
+                ? new ListedPeer(Objects.requireNonNull(matcher.group(1)), type.equals(FORCE))
                 : null;
     }
 

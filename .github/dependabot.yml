@@ -1,0 +1,94 @@
+# Each ecosystem gets one pull request a month. The SDKs for C#, Dart and Swift have no dependencies.
+version: 2
+updates:
+  - package-ecosystem: maven
+    directories: [/, /examples/service, /hosts/native/image]
+    schedule: { interval: monthly }
+    groups:
+      maven: { patterns: ["*"] }
+    ignore:
+      - { dependency-name: "io.ibid:*" }
+      # These need Maven 3.9.
+      - { dependency-name: "org.apache.maven.plugins:maven-enforcer-plugin", versions: ["[3.8,)"] }
+      - { dependency-name: "org.apache.maven.plugins:maven-source-plugin", versions: ["[3.5,)"] }
+      - { dependency-name: "org.apache.maven.plugins:maven-surefire-plugin", versions: ["[3.7,)"] }
+      - { dependency-name: "org.codehaus.mojo:exec-maven-plugin", versions: ["[3.7,)"] }
+      - { dependency-name: "org.moditect:moditect-maven-plugin", versions: ["[1.3,)"] }
+      # Apps with Kotlin 2.0 could not read these, or what they compile.
+      - { dependency-name: "org.jetbrains.kotlin:kotlin-maven-*", versions: ["[2.5,)"] }
+      - { dependency-name: "org.jetbrains.kotlin:kotlin-reflect", versions: ["[2.2,)"] }
+      - { dependency-name: "org.jetbrains.kotlin:kotlin-stdlib", versions: ["[2.2,)"] }
+      - { dependency-name: "org.jetbrains.kotlinx:kotlinx-coroutines-*", versions: ["[1.11,)"] }
+      - { dependency-name: "org.jetbrains.kotlinx:kotlinx-serialization-*", versions: ["[1.9,)"] }
+      # Version 3 takes the nodes of Jackson 3.
+      - { dependency-name: "com.networknt:json-schema-validator", versions: ["[3,)"] }
+      # Its wider checks need a review of the sources.
+      - { dependency-name: "com.google.errorprone:error_prone_core", versions: ["[2.50,)"] }
+      # The builder must fit JDK 25.
+      - { dependency-name: "org.graalvm.nativeimage:svm", versions: ["[25.1,)"] }
+      # These versions choose the Android releases that are tested.
+      - { dependency-name: "org.robolectric:android-all*" }
+
+  - package-ecosystem: gradle
+    directory: /examples/android
+    schedule: { interval: monthly }
+    groups:
+      gradle: { patterns: ["*"] }
+    ignore:
+      - { dependency-name: "io.ibid:*" }
+
+  - package-ecosystem: npm
+    directories:
+      - /dev/bench/native/peers
+      - /dev/bench/web
+      - /examples/inspections
+      - /examples/web
+      - /sdks/js
+      - /sdks/js/test/support/runners
+      - /sdks/node
+    schedule: { interval: monthly }
+    groups:
+      npm: { patterns: ["*"] }
+    ignore:
+      # The SDK may use only what Node 22 has.
+      - { dependency-name: "@types/node", versions: [">=23"] }
+      # The benchmark mounts express-pouchdb, which is an app of Express 4.
+      - { dependency-name: express, versions: [">=5"] }
+      # Version 3 lacks the server that the benchmark runs.
+      - { dependency-name: y-websocket, versions: [">=3"] }
+
+  # The examples for Rust and Go resolve only beside an unpacked release. They use the libraries of their SDKs.
+  - package-ecosystem: cargo
+    directories: [/dev/bench/native/reads/rust, /sdks/rust, /sdks/rust/tests/app, /sdks/rust/tests/libraries]
+    schedule: { interval: monthly }
+    groups:
+      cargo: { patterns: ["*"] }
+    ignore:
+      # These need a newer Rust than 1.85.
+      - { dependency-name: libloading, versions: [">=0.9"] }
+      - { dependency-name: uuid, versions: [">=1.27"] }
+      # The lock files hold these back, which spares the tests some 30 crates.
+      - { dependency-name: half }
+      - { dependency-name: idna_adapter }
+
+  - package-ecosystem: gomod
+    directories: [/dev/bench/native/reads/go, /sdks/go, /sdks/go/tests]
+    schedule: { interval: monthly }
+    groups:
+      go: { patterns: ["*"] }
+
+  - package-ecosystem: docker
+    directory: /examples/deploy
+    schedule: { interval: monthly }
+    groups:
+      images: { patterns: ["*"] }
+    ignore:
+      - { dependency-name: ibid }
+      # The image keeps to a Java with long-term support.
+      - { dependency-name: eclipse-temurin, update-types: ["version-update:semver-major"] }
+
+  - package-ecosystem: github-actions
+    directory: /
+    schedule: { interval: monthly }
+    groups:
+      actions: { patterns: ["*"] }
