@@ -36,10 +36,6 @@ record MavenModule(
         return Stream.concat(dependencies.stream(), testDependencies.stream()).toList();
     }
 
-    FileSet files() {
-        return FileSet.of(folder);
-    }
-
     FileSet mainFiles() {
         return new FileSet(folder + "/", "(?!src/test/|README\\.md).*");
     }

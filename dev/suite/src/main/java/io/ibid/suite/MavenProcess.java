@@ -1,10 +1,13 @@
 package io.ibid.suite;
 
+import static java.util.stream.Collectors.toSet;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /** One Maven in the background, with its own log. */
@@ -13,6 +16,7 @@ record MavenProcess(String name, Process process, Path logFile, long startedNano
     static final int LOW_PRIORITY = 10;
 
     private static final Pattern CLASS_ENDED = Pattern.compile("] Tests run: (\\d+), .* -- in ");
+    private static final Pattern FAILED_CLASS = Pattern.compile("] Tests run: .* <<< ");
     private static final Pattern MODULE = Pattern.compile("] --- .* @ (\\S+) ---");
 
     static MavenProcess start(Workspace workspace, String name, int niceness, List<String> arguments)
@@ -50,6 +54,22 @@ record MavenProcess(String name, Process process, Path logFile, long startedNano
                 .results()
                 .mapToInt(match -> Integer.parseInt(match.group(1)))
                 .sum();
+    }
+
+    /** Returns the modules that an ended Maven has built without an error. One that was killed vouches for none. */
+    Set<String> completedArtifacts() throws IOException {
+        String log = log();
+        if (process.exitValue() != 0 && !log.contains(" on project ")) {
+            return Set.of();
+        }
+        return artifacts().stream()
+                .distinct()
+                .filter(artifact -> !log.contains(" on project " + artifact + ":"))
+                .collect(toSet());
+    }
+
+    boolean hasLoggedFailedTest() throws IOException {
+        return FAILED_CLASS.matcher(log()).find();
     }
 
     /** Returns the artifact of each goal that Maven has begun, in order. */

@@ -1,5 +1,7 @@
 package io.ibid.suite;
 
+import static java.util.Objects.requireNonNull;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -7,59 +9,50 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The compiled classes of a module, with stamps that name their inputs. Maven compares dates, so by itself it overlooks
- * a restored file, a deleted resource, another option of the compiler, and a dependency that an earlier Maven has built.
+ * Files that Maven has built, with a stamp that names their inputs. Maven compares dates, so by itself it overlooks a
+ * restored file, a deleted resource, another option of the compiler, and a dependency that an earlier Maven has built.
+ *
+ * @param names a regular expression for the files and folders beside the stamp that it covers
+ * @param inputs a hash of what they must be built from
  */
-record ModuleOutput(Path target) {
-    /** Maven's profile {@code up-to-date} skips a module that has this file. */
-    private static final String BUILT = "built.stamp";
-
-    /**
-     * Deletes the classes in a folder, unless Maven may keep them. It may if it has compiled them from these inputs, and
-     * has then checked these sources.
-     *
-     * @param checked a pattern for the sources that Error Prone must read, which is empty if there are none
-     */
-    void prepare(String folder, String inputs, String checked) throws IOException {
-        Path stamp = target.resolve(folder + ".stamp");
-        String before = LocalSystem.read(stamp);
-        String now = inputs + " " + checked;
-        if (checked.isEmpty() ? !before.startsWith(now) : !before.equals(now)) {
-            LocalSystem.delete(List.of(target.resolve(BUILT), target.resolve(folder)));
-        }
-        Files.createDirectories(target);
-        Files.writeString(stamp, now);
+record ModuleOutput(Path stamp, String names, String inputs) {
+    static ModuleOutput folder(Path target, String name, String inputs) {
+        return new ModuleOutput(target.resolve(name + ".stamp"), name, inputs);
     }
 
-    /** Returns whether a build of these inputs has succeeded, and nothing has touched its outputs since. */
-    boolean isBuiltFrom(String inputs) throws IOException {
-        return LocalSystem.read(target.resolve(BUILT)).equals(inputs + listing());
+    /** Returns all outputs of a module. Maven's profile {@code up-to-date} skips a module that has their stamp. */
+    static ModuleOutput whole(Path target, String inputs) {
+        return new ModuleOutput(
+                target.resolve("built.stamp"),
+                "(test-)?classes|wasm|robolectric|.*classpath|.*\\.(jar|aar|zip|gz)",
+                inputs);
+    }
+
+    /** Returns whether a build of these inputs has succeeded, and nothing has touched the files since. */
+    boolean isCurrent() throws IOException {
+        return LocalSystem.read(stamp).equals(stampText());
+    }
+
+    void markCurrent() throws IOException {
+        Files.createDirectories(requireNonNull(stamp.getParent()));
+        Files.writeString(stamp, stampText());
     }
 
     void markStale() throws IOException {
-        Files.deleteIfExists(target.resolve(BUILT));
+        Files.deleteIfExists(stamp);
     }
 
-    void markBuiltFrom(String inputs) throws IOException {
-        Files.writeString(target.resolve(BUILT), inputs + listing());
+    void delete() throws IOException {
+        LocalSystem.delete(files());
     }
 
-    /** Makes the next build compile the module again. */
-    void invalidate() throws IOException {
-        LocalSystem.delete(LocalSystem.list(target, ".*\\.stamp"));
-        Files.writeString(Files.createDirectories(target).resolve("classes.stamp"), "");
+    private List<Path> files() throws IOException {
+        return LocalSystem.list(requireNonNull(stamp.getParent()), names);
     }
 
-    /** Accepts the main classes that the launcher has compiled, if no run of the tests has stamped them yet. */
-    void adopt(String inputs) throws IOException {
-        if (Files.exists(target) && !Files.exists(target.resolve("classes.stamp"))) {
-            Files.writeString(target.resolve("classes.stamp"), inputs + " ");
-        }
-    }
-
-    private String listing() throws IOException {
-        List<String> lines = new ArrayList<>();
-        for (Path output : LocalSystem.list(target, "(test-)?classes|wasm|.*classpath|.*\\.(jar|aar|zip|gz)")) {
+    private String stampText() throws IOException {
+        List<String> lines = new ArrayList<>(List.of(inputs));
+        for (Path output : files()) {
             for (Path file : LocalSystem.walk(output)) {
                 lines.add(file + " " + Files.getLastModifiedTime(file));
             }

@@ -80,10 +80,12 @@ final class PassRecord {
         }
     }
 
-    /** Notes a failure, which outweighs an earlier pass with the same inputs. */
-    void addFailure(String key, String source) {
+    void remove(String key) {
         passes.remove(key);
-        failing.add(source);
+    }
+
+    void markFailing(TestClass test) {
+        failing.add(test.path());
     }
 
     /** Hides the passes of earlier runs from this run. They stay in the file for later ones. */

@@ -4,12 +4,12 @@ import static java.util.Objects.requireNonNull;
 
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -33,7 +33,15 @@ final class SourceTree {
     SourceTree(Path root) throws IOException, InterruptedException {
         this.root = root;
         Optional<List<String>> known = new GitHistory(root).files();
-        for (String path : known.isPresent() ? known.get() : scan(root)) {
+        Set<String> paths = new HashSet<>(known.isPresent() ? known.get() : scan(root));
+        // Maven also reads the sources that git ignores, and those behind a link.
+        for (String pom :
+                paths.stream().filter(path -> path.endsWith("/pom.xml")).toList()) {
+            scan(root.resolve(pom).resolveSibling("src")).stream()
+                    .filter(path -> !path.contains("/."))
+                    .forEach(paths::add);
+        }
+        for (String path : paths) {
             Path file = root.resolve(path);
             if (Files.isRegularFile(file)) {
                 FileTime modified = Files.getLastModifiedTime(file);
@@ -46,7 +54,7 @@ final class SourceTree {
     private List<String> scan(Path folder) throws IOException {
         List<String> paths = new ArrayList<>();
         for (Path entry : LocalSystem.list(folder, ".*")) {
-            if (!Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS)) {
+            if (!Files.isDirectory(entry)) {
                 paths.add(root.relativize(entry).toString());
             } else if (!GENERATED.contains(entry.getFileName().toString())) {
                 paths.addAll(scan(entry));

@@ -126,15 +126,27 @@ final class StepRunner {
     /** A pass is recorded only if Maven has run the whole step, and no input of the class was written meanwhile. */
     private void collect(SuiteStep step, MavenProcess maven) throws IOException, InterruptedException {
         NavigableSet<String> touched = workspace.tree().touchedSince();
-        boolean isComplete = maven.hasSucceeded();
+        List<ClassResult> results = new ArrayList<>();
         for (TestClass test : step.tests()) {
-            ClassResult result = ClassResult.read(test, reports(step, test));
-            String key = workspace.key(test, step.variant());
+            results.add(ClassResult.read(test, reports(step, test)));
+        }
+        boolean lacksReport = maven.hasLoggedFailedTest()
+                && results.stream().allMatch(result -> result.failures().isEmpty());
+        if (lacksReport) {
+            summary.addBuildError("A test of the step " + step.name() + " has failed, and has left no report.");
+        }
+        boolean isComplete = maven.hasSucceeded() && !lacksReport;
+        for (ClassResult result : results) {
+            TestClass test = result.test();
+            List<String> keys = workspace.keys(test, step.variant());
             summary.add(result);
+            keys.forEach(record::remove); // this run outweighs an earlier pass with the same inputs
             if (result.counts().failed() > 0) {
-                record.addFailure(key, test.path());
+                record.markFailing(test);
             } else if (isComplete && !FileSet.containAny(workspace.inputsOf(test, step.variant()), touched)) {
-                record.add(key, result.counts());
+                record.add(
+                        result.counts().missingPrograms().isEmpty() ? keys.getFirst() : keys.getLast(),
+                        result.counts());
             }
         }
     }

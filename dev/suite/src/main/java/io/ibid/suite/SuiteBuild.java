@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.joining;
 
 import io.ibid.suite.SuiteOptions.Depth;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -33,11 +34,7 @@ final class SuiteBuild {
     /** The modules that Maven builds, with all that they use. */
     private final Set<MavenModule> modules = new LinkedHashSet<>();
 
-    /** The modules whose outputs are missing, or were built from other inputs. */
-    private final Set<MavenModule> stale = new HashSet<>();
-
-    /** The sources that the formatter must check. */
-    private final List<String> unformatted;
+    private final List<String> dueForFormatCheck;
 
     SuiteBuild(Workspace workspace, SuitePlan plan, PassRecord record, Set<MavenModule> tested) throws IOException {
         this.workspace = workspace;
@@ -45,8 +42,9 @@ final class SuiteBuild {
         this.record = record;
         tree = workspace.tree();
         reactor = workspace.reactor();
+        Set<MavenModule> stale = new HashSet<>();
         for (MavenModule module : reactor.modules()) {
-            if (workspace.options().isFresh() || !outputOf(module).isBuiltFrom(buildKey(module))) {
+            if (workspace.options().isFresh() || !allOutputs(module).isCurrent()) {
                 stale.add(module);
             }
         }
@@ -56,13 +54,13 @@ final class SuiteBuild {
                 modules.add(module);
             }
         }
-        unformatted = tree.paths(FORMATTED).stream()
-                .filter(path -> plan.checksFormat(path) && isDue(formatKey(path)))
+        dueForFormatCheck = tree.paths(FORMATTED).stream()
+                .filter(path -> plan.checksPath(path) && isDue(formatKey(path)))
                 .toList();
     }
 
     boolean isNeeded() {
-        return !modules.isEmpty() || !unformatted.isEmpty();
+        return !modules.isEmpty() || !dueForFormatCheck.isEmpty();
     }
 
     /** Returns whether the module and its tests, as they are now, have compiled and have passed Error Prone. */
@@ -73,33 +71,25 @@ final class SuiteBuild {
     /** Deletes the classes that must be compiled again, and returns Maven's arguments. */
     List<String> prepare() throws IOException {
         List<String> checked = new ArrayList<>();
-        for (MavenModule module : stampedModules()) {
+        for (MavenModule module : modulesWithUpstream()) {
             String main = plan.checks(module) && isDue(mainKey(module)) ? module.folder() + "/src/main/.*" : "";
             List<String> dueTests = dueTests(module);
             String tests = dueTests.isEmpty() ? "" : module.folder() + "/src/test/" + patternOf(dueTests);
-            if (workspace.options().isFresh()) {
-                outputOf(module).invalidate();
-            } else if (workspace.options().isFast()) {
-                outputOf(module).adopt(mainKey(module));
-            }
-            if (stale.contains(module)) {
-                outputOf(module).markStale();
-            }
-            outputOf(module).prepare("classes", mainKey(module), main);
-            outputOf(module).prepare("test-classes", moduleKey(module), tests);
+            prepareOutputs(module, !main.isEmpty(), !tests.isEmpty());
             Stream.of(main, tests).filter(pattern -> !pattern.isEmpty()).forEach(checked::add);
         }
         List<String> folders =
                 new ArrayList<>(modules.stream().map(MavenModule::folder).toList());
-        if (!unformatted.isEmpty()) {
+        if (!dueForFormatCheck.isEmpty()) {
             LocalSystem.delete(List.of(tree.root().resolve("target/format"))); // Spotless's own index compares dates
             folders.add(Reactor.FORMATTER);
         }
         return List.of(
                 "-T2",
+                "--fail-at-end",
                 "-DskipTests",
                 "-Dibid.stamped=" + workspace.options().target(),
-                "-DspotlessFiles=" + patternOf(unformatted),
+                "-DspotlessFiles=" + patternOf(dueForFormatCheck),
                 "-Dibid.unchecked=(?!.*/(" + String.join("|", checked) + ")$).*",
                 "-pl",
                 String.join(",", folders),
@@ -107,35 +97,58 @@ final class SuiteBuild {
                 "verify");
     }
 
+    /** Error Prone runs inside javac, so classes whose check is due must be compiled again. */
+    private void prepareOutputs(MavenModule module, boolean checksMain, boolean checksTests) throws IOException {
+        boolean isFresh = workspace.options().isFresh();
+        ModuleOutput main = mainClasses(module);
+        boolean isFromLauncher = workspace.options().isFast() && !Files.exists(main.stamp());
+        if (isFresh || checksMain || !(isFromLauncher || main.isCurrent())) {
+            main.delete();
+        }
+        if (isFresh || checksTests || !testClasses(module).isCurrent()) {
+            testClasses(module).delete();
+        }
+        if (isFresh || !allOutputs(module).isCurrent()) {
+            allOutputs(module).markStale();
+        }
+    }
+
     /**
-     * Records what the ended build has compiled and checked.
+     * Records what the ended build has compiled and checked. A module counts even if another one has failed.
      *
      * @param touched the files that were written during the run, of which Maven may have read another version
      */
     void finish(MavenProcess maven, NavigableSet<String> touched) throws IOException {
-        boolean hasSucceeded = maven.hasSucceeded();
-        List<String> built = maven.artifacts();
-        for (MavenModule module : stampedModules()) {
-            if (FileSet.containAny(reactor.allInputs(module), touched)) {
-                outputOf(module).invalidate();
-            } else if (hasSucceeded && built.contains(module.artifact())) {
-                outputOf(module).markBuiltFrom(buildKey(module));
-                // A quick build leaves out the Wasm and Kotlin's tests.
-                if (plan.checks(module) && workspace.options().depth() != Depth.QUICK) {
-                    dueTests(module).forEach(path -> record.add(testKey(module, path), TestCounts.NONE));
-                    record.add(mainKey(module), TestCounts.NONE);
-                    record.add(moduleKey(module), TestCounts.NONE);
-                }
+        Set<String> built = maven.completedArtifacts();
+        for (MavenModule module : modulesWithUpstream()) {
+            boolean isBuilt =
+                    built.contains(module.artifact()) && !FileSet.containAny(reactor.allInputs(module), touched);
+            if (isBuilt) {
+                mainClasses(module).markCurrent();
+                testClasses(module).markCurrent();
+                allOutputs(module).markCurrent();
+            }
+            // A quick build leaves out the Wasm and Kotlin's tests.
+            if (plan.checks(module) && workspace.options().depth() != Depth.QUICK) {
+                dueTests(module).forEach(path -> recordCheck(testSourceKey(module, path), isBuilt));
+                recordCheck(mainKey(module), isBuilt);
+                recordCheck(moduleKey(module), isBuilt);
             }
         }
-        if (hasSucceeded) {
-            unformatted.stream()
-                    .filter(path -> !touched.contains(path))
-                    .forEach(path -> record.add(formatKey(path), TestCounts.NONE));
+        for (String path : dueForFormatCheck) {
+            recordCheck(formatKey(path), built.contains("ibid-format") && !touched.contains(path));
         }
     }
 
-    private List<MavenModule> stampedModules() {
+    private void recordCheck(String key, boolean hasPassed) {
+        if (hasPassed) {
+            record.add(key, TestCounts.NONE);
+        } else if (isDue(key)) {
+            record.remove(key); // a fresh run has not confirmed the earlier pass
+        }
+    }
+
+    private List<MavenModule> modulesWithUpstream() {
         return modules.stream()
                 .flatMap(module -> reactor.withUpstream(module).stream())
                 .distinct()
@@ -146,7 +159,7 @@ final class SuiteBuild {
     private List<String> dueTests(MavenModule module) {
         return plan.checks(module)
                 ? tree.paths(module.sources("test")).stream()
-                        .filter(path -> isDue(testKey(module, path)))
+                        .filter(path -> isDue(testSourceKey(module, path)))
                         .toList()
                 : List.of();
     }
@@ -164,8 +177,18 @@ final class SuiteBuild {
         return record.find(key).isEmpty();
     }
 
-    private ModuleOutput outputOf(MavenModule module) {
-        return new ModuleOutput(workspace.target(module));
+    private ModuleOutput mainClasses(MavenModule module) {
+        return ModuleOutput.folder(workspace.target(module), "classes", mainKey(module));
+    }
+
+    private ModuleOutput testClasses(MavenModule module) {
+        return ModuleOutput.folder(workspace.target(module), "test-classes", moduleKey(module));
+    }
+
+    private ModuleOutput allOutputs(MavenModule module) {
+        return ModuleOutput.whole(
+                workspace.target(module),
+                moduleKey(module) + workspace.options().depth());
     }
 
     private String mainKey(MavenModule module) {
@@ -176,11 +199,7 @@ final class SuiteBuild {
         return key("module", reactor.allInputs(module));
     }
 
-    private String buildKey(MavenModule module) {
-        return moduleKey(module) + workspace.options().forMaven();
-    }
-
-    private String testKey(MavenModule module, String path) {
+    private String testSourceKey(MavenModule module, String path) {
         return key("test", List.of(FileSet.of("pom.xml"), FileSet.of(module.folder() + "/pom.xml"), FileSet.of(path)));
     }
 

@@ -58,10 +58,11 @@ final class SuitePlan {
 
     /** Returns whether the run must compile the module with Error Prone, even if it runs none of its tests. */
     boolean checks(MavenModule module) {
-        return options.selection() instanceof ChangedOnly ? isChanged(module) : checksFormat(module.folder());
+        return options.selection() instanceof ChangedOnly ? isChanged(module) : checksPath(module.folder());
     }
 
-    boolean checksFormat(String path) {
+    /** Returns whether the checks of this run cover a source or a folder. */
+    boolean checksPath(String path) {
         return switch (options.selection()) {
             case WholeSuite whole -> !options.isFast();
             case ChangedOnly only -> changed.contains(path) || FileSet.containAny(SuiteBuild.FORMAT_RULES, changed);
@@ -83,12 +84,12 @@ final class SuitePlan {
                 test -> test.isIn("engine", "hosts", "sdks", "cli", "server/transfer", "server/postgres")
                         && !test.isIn("engine/core", "hosts/wasm");
         return List.of(
-                step("core", TestVariant.USUAL, core),
-                step("simulation", TestVariant.USUAL, simulation, "core"),
-                step("devices", TestVariant.USUAL, devices),
+                step("core", TestVariant.DEFAULT, core),
+                step("simulation", TestVariant.DEFAULT, simulation, "core"),
+                step("devices", TestVariant.DEFAULT, devices),
                 step(
                         "servers",
-                        TestVariant.USUAL,
+                        TestVariant.DEFAULT,
                         core.or(simulation).or(devices).negate()),
                 step("alone", TestVariant.ALONE, test -> true, "devices", "servers", "dependents", "storms"));
     }
@@ -129,7 +130,8 @@ final class SuitePlan {
             throw new SuiteUsageException(
                     "there are no tests in " + path.argument() + "; name a folder such as engine/core or sdks/java");
         }
-        return List.of(step("tests", TestVariant.USUAL, isInPath), step("alone", TestVariant.ALONE, isInPath, "tests"));
+        return List.of(
+                step("tests", TestVariant.DEFAULT, isInPath), step("alone", TestVariant.ALONE, isInPath, "tests"));
     }
 
     /** A part has its scaled classes whole, and of its other classes only the tests that are tagged {@code long}. */
@@ -139,12 +141,12 @@ final class SuitePlan {
         }
         if (part == LongPart.POSTGRES) {
             // The short tests run too, because this may be another PostgreSQL than that of the default suite.
-            return List.of(step("postgres", TestVariant.USUAL, part::contains));
+            return List.of(step("postgres", TestVariant.DEFAULT, part::contains));
         }
         Predicate<TestClass> scaled = test -> part.contains(test) && test.isScaled();
         Predicate<TestClass> tagged = test -> part.contains(test) && !test.isScaled();
         return List.of(
-                step("scaled", TestVariant.USUAL, scaled),
+                step("scaled", TestVariant.DEFAULT, scaled),
                 step("tagged", TestVariant.ONLY_LONG, tagged),
                 step("scaled-alone", TestVariant.ALONE, scaled, "scaled", "tagged"),
                 step("tagged-alone", TestVariant.ONLY_LONG_ALONE, tagged, "scaled-alone"));

@@ -79,11 +79,16 @@ final class SuiteRun {
     }
 
     private Optional<TestCounts> findPass(TestClass test, TestVariant variant) {
-        if (options.depth() == Depth.LONG && test.hasUntrackedInputs()) {
-            return Optional.empty();
+        Optional<TestCounts> pass = workspace.keys(test, variant).stream()
+                .flatMap(key -> record.find(key).stream())
+                .findFirst();
+        if (options.depth() == Depth.LONG) {
+            // What a long test lacks may be in a chroot or in the history, which no key covers.
+            return pass.filter(counts -> counts.skipped() == 0 && !test.hasUntrackedInputs());
         }
-        Optional<TestCounts> pass = record.find(workspace.key(test, variant));
-        return variant == TestVariant.QUICK ? findPass(test, TestVariant.USUAL).or(() -> pass) : pass;
+        return variant == TestVariant.QUICK
+                ? findPass(test, TestVariant.DEFAULT).or(() -> pass)
+                : pass;
     }
 
     private List<SuiteStep> withoutPassed(List<SuiteStep> steps) {

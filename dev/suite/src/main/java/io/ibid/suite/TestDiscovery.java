@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 
 /** Finds the test classes, and follows the names in each to the classes that it uses and the files that those read. */
 final class TestDiscovery {
-    private static final FileSet TEST_KIT = FileSet.of("dev/testkit/src/main/*.java");
+    private static final FileSet TEST_KIT = new FileSet("dev/", "(testkit|testbed)/src/main/java/.*\\.java");
 
     private final SourceTree tree;
     private final Reactor reactor;

@@ -4,9 +4,9 @@ import java.util.List;
 
 /** The ways to run a test class. A pass counts only for its own variant. */
 enum TestVariant {
-    USUAL,
+    DEFAULT,
     ALONE,
-    /** Only the tests that are not tagged {@code slow}. A usual pass includes them. */
+    /** Only the tests that are not tagged {@code slow}. A default pass includes them. */
     QUICK("-Dibid.tags.excluded=long | slow", "-Dibid.test.jvms=1"),
     ONLY_LONG("-Dibid.tags.excluded=!long"),
     ONLY_LONG_ALONE("-Dibid.tags.excluded=!long"),

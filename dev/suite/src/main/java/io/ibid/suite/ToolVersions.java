@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Identifies the installed tools, so that a new version of one repeats the tests that use it. */
 final class ToolVersions {
@@ -17,12 +18,13 @@ final class ToolVersions {
     private static final Map<String, String> VERSION_ARGUMENTS = Map.of(
             "cargo", "--version", "dart", "--version", "dotnet", "--list-sdks", "go", "version", "node", "--version");
 
-    private static final Pattern VARIABLE =
-            Pattern.compile("IBID_(?!TEST_).*|JAVA_HOME_\\d+|JAVA_TOOL_OPTIONS|JDK_JAVA_OPTIONS|MAVEN_(OPTS|ARGS)");
+    private static final Pattern VARIABLE = Pattern.compile(
+            "IBID_(?!TEST_).*|TZ|LANG|LC_ALL|JAVA_HOME_\\d+|JAVA_TOOL_OPTIONS|JDK_JAVA_OPTIONS|MAVEN_(OPTS|ARGS)");
     private static final Pattern PROGRAM = Pattern.compile("[a-z][\\w.+-]+");
     private static final Pattern INSTALLED_FILE = Pattern.compile("/(usr|opt)/.+");
 
     private final String build;
+    private final String installedPrograms;
     private final Map<String, String> variables = new TreeMap<>(System.getenv());
     private final Map<String, String> versions = new TreeMap<>();
 
@@ -30,6 +32,7 @@ final class ToolVersions {
     ToolVersions(Path root, Path maven, List<TestClass> tests) throws IOException, InterruptedException {
         variables.keySet().removeIf(VARIABLE.asMatchPredicate().negate());
         build = InputHash.of(System.getProperty("java.home"), Runtime.version().toString(), identify(maven));
+        installedPrograms = identifyInstalledPrograms();
         for (String literal :
                 tests.stream().flatMap(test -> test.literals().stream()).collect(toSet())) {
             Optional<Path> file = locate(literal);
@@ -42,6 +45,14 @@ final class ToolVersions {
                 versions.put(literal, identify(file.get()));
             }
         }
+    }
+
+    /** Installing a program changes the date of a folder on the PATH, or of one that holds whole packages. */
+    private static String identifyInstalledPrograms() {
+        String folders = System.getenv("PATH") + ":/usr/sbin:/usr/include:/usr/lib/jvm:/opt";
+        return System.getenv("IBID_TEST_REQUIRES_PROGRAMS")
+                + InputHash.of(Stream.of(folders.split(":"))
+                        .map(folder -> folder + " " + Path.of(folder).toFile().lastModified()));
     }
 
     private static Optional<Path> locate(String literal) {
@@ -58,6 +69,10 @@ final class ToolVersions {
     /** Returns a hash of the JDK and of Maven. */
     String ofBuild() {
         return build;
+    }
+
+    String ofInstalledPrograms() {
+        return installedPrograms;
     }
 
     /** Returns a text that also covers the test's programs, and the variables that affect Java, Maven or Ibid. */

@@ -29,13 +29,17 @@ record Workspace(
         return root().resolve(module.folder()).resolve(options.target());
     }
 
-    /** Returns the key under which the record has a pass of this class. */
-    String key(TestClass test, TestVariant variant) {
-        return InputHash.of(
+    /**
+     * Returns the two keys under which the record may have a pass of this class. The second is for a pass that has
+     * skipped tests for lack of a program, and changes when any program is installed.
+     */
+    List<String> keys(TestClass test, TestVariant variant) {
+        String key = InputHash.of(
                 test.path(),
                 options.depth() + " " + variant + variant.options(),
                 tools.of(test),
                 tree.hash(inputsOf(test, variant)));
+        return List.of(key, InputHash.of(key, tools.ofInstalledPrograms()));
     }
 
     Set<FileSet> inputsOf(TestClass test, TestVariant variant) {

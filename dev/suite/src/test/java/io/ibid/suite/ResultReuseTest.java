@@ -60,7 +60,10 @@ class ResultReuseTest {
 
     @Test
     void a_second_run_starts_no_maven_and_a_fresh_one_repeats_everything() throws Exception {
-        Path compiled = checkout.write("engine/core/target/classes/Sender.class", "");
+        Path compiled = checkout.resolve("engine/core/target/classes");
+        checkout.onBuild("mkdir -p engine/core/target/classes");
+        run("--fresh", "--step", "checks");
+        checkout.onBuild("true");
         Command.Result second = checkout.test();
         assertThat(second.code()).isZero();
         assertThat(second.output())
@@ -117,7 +120,13 @@ class ResultReuseTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"exit 1", "echo SurefireBooterForkException", "echo other >pages/page.md"})
+    @ValueSource(
+            strings = {
+                "exit 1",
+                "rm $reports/*; echo '[ERROR] Tests run: 1 <<< FAILURE!'",
+                "echo SurefireBooterForkException",
+                "echo other >pages/page.md"
+            })
     void a_pass_is_not_recorded_if_its_step_breaks_or_its_input_is_written_meanwhile(String mishap) throws Exception {
         checkout.write("pages/page.md", "edited");
         checkout.onTest(mishap);
@@ -139,6 +148,7 @@ class ResultReuseTest {
         checkout.git("switch", "--create", "work");
         checkout.write(SYNC, "edited");
         checkout.commit();
+        checkout.onBuild("for module in engine/core server/postgres; do mkdir -p $module/target/classes; done");
         assertThat(run("--changed")).containsExactly("CoreTest", "FreshStormsTest", "quick PageTest");
         assertThat(Stream.of(SYNC, CORE_TEST, CONNECTOR))
                 .filteredOn(isChecked())
@@ -148,12 +158,11 @@ class ResultReuseTest {
                 .contains("Left out: the compiler's checks of server/postgres.")
                 .contains("cover the changed files: storms seeds fuzz simulation core stack links\n");
 
-        Path unchecked = checkout.write("server/postgres/target/classes/Pusher.class", "");
-        Path checked = checkout.write("engine/core/target/classes/Sender.class", "");
+        checkout.onBuild("true");
         assertThat(run()).containsExactly("PageTest", "SlowTest");
         assertThat(Stream.of(SYNC, CONNECTOR)).filteredOn(isChecked()).containsExactly(CONNECTOR);
-        assertThat(unchecked).doesNotExist();
-        assertThat(checked).exists();
+        assertThat(checkout.resolve("server/postgres/target/classes")).doesNotExist();
+        assertThat(checkout.resolve("engine/core/target/classes")).exists();
     }
 
     @Test
@@ -195,10 +204,48 @@ class ResultReuseTest {
 
     @Test
     void an_edit_with_an_old_date_is_compiled_with_its_dependents() throws Exception {
-        Path compiled = checkout.write("server/postgres/target/classes/Pusher.class", "");
+        Path compiled = checkout.resolve("server/postgres/target/classes");
+        checkout.onBuild("mkdir -p server/postgres/target/classes");
+        run("--fresh", "--step", "checks");
+        checkout.onBuild("true");
         Files.setLastModifiedTime(checkout.write(SYNC, "restored"), FileTime.fromMillis(0));
         run("--step", "devices");
         assertThat(compiled).doesNotExist();
+    }
+
+    @Test
+    void a_fresh_run_that_breaks_cancels_the_earlier_passes() throws Exception {
+        checkout.onTest("exit 1");
+        run("--fresh");
+        assertThat(run()).hasSize(3);
+
+        checkout.onBuild("echo '[ERROR] Failed on project ibid-postgres: a finding'; exit 1");
+        run("--fresh");
+        run();
+        assertThat(Stream.of(SYNC, CONNECTOR)).filteredOn(isChecked()).containsExactly(CONNECTOR);
+    }
+
+    @Test
+    void classes_that_another_or_a_killed_maven_has_written_are_compiled_again() throws Exception {
+        Path foreign = checkout.write("engine/core/target/classes/Sender.class", "");
+        checkout.write(SLOW_TEST, "edited");
+        run();
+        assertThat(foreign).doesNotExist();
+    }
+
+    @Test
+    void a_resource_that_git_ignores_or_that_lies_behind_a_link_is_an_input() throws Exception {
+        checkout.write(".git/info/exclude", "resources");
+        Files.createSymbolicLink(checkout.resolve("engine/core/src/test/resources"), checkout.resolve("pages"));
+        assertThat(run()).containsExactly("CoreTest");
+        checkout.write("pages/page.md", "edited");
+        assertThat(run()).containsExactly("CoreTest", "PageTest");
+    }
+
+    @Test
+    void a_moved_file_changes_both_modules() throws Exception {
+        checkout.git("mv", SYNC, "server/postgres/src/main/java");
+        assertThat(run("--changed")).containsExactly("CoreTest", "FreshStormsTest", "PageTest", "SlowTest");
     }
 
     @Test

@@ -23,7 +23,7 @@ final class SmallCheckout {
         [ "$1" != --version ] || exec echo "Apache Maven 3.9.0"
         case "$*" in
           *verify) printf '%s\\n' "$@" >.ibid/build-arguments
-            for module in */*/pom.xml; do module=${module%/*}; echo "[INFO] --- compile @ ibid-${module#*/} ---"; done
+            for module in */*/pom.xml .mvn/format/pom.xml; do module=${module%/*}; echo "[INFO] --- compile @ ibid-${module#*/} ---"; done
             . .ibid/on-build; exit ;;
         esac
         tags=all

@@ -24,22 +24,25 @@ public final class NpmPackage {
             "package-lock.json",
             "tsconfig.json",
             "README.md",
+            "../../LICENSE",
+            "../../dev/distribution/src/archive/licenses",
             "../../hosts/wasm/target/wasm");
 
     private NpmPackage() {}
 
-    /** Builds the package unless it is newer than its sources and the Wasm, and returns its unpacked folder. */
+    /** Builds the package unless its sources and the Wasm are unchanged, and returns its unpacked folder. */
     public static synchronized Path build() throws IOException, InterruptedException {
         Path node = Programs.requireNode22();
         Path target = Files.createDirectories(SOURCES.resolve("target"));
         Path stamp = target.resolve("built");
         try (FileChannel file = FileChannel.open(target.resolve("build.lock"), CREATE, WRITE);
                 FileLock lock = file.lock()) {
-            if (!isCurrent(stamp)) {
+            String inputs = listInputs();
+            if (!isCurrent(stamp, inputs)) {
                 Files.deleteIfExists(stamp);
                 command(node, Programs.require("npm"), "ci").output();
                 command(node, node, "build.mjs").output();
-                Files.createFile(stamp);
+                Files.writeString(stamp, inputs);
             }
         }
         return target.resolve("npm");
@@ -52,18 +55,21 @@ public final class NpmPackage {
                 .with("PATH", node.getParent() + File.pathSeparator + System.getenv("PATH"));
     }
 
-    private static boolean isCurrent(Path stamp) throws IOException {
-        if (!Files.exists(stamp) || !Files.isDirectory(SOURCES.resolve("node_modules"))) {
-            return false;
-        }
-        long builtMs = stamp.toFile().lastModified();
+    /** Lists the inputs with their dates. A restored file has another date, but not always a later one. */
+    private static String listInputs() throws IOException {
+        StringBuilder list = new StringBuilder();
         for (String input : INPUTS) {
             try (Stream<Path> files = Files.walk(SOURCES.resolve(input))) {
-                if (files.anyMatch(each -> each.toFile().lastModified() >= builtMs)) {
-                    return false;
-                }
+                files.sorted()
+                        .forEach(file -> list.append(file + " " + file.toFile().lastModified() + "\n"));
             }
         }
-        return true;
+        return list.toString();
+    }
+
+    private static boolean isCurrent(Path stamp, String inputs) throws IOException {
+        return Files.exists(stamp)
+                && Files.isDirectory(SOURCES.resolve("node_modules"))
+                && Files.readString(stamp).equals(inputs);
     }
 }

@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /** Runs programs for Windows under Wine, through {@code dev/targets/windows.sh}. */
+@Reads("dev/targets")
 public final class Wine {
     public static final Path SCRIPT = Checkout.ROOT.resolve("dev/targets/windows.sh");
 

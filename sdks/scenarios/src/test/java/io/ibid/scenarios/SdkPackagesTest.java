@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ibid.runtime.version.Release;
 import io.ibid.testkit.Command;
 import io.ibid.testkit.Programs;
+import io.ibid.testkit.Reads;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Checks the layout of the packages for platforms other than this machine's. */
+@Reads({"sdks/cpp", "sdks/csharp", "sdks/dart", "sdks/go", "sdks/node", "sdks/rust", "sdks/swift"})
 final class SdkPackagesTest {
     @TempDir
     Path folder;

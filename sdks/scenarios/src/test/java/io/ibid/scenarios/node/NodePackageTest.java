@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ibid.testkit.Command;
 import io.ibid.testkit.NpmPackage;
 import io.ibid.testkit.Programs;
+import io.ibid.testkit.Reads;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -18,6 +19,15 @@ import org.junit.jupiter.params.provider.ValueSource;
  * calls, files and network errors, or no engine at all.
  */
 @Tag("slow")
+@Reads({
+    "docs/reference/javascript.md",
+    "docs/guide/attachments.md",
+    "docs/guide/logins.md",
+    "docs/guide/reading-and-writing.md",
+    "docs/guide/subscriptions.md",
+    "docs/guide/testing.md",
+    "docs/guide/undelivered.md"
+})
 final class NodePackageTest {
     private static Path nativePackage;
 

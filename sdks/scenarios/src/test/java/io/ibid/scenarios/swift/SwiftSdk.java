@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** The Swift SDK. Its tools and programs run through {@code toolchain.sh}, since Swift may be in a chroot. */
-@Reads({"sdks/swift", "examples/swift", "docs/guide/swift.md"})
+@Reads({"sdks/swift", "examples/swift", "docs/guide/swift.md", "dev/targets/chroot.sh"})
 public final class SwiftSdk extends Sdk {
     public SwiftSdk() {
         super("swift");

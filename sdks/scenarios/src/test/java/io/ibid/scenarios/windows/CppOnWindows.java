@@ -2,10 +2,12 @@ package io.ibid.scenarios.windows;
 
 import io.ibid.scenarios.GuidePage;
 import io.ibid.testkit.Programs;
+import io.ibid.testkit.Reads;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** The C++ SDK, compiled with MinGW and installed by CMake. */
+@Reads({"sdks/cpp", "docs/guide/cpp.md"})
 public final class CppOnWindows extends WindowsSdk {
     public CppOnWindows() {
         super("cpp");

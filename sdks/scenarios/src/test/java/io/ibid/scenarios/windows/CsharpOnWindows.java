@@ -1,12 +1,14 @@
 package io.ibid.scenarios.windows;
 
 import io.ibid.scenarios.csharp.CsharpApp;
+import io.ibid.testkit.Reads;
 import io.ibid.testkit.Wine;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
 /** The .NET SDK, on the runtime of .NET for Windows. */
+@Reads({"sdks/csharp", "docs/guide/csharp.md"})
 public final class CsharpOnWindows extends WindowsSdk {
     public CsharpOnWindows() {
         super("csharp");

@@ -1,10 +1,12 @@
 package io.ibid.scenarios.windows;
 
 import io.ibid.testkit.Programs;
+import io.ibid.testkit.Reads;
 import java.nio.file.Path;
 import java.util.Map;
 
 /** The Go SDK, compiled with MinGW. The shipped library has passed through {@code go mod vendor}. */
+@Reads({"sdks/go", "docs/guide/go.md"})
 public final class GoOnWindows extends WindowsSdk {
     public GoOnWindows() {
         super("go");
