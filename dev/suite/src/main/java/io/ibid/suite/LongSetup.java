@@ -65,7 +65,7 @@ record LongSetup(Workspace workspace) {
         String jars = Stream.of(classPath("sdks/java-rocksdb", "ibid-peer").split(":"))
                 .filter(jar -> jar.matches(".*/(ibid-peer|rocksdbjni)-[^/]*"))
                 .collect(joining(","));
-        return List.of("-Dmaven.test.additionalClasspath=" + jars);
+        return List.of("-Dibid.store=rocksdb", "-Dmaven.test.additionalClasspath=" + jars);
     }
 
     private Optional<List<String>> buildLibrary(String property, String kind, String... platform)

@@ -1,6 +1,7 @@
 package io.ibid.suite;
 
 import java.util.List;
+import java.util.Map;
 
 /** The ways to run a test class. A pass counts only for its own variant. */
 enum TestVariant {
@@ -27,6 +28,11 @@ enum TestVariant {
     List<String> options() {
         return options;
     }
+
+/** Returns the variables for the processes that the tests start. */
+Map<String, String> variables() {
+return this == ON_ROCKSDB ? Map.of("IBID_STORE", "rocksdb") : Map.of();
+}
 
     /** Returns whether the tests run on this module, which their own need not depend on. */
     boolean runsOn(MavenModule module) {
