@@ -74,7 +74,7 @@
     <prometheus>1.10.0</prometheus>
     <gson>2.15.0</gson>
     <gummy-bears>0.15.0</gummy-bears>
-    <helidon>4.5.0</helidon>
+    <helidon>4.5.0</helidon> <!-- 4.5.4 has fixes in its HTTP stack. Take it once helidon-webserver and its WebSocket module resolve. -->
     <httpcore>4.4.16</httpcore>
     <httpmime>4.5.14</httpmime>
     <jackson>2.23.1</jackson>

@@ -1,5 +1,7 @@
 package io.ibid.suite;
 
+import static java.util.stream.Collectors.toSet;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -8,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
-import static java.util.stream.Collectors.toSet;
 
 /** One Maven in the background, with its own log. */
 record MavenProcess(String name, Process process, Path logFile, long startedNanos) {
@@ -19,7 +20,8 @@ record MavenProcess(String name, Process process, Path logFile, long startedNano
     private static final Pattern FAILED_CLASS = Pattern.compile("] Tests run: .* <<< ");
     private static final Pattern MODULE = Pattern.compile("] --- .* @ (\\S+) ---");
 
-    static MavenProcess start(Workspace workspace, String name, int niceness, Map<String, String> variables, List<String> arguments)
+    static MavenProcess start(
+            Workspace workspace, String name, int niceness, Map<String, String> variables, List<String> arguments)
             throws IOException {
         List<String> command = new ArrayList<>(List.of(
                 "nice", "-n", String.valueOf(niceness), workspace.maven().toString(), "-B", "-Dstyle.color=never"));
@@ -27,9 +29,8 @@ record MavenProcess(String name, Process process, Path logFile, long startedNano
         command.addAll(arguments);
         Path log = workspace.home("test/" + name + ".log");
         ProcessBuilder builder = new ProcessBuilder(command);
-builder.environment().putAll(variables);
-Process process = builder
-                .directory(workspace.root().toFile())
+        builder.environment().putAll(variables);
+        Process process = builder.directory(workspace.root().toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())
                 .start();

@@ -1,5 +1,8 @@
 package io.ibid.suite;
 
+import static java.util.Objects.requireNonNull;
+import static java.util.stream.Collectors.joining;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,8 +17,6 @@ import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import static java.util.Objects.requireNonNull;
-import static java.util.stream.Collectors.joining;
 
 /** Runs the build and the steps side by side. It saves the record after each, so an interrupted run is not wasted. */
 final class StepRunner {
@@ -53,7 +54,8 @@ final class StepRunner {
 
     /** Most modules compile one after the other, so the core's tests run beside them. */
     private boolean runBuild(SuiteBuild build) throws IOException, InterruptedException {
-        MavenProcess maven = MavenProcess.start(workspace, BUILD, MavenProcess.USUAL_PRIORITY, Map.of(), build.prepare());
+        MavenProcess maven =
+                MavenProcess.start(workspace, BUILD, MavenProcess.USUAL_PRIORITY, Map.of(), build.prepare());
         while (!maven.process().waitFor(1, TimeUnit.SECONDS)) {
             boolean isCoreBuilt = maven.artifacts().contains("ibid-runtime");
             advance(step -> isCoreBuilt && step.name().equals("core"));
@@ -120,7 +122,10 @@ final class StepRunner {
                 "jar:jar", // it writes nothing, and only tells Maven where the jars of the other modules are
                 "surefire:test@" + (step.variant().isAlone() ? "alone" : "default-test")));
         int niceness = step.isBackground() ? MavenProcess.LOW_PRIORITY : MavenProcess.USUAL_PRIORITY;
-        running.put(MavenProcess.start(workspace, step.name(), niceness, step.variant().variables(), arguments), step);
+        running.put(
+                MavenProcess.start(
+                        workspace, step.name(), niceness, step.variant().variables(), arguments),
+                step);
     }
 
     /** A pass is recorded only if Maven has run the whole step, and no input of the class was written meanwhile. */

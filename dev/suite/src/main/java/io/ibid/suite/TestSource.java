@@ -37,7 +37,8 @@ record TestSource(
             "(?<pieces>\"[^\"\\n]*\"(?:(?:,\\s*|\\)\\s*\\.resolve\\(\\s*)\"[^\"\\n]*\")*)(?<more>\\s*[+,]|\\)\\s*\\.resolve|\\.formatted)?";
 
     private static final Pattern FROM_ROOT =
-            Pattern.compile("Checkout\\s*\\.(?:modules|ROOT(?:\\s*\\.resolve\\(\\s*" + PIECES + ")?)");
+            Pattern.compile("(?:Checkout\\s*\\.(?:modules|ROOT(?:\\s*\\.resolve\\(\\s*)?)|new GeneratedFile\\(\\s*)(?:"
+                    + PIECES + ")?");
     private static final Pattern FROM_MODULE =
             Pattern.compile("\\((?<=(?:Path\\.of|Paths\\.get|Path|File)\\()\\s*(?=\"(?:\\.\\.|src)[/\"])" + PIECES);
 

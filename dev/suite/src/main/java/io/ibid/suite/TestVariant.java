@@ -29,10 +29,10 @@ enum TestVariant {
         return options;
     }
 
-/** Returns the variables for the processes that the tests start. */
-Map<String, String> variables() {
-return this == ON_ROCKSDB ? Map.of("IBID_STORE", "rocksdb") : Map.of();
-}
+    /** Returns the variables for the processes that the tests start. */
+    Map<String, String> variables() {
+        return this == ON_ROCKSDB ? Map.of("IBID_STORE", "rocksdb") : Map.of();
+    }
 
     /** Returns whether the tests run on this module, which their own need not depend on. */
     boolean runsOn(MavenModule module) {

@@ -20,6 +20,7 @@ class TestSourceTest {
         Checkout.ROOT.resolve("a").resolve(name)                  | a*
         Path.of("../..")                                          | *
         command.in(Checkout.ROOT)                                 | *
+        new GeneratedFile("a/b.md", getClass())                   | a/b.md*
         Checkout.modules()                                        | *
         import static io.ibid.testkit.Checkout.ROOT;              | *
         @Reads("a") Checkout.ROOT.resolve(b); Path.of("../c")     | a sdks/c

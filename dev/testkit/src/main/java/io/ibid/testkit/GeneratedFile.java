@@ -13,6 +13,7 @@ import java.util.stream.Collectors;
  *
  * @param path relative to {@link Checkout#ROOT}
  */
+@Reads({}) // ./ibid test finds the path where the constructor is called
 public record GeneratedFile(String path, Class<?> test) {
     /** Checks the rows of the Markdown table that has this first line. Each row is a list of cells. */
     public void checkTable(String header, List<List<String>> rows) throws IOException {
