@@ -269,7 +269,8 @@ public final class Main implements Runnable {
     static final class Version implements IVersionProvider {
         @Override
         public String[] getVersion() {
-            return new String[] {"ibid " + Release.VERSION, "commit " + Release.commit(), "Java " + Runtime.version()};
+            String commit = System.getProperty("ibid.commit", Release.commit()); // the launcher of a checkout sets it
+            return new String[] {"ibid " + Release.VERSION, "commit " + commit, "Java " + Runtime.version()};
         }
     }
 }

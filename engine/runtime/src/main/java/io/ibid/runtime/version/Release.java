@@ -31,10 +31,7 @@ public final class Release {
         return isBefore040(reported) || reported.startsWith("0.4.");
     }
 
-    /**
-     * Returns the commit of this build as 40 hexadecimal digits, or {@code unknown}. The jar of a release contains it,
-     * and the launcher of a checkout passes it as a property.
-     */
+    /** Returns the commit of a release as 40 hexadecimal digits, and {@code unknown} in any other build. */
     public static String commit() {
         try (InputStream in = Release.class.getResourceAsStream("release.properties")) {
             Properties properties = new Properties();
@@ -42,7 +39,7 @@ public final class Release {
                 properties.load(in);
             }
             String released = properties.getProperty("commit", "");
-            return released.isEmpty() ? System.getProperty("ibid.commit", UNKNOWN) : released;
+            return released.isEmpty() ? UNKNOWN : released;
         } catch (IOException e) {
             throw new UncheckedIOException("Cannot read the version from Ibid's jar", e);
         }

@@ -101,7 +101,7 @@ public record JvmMachine(Path directory, boolean isInMemory) implements Machine 
 
     @Override
     public String commit() {
-        return Release.commit();
+        return System.getProperty("ibid.commit", Release.commit()); // the launcher of a checkout sets it
     }
 
     @Override
