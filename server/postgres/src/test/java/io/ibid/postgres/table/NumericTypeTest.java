@@ -3,10 +3,17 @@ package io.ibid.postgres.table;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.value.Json;
+import io.ibid.core.value.Value;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class NumericTypeTest {
+    @ParameterizedTest
+    @CsvSource({"1.0, 1", "1.00, 1", "2.50, 2.5", "100, 100", "0.00, 0"})
+    void equal_keys_of_a_column_without_a_scale_have_one_id(String text, String id) {
+        assertThat(new NumericType(0, 0, true, Decimals.DEFAULT).fromSql(text)).isEqualTo(Value.of(id));
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             DEFAULT | 19 | 4 | 12.5000                | 12.5
