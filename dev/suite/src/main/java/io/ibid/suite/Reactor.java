@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Set;
 
 /** The modules of the build, and the files from which each is built. */
@@ -70,6 +71,16 @@ final class Reactor {
         Set<FileSet> inputs = classPathInputs(module);
         inputs.add(module.testFiles());
         return inputs;
+    }
+
+    /**
+     * Returns whether the module's jar depends on one of the files, or its tests use that file's module directly. Tests
+     * that only start the command line thus do not count as dependents of everything in it.
+     */
+    boolean isDependent(MavenModule module, NavigableSet<String> files) {
+        Set<FileSet> inputs = mainInputs(module);
+        resolve(module.testDependencies()).forEach(used -> inputs.add(used.mainFiles()));
+        return FileSet.containAny(inputs, files);
     }
 
     private List<MavenModule> resolve(List<String> artifacts) {

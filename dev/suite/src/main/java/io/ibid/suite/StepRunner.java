@@ -147,12 +147,19 @@ final class StepRunner {
             summary.add(result);
             keys.forEach(record::remove); // this run outweighs an earlier pass with the same inputs
             if (result.counts().failed() > 0) {
-                record.markFailing(test);
+                rememberFailure(test);
             } else if (isComplete && !FileSet.containAny(workspace.inputsOf(test, step.variant()), touched)) {
                 record.add(
                         result.counts().missingPrograms().isEmpty() ? keys.getFirst() : keys.getLast(),
                         result.counts());
             }
+        }
+    }
+
+    /** A class that {@code --changed} has chosen needs no mark, because it is chosen again while the change remains. */
+    private void rememberFailure(TestClass test) {
+        if (!(workspace.options().selection() instanceof SuiteOptions.ChangedOnly)) {
+            record.markFailing(test);
         }
     }
 

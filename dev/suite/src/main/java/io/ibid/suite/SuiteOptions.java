@@ -126,8 +126,8 @@ record SuiteOptions(Selection selection, Depth depth, boolean isFresh) {
         String path = root.relativize(absolute).toString();
         String sdk = path.replaceFirst("(?:sdks|examples)/([^/]+).*|.*", "$1");
         if (sdk.equals("js")) {
-            // The tests of the npm package need the Wasm and a server, so a test of the Wasm host runs them.
-            return new OnePath(argument, "hosts/wasm/src/test/java/io/ibid/web/NpmPackageTest.java", false);
+            // The tests of the npm package need the Wasm and a server, so tests of the Wasm host run them.
+            return new OnePath(argument, "hosts/wasm/src/test/java/io/ibid/web/npm", false);
         }
         if (Files.exists(root.resolve("sdks/" + sdk + "/package.sh"))) {
             boolean needsWasm = sdk.equals("node");

@@ -33,18 +33,20 @@ final class SuitePlan {
             LongPart.ARM, TestVariant.ON_ARM));
 
     private final SuiteOptions options;
+    private final Reactor reactor;
     private final List<TestClass> tests;
 
     /** The files that differ from the main branch. */
     private final NavigableSet<String> changed;
 
-    SuitePlan(SuiteOptions options, List<TestClass> tests, NavigableSet<String> changed) {
-        this.options = options;
-        this.tests = tests;
+    SuitePlan(Workspace workspace, NavigableSet<String> changed) {
+        this.options = workspace.options();
+        this.reactor = workspace.reactor();
+        this.tests = workspace.tests();
         this.changed = changed;
     }
 
-    /** Returns the steps of the run. {@code --changed} also repeats the classes that have failed lately. */
+    /** Returns the steps of the run. {@code --changed} also repeats the classes that have failed in other runs. */
     List<SuiteStep> steps(Predicate<TestClass> isFailing) {
         return switch (options.selection()) {
             case WholeSuite whole -> options.depth() == Depth.LONG ? longSuite() : suite();
@@ -108,7 +110,7 @@ final class SuitePlan {
         steps.add(step(
                 "dependents",
                 TestVariant.QUICK,
-                runsWhole.negate().and(test -> FileSet.containAny(test.inputs(), changed))));
+                runsWhole.negate().and(test -> reactor.isDependent(test.module(), changed))));
         if (FileSet.containAny(List.of(SYNC_AND_STORE), changed)) {
             steps.add(step("storms", TestVariant.FEW_STORMS, LongPart.STORMS::contains, "core"));
         }

@@ -40,7 +40,7 @@ final class SuiteRun {
     boolean run() throws IOException, InterruptedException {
         Optional<String> head = git.commit("HEAD");
         NavigableSet<String> changed = findChangedFiles();
-        SuitePlan plan = new SuitePlan(options, workspace.tests(), changed);
+        SuitePlan plan = new SuitePlan(workspace, changed);
         List<SuiteStep> planned = plan.steps(record::isFailing);
         LocalSystem.delete(List.of(workspace.home("test")));
         Files.createDirectories(workspace.home("test"));
@@ -61,7 +61,9 @@ final class SuiteRun {
         }
         record.save();
         summary.print(
-                options.selection() instanceof ChangedOnly ? omissions(plan, build, changed) : longAdvice(changed));
+                options.selection() instanceof ChangedOnly
+                        ? omissions(plan, build, summary, changed)
+                        : longAdvice(changed));
         return hasPassed;
     }
 
@@ -110,9 +112,10 @@ final class SuiteRun {
     }
 
     /** Returns lines that name what a whole run would add to this one. */
-    private List<String> omissions(SuitePlan plan, SuiteBuild build, NavigableSet<String> changed) {
+    private List<String> omissions(
+            SuitePlan plan, SuiteBuild build, SuiteSummary summary, NavigableSet<String> changed) {
         Map<String, Long> classes = testsOf(withoutPassed(plan.suite())).stream()
-                .filter(test -> !record.isFailing(test))
+                .filter(test -> !summary.hasFailed(test))
                 .collect(groupingBy(test -> test.module().folder(), TreeMap::new, counting()));
         List<String> unchecked = workspace.reactor().modules().stream()
                 .filter(module -> !build.isChecked(module))

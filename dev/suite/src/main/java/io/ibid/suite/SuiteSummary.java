@@ -65,6 +65,12 @@ final class SuiteSummary {
         }
     }
 
+    boolean hasFailed(TestClass test) {
+        return results.stream()
+                .anyMatch(result -> result.test().path().equals(test.path())
+                        && result.counts().failed() > 0);
+    }
+
     /** Returns why the run has failed, or nothing if it has passed. */
     Optional<String> failure() {
         Selection selection = workspace.options().selection();
