@@ -136,6 +136,7 @@ class CoreArchitectureTest {
                 "query",
                 List.of(
                         "execution",
+                        "save",
                         "explain",
                         "cursor",
                         "preparation",

@@ -89,7 +89,10 @@ final class Confirmation {
             String collection = event.key().collection();
             Value id = event.key().id().value();
             Table table = tables.get(collection);
-            if ((isRejected || table == null || new RowChange(table, event).concernsRow())
+            if ((isRejected
+                            || table == null
+                            || event.mayHaveStartedCounter()
+                            || new RowChange(table, event).concernsRow())
                     && unechoed.getOrDefault(collection, Map.of()).containsKey(id)) {
                 stale.computeIfAbsent(collection, any -> new LinkedHashSet<>()).add(id);
                 if (table != null && event.after() == null && event.before() != null) {

@@ -45,6 +45,19 @@ class CollisionTest extends BacklogFixture {
         collideAndThen(write, true);
     }
 
+    @Test
+    void a_row_keeps_its_count_when_a_device_inserts_its_natural_key_with_a_start_value() throws Exception {
+        connectTable("int");
+        sql("INSERT INTO t (id, visits) VALUES (1, 80), (2, 80)");
+        awaitDocuments("SELECT SUM(visits) AS n FROM t", "{'n':160}");
+        offline("ALTER SYSTEM SET schema = 'COLLECTION t (visits COUNTER)'");
+        offline("INSERT INTO t DOCUMENTS ({'_id':1,'visits':100}), ({'_id':2,'visits':100}), ({'_id':3,'visits':100})");
+        offline("UPDATE t SET visits = visits - 3 WHERE _id != 2");
+        sync();
+        assertThat(rows("t")).containsExactly("(1,,,77)", "(2,,,80)", "(3,,,97)");
+        awaitDocuments("SELECT visits FROM t ORDER BY _id", "{'visits':77}", "{'visits':80}", "{'visits':97}");
+    }
+
     private void collideAndThen(String write, boolean isRowFirst) throws Exception {
         connectTable("serial");
         if (isRowFirst) {

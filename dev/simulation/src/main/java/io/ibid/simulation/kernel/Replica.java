@@ -214,7 +214,7 @@ final class Replica {
         history.seeds.get(seed).forEach(write -> {
             switch (write) {
                 case Statement.Set(Path path, Value value) -> content.set(path, value);
-                case Statement.Restart(Path path, long value) -> content.restart(path, value);
+                case Statement.Restart(Path path, long value) -> content.counter(path, value);
                 default -> throw new AssertionError("no seed holds " + write);
             }
         });

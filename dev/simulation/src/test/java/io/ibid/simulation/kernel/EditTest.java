@@ -201,7 +201,7 @@ class EditTest {
     void an_initial_document_can_be_edited_in_the_transaction_that_writes_it() {
         InitialContent content = new InitialContent();
         content.set(path("x"), Value.of(1));
-        content.restart(path("n"), 5);
+        content.counter(path("n"), 5);
         Edit edit = edit();
         edit.initial("c", DocumentId.of(Value.of(1)), content);
         edit.increment(path("n"), 2);
@@ -224,7 +224,7 @@ class EditTest {
         assertThat(b.canonicalBytes()).isEqualTo(a.canonicalBytes());
         InitialContent c = new InitialContent();
         c.map(path("m"));
-        c.restart(path("x"), 1);
+        c.counter(path("x"), 1);
         assertThat(c.canonicalBytes()).isNotEqualTo(a.canonicalBytes());
     }
 

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The writer of an event: 16 bytes, compared as an unsigned number. Each opening of a store has actors of its own
- * ({@link Author}). Bit 127 (the first bit of the first byte) is set for the actors of INITIAL documents and clear for
- * all others. Immutable.
+ * ({@link Author}). Bit 127 (the first bit of the first byte) is set for the actors of INITIAL documents and of
+ * {@link CounterStarts}, and clear for all others. Immutable.
  */
 public final class Actor implements Comparable<Actor> {
 
@@ -69,6 +69,12 @@ public final class Actor implements Comparable<Actor> {
         return new Actor(hash.high | Long.MIN_VALUE, hash.low);
     }
 
+    /** Returns an actor that no store owns, and that every replica derives from the same bytes. */
+    static Actor shared(byte[] identity) {
+        Actor hash = ofHash(Sha256.digest().digest(identity));
+        return new Actor(hash.high | Long.MIN_VALUE, hash.low);
+    }
+
     public long high() {
         return high;
     }
@@ -77,7 +83,7 @@ public final class Actor implements Comparable<Actor> {
         return low;
     }
 
-    /** Whether this is the actor of an INITIAL document. */
+    /** Whether this is the actor of an INITIAL document, or of {@link CounterStarts}. */
     public boolean isInitial() {
         return high < 0;
     }

@@ -125,9 +125,7 @@ final class Amendment {
     }
 
     private void store(SlotKey key, SortedMap<Dot, Cell> cells) {
-        document.slots.put(
-                key,
-                Slot.ofSorted(cells.keySet().toArray(new Dot[0]), cells.values().toArray(new Cell[0])));
+        document.slots.put(key, Slot.of(cells));
         document.hint = null;
         hasChanged = true;
     }

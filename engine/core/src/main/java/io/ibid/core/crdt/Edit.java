@@ -9,6 +9,7 @@ import io.ibid.core.value.FieldType;
 import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
 import java.util.Arrays;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +33,12 @@ public final class Edit implements FieldWriter {
     private final Dot[] onlyDot;
     private final VersionVector before;
     private Supplier<String> name = () -> "a document";
+
+    /** Null unless the statement has begun with {@link #create}. */
+    private @Nullable Creation creation;
+
+    /** @param epoch the epoch that the counters of concurrent inserts share */
+    private record Creation(Dot epoch, Predicate<Path> isDeclaredName) {}
 
     Edit(Document document, Dot dot, VersionVector before) {
         if (Long.compareUnsigned(dot.hlc(), before.maxHlc()) <= 0) {
@@ -74,6 +81,17 @@ public final class Edit implements FieldWriter {
             removeAll();
         }
         exist();
+    }
+
+    /**
+     * As {@link #insert}, but the numbers of counters are start values, which keep concurrent increments.
+     *
+     * @param isDeclaredName selects the counters that may get an actor of {@link CounterStarts}. Stores never purge an
+     *     actor, so the path must not contain the app's data, such as the id of an element
+     */
+    public void create(boolean hideHusks, Predicate<Path> isDeclaredName) {
+        creation = new Creation(document.exists() ? Dot.ZERO : CounterStarts.latestDeletion(document), isDeclaredName);
+        insert(hideHusks);
     }
 
     /**
@@ -168,6 +186,38 @@ public final class Edit implements FieldWriter {
     }
 
     @Override
+    public void counter(Path path, long value) {
+        if (creation == null) {
+            restart(path, value);
+        } else {
+            start(slotKey(path, FieldType.COUNTER), value, creation);
+        }
+    }
+
+    /** Writes the start and an empty share in the shared epoch, or restarts a counter that cannot join it. */
+    private void start(SlotKey key, long value, Creation insert) {
+        Path path = key.path();
+        Dot epoch = insert.epoch();
+        Slot slot = document.slots.get(key);
+        Dot current = Variants.currentEpoch(slot, document.epoch(path));
+        boolean isSuperseded = current.compareTo(epoch) > 0;
+        if (isSuperseded && slot != null && Variants.isPresent(slot, current)) {
+            return; // the copy in a stub has brought back a RESTART, which beats a start
+        }
+        Dot start = value != 0 && insert.isDeclaredName().test(path)
+                ? CounterStarts.dot(path, epoch, value, dot, before)
+                : null;
+        if (isSuperseded || epoch.equals(dot) || (value != 0 && start == null)) {
+            restart(path, value);
+            return;
+        }
+        if (start != null) {
+            CounterStarts.add(document, key, start, new Cell.Counter(epoch, value, 0));
+        }
+        addToShare(key, epoch, 0);
+    }
+
+    /** Sets a counter, and discards the increments that this event has not seen. */
     public void restart(Path path, long value) {
         write(slotKey(path, FieldType.COUNTER), new Cell.Counter(dot, value, 0));
     }
@@ -179,11 +229,17 @@ public final class Edit implements FieldWriter {
      */
     public void increment(Path path, long amount) {
         SlotKey key = slotKey(path, FieldType.COUNTER);
+        HiddenStarts.reveal(document, key, anyActor -> true);
         Slot slot = document.slots.get(key);
         Dot epoch = Variants.currentEpoch(slot, document.epoch(path));
         if (Ablation.NOZERO.isOn() && Variants.newestEpoch(slot) == null) {
             epoch = dot;
         }
+        addToShare(key, epoch, amount);
+    }
+
+    private void addToShare(SlotKey key, Dot epoch, long amount) {
+        Slot slot = document.slots.get(key);
         long base = 0;
         long increment = amount;
         Slot.Builder cells = new Slot.Builder();

@@ -20,8 +20,8 @@ public sealed interface FieldWriter permits Edit, InitialContent {
     /** Sets an attachment token. */
     void attachment(Path path, Value.Struct token);
 
-    /** Sets a counter; increments that this write has not seen are lost. */
-    void restart(Path path, long value);
+    /** Gives a counter a number. That is a RESTART, except after {@link Edit#create}. */
+    void counter(Path path, long value);
 
     /** Makes a PN counter show this number, an Int or a finite Float, by adding its difference to the present sum. */
     void pnSet(Path path, Value number);

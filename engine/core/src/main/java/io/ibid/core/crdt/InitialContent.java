@@ -29,7 +29,7 @@ public final class InitialContent implements FieldWriter {
     }
 
     @Override
-    public void restart(Path path, long value) {
+    public void counter(Path path, long value) {
         // The epoch of a value other than 0 is the dot, which is not known yet.
         cells.put(new SlotKey(path, FieldType.COUNTER), new Cell.Counter(Dot.ZERO, value, 0));
     }

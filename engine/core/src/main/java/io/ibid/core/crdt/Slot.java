@@ -1,6 +1,7 @@
 package io.ibid.core.crdt;
 
 import java.util.Arrays;
+import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +42,10 @@ public final class Slot {
             }
         }
         return new Slot(dots, cells);
+    }
+
+    static Slot of(SortedMap<Dot, Cell> cells) {
+        return ofSorted(cells.keySet().toArray(new Dot[0]), cells.values().toArray(new Cell[0]));
     }
 
     /** Returns the number of cells. */

@@ -4,6 +4,7 @@ import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.MalformedException;
 import java.util.Arrays;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -136,6 +137,29 @@ public final class VersionVector {
             return new VersionVector(actors, raised);
         }
         return join(of(dot.actor(), dot.hlc()));
+    }
+
+    /** Returns the entries whose latest event is selected. */
+    public VersionVector filter(Predicate<Dot> isSelected) {
+        Actor[] keptActors = new Actor[size()];
+        long[] keptHlcs = new long[size()];
+        int n = 0;
+        for (int i = 0; i < size(); i++) {
+            if (isSelected.test(new Dot(hlcs[i], actors[i]))) {
+                keptActors[n] = actors[i];
+                keptHlcs[n++] = hlcs[i];
+            }
+        }
+        return n == size() ? this : ofSorted(Arrays.copyOf(keptActors, n), Arrays.copyOf(keptHlcs, n));
+    }
+
+    /** Returns the greatest event, {@link Dot#ZERO} when empty. */
+    public Dot greatest() {
+        Dot greatest = Dot.ZERO;
+        for (int i = 0; i < size(); i++) {
+            greatest = Dot.max(greatest, new Dot(hlcs[i], actors[i]));
+        }
+        return greatest;
     }
 
     /** Returns the greatest time of all entries (unsigned), 0 when empty. */

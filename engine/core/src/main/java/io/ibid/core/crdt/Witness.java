@@ -39,10 +39,13 @@ record Witness(VersionVector vv, VersionVector reap, Predicate<Dot> mistaken, Pr
     boolean hasContinued(@Nullable Slot slot, Dot dot, Cell share, long mistakeHlc) {
         for (int i = 0; slot != null && i < slot.size(); i++) {
             Dot newer = slot.dot(i);
-            if (UndoActors.haveSameWriter(newer, dot)
-                    && isLater(newer, dot)
-                    && isNewEdit(newer)
-                    && hasSameStart(slot.cell(i), share)) {
+            if (!UndoActors.haveSameWriter(newer, dot) || !isLater(newer, dot) || !isNewEdit(newer)) {
+                continue;
+            }
+            if (CounterStarts.isShared(newer)) {
+                return true; // such a cell always replaces the earlier one of its actor
+            }
+            if (hasSameStart(slot.cell(i), share)) {
                 return Long.compareUnsigned(newer.hlc(), mistakeHlc) <= 0 || hasNoIncrementAfterMistake(slot, dot);
             }
         }

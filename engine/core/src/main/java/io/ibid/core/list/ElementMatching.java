@@ -25,26 +25,23 @@ final class ElementMatching {
     }
 
     /** Returns, for each element of {@code after}, its index in {@code before} or {@link #NEW}. */
-    static int[] sources(List<ListDifference.Shown> before, List<Value> after) {
+    static int[] sources(List<Value> before, List<Value> after) {
         int[] sources = new int[after.size()];
         int start = 0;
         int beforeEnd = before.size();
         int afterEnd = after.size();
         // Matching both ends first is fast, and finds which of several equal values was inserted or removed.
-        while (start < Math.min(beforeEnd, afterEnd)
-                && compare(before.get(start).value(), after.get(start)) == 0) {
+        while (start < Math.min(beforeEnd, afterEnd) && compare(before.get(start), after.get(start)) == 0) {
             sources[start] = start;
             start++;
         }
         while (start < Math.min(beforeEnd, afterEnd)
-                && compare(before.get(beforeEnd - 1).value(), after.get(afterEnd - 1)) == 0) {
+                && compare(before.get(beforeEnd - 1), after.get(afterEnd - 1)) == 0) {
             sources[--afterEnd] = --beforeEnd;
         }
         Map<Value, ArrayDeque<Integer>> unmatched = new TreeMap<>(ElementMatching::compare);
         for (int i = start; i < beforeEnd; i++) {
-            unmatched
-                    .computeIfAbsent(before.get(i).value(), any -> new ArrayDeque<>(1))
-                    .add(i);
+            unmatched.computeIfAbsent(before.get(i), any -> new ArrayDeque<>(1)).add(i);
         }
         for (int i = start; i < afterEnd; i++) {
             ArrayDeque<Integer> equal = unmatched.get(after.get(i));

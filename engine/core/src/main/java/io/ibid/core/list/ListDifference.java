@@ -48,7 +48,7 @@ public final class ListDifference {
         this.before = before;
         this.after = after;
         this.origin = origin;
-        this.sources = ElementMatching.sources(before, after);
+        this.sources = ElementMatching.sources(before.stream().map(Shown::value).toList(), after);
         this.keys = new ArrayList<>(after.size());
         this.newPositions = new ListPosition[after.size()];
     }

@@ -8,8 +8,18 @@ import java.util.List;
  *
  * @param moved the ids that it has passed to {@code array_move}
  * @param appends whether the array has only the elements to append, because the statement has not read the list
+ * @param keepsTypes whether the undeclared fields of elements keep their stored types, such as COUNTER
  */
-public record ListIntent(Collection<String> moved, boolean appends) {
+public record ListIntent(Collection<String> moved, boolean appends, boolean keepsTypes) {
     public static final ListIntent NONE = new ListIntent(List.of(), false);
     public static final ListIntent APPEND = new ListIntent(List.of(), true);
+
+    public ListIntent(Collection<String> moved, boolean appends) {
+        this(moved, appends, false);
+    }
+
+    /** Returns the intent of an APPLY CHANGES. */
+    public static ListIntent ofSave(Collection<String> moved) {
+        return new ListIntent(moved, false, true);
+    }
 }

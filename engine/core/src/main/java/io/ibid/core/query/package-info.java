@@ -11,8 +11,8 @@
  * {@code expression}, which call {@code function}. The store implements the interfaces of {@code data}. {@code explain}
  * describes plans, and {@code legacy} translates the language that came before DQL.
  *
- * <p>Each subpackage calls only those that follow it in this list: execution, explain, cursor, preparation, access,
- * plan, expression, data.
+ * <p>Each subpackage calls only those that follow it in this list: execution, save, explain, cursor, preparation,
+ * access, plan, expression, data.
  *
  * <p>An error is a {@link io.ibid.core.query.syntax.QueryException} with a position. Every error that can be found
  * without the data is reported when the statement is prepared. An unsupported clause is rejected by name, and never

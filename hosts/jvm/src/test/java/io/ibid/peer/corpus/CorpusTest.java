@@ -54,6 +54,7 @@ class CorpusTest {
                 "reference/traps.md",
                 "reference/values.md",
                 "reference/lists.md",
+                "reference/saving.md",
                 "guide/reading-and-writing.md",
                 "guide/modelling.md",
                 "guide/schema-changes.md",

@@ -5,6 +5,7 @@ import io.ibid.core.query.schema.Misfit;
 import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.Cbor;
 import io.ibid.core.value.DocumentId;
+import io.ibid.core.value.FieldType;
 import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
 import java.util.function.Predicate;
@@ -102,6 +103,11 @@ public interface Row {
      */
     default Value conflicts() {
         return Value.MISSING;
+    }
+
+    /** Returns the CRDT type of a field that this row shows, or null if the row is no stored document. */
+    default @Nullable FieldType typeAt(Path path) {
+        return null;
     }
 
     /** Returns the collection of a stored document, and null for any other row. */

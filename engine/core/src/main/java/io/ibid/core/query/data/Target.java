@@ -42,7 +42,7 @@ public interface Target {
     /**
      * Changes fields of one visible document.
      *
-     * @param modifications their paths differ, and none is a prefix of another
+     * @param modifications applied in their order. None changes a part of a list that another assigns
      * @return false if there is no such visible document
      */
     boolean update(String collection, DocumentId id, List<Modification> modifications, Typing typing);

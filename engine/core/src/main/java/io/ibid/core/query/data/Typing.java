@@ -118,6 +118,28 @@ public final class Typing {
         return field == null ? null : field.kind().storedAs();
     }
 
+    /** Returns whether {@link #shape} names each key of a path, so that none is the key of a MAP OF or an element's. */
+    public boolean declaresByName(Path path) {
+        FieldShape field = shape;
+        for (int i = 0; field != null && i < path.depth(); i++) {
+            field = field.fields().get(path.key(i));
+        }
+        return field != null;
+    }
+
+    /** Returns this typing with further definitions, for fields that it does not declare. */
+    public Typing declaring(SortedMap<Path, ShapeKind> kinds) {
+        if (kinds.isEmpty()) {
+            return this;
+        }
+        SortedMap<Path, ShapeKind> all = new TreeMap<>(kinds);
+        if (shape == null) {
+            declared.forEach((path, type) -> all.put(path, ShapeKind.of(type)));
+        }
+        FieldShape added = FieldShape.ofPaths(all);
+        return new Typing(declared, strict, objects, shape == null ? added : shape.overriddenBy(added));
+    }
+
     public boolean isList(Path path) {
         FieldShape field = shapeAt(path);
         return field != null && field.kind() == ShapeKind.LIST;

@@ -9,18 +9,23 @@ import io.ibid.core.query.data.RefusedModification;
 import io.ibid.core.query.data.Row;
 import io.ibid.core.query.data.Source;
 import io.ibid.core.query.data.Target;
+import io.ibid.core.query.data.Typing;
+import io.ibid.core.query.data.Warning;
 import io.ibid.core.query.expression.Compiled;
 import io.ibid.core.query.expression.Scope;
 import io.ibid.core.query.function.Arithmetic;
 import io.ibid.core.query.preparation.AssignedPaths;
 import io.ibid.core.query.preparation.Program;
 import io.ibid.core.query.preparation.WriteCheck;
+import io.ibid.core.query.save.SavedChanges;
 import io.ibid.core.query.syntax.Expression;
 import io.ibid.core.value.DocumentId;
+import io.ibid.core.value.Json;
 import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** One execution of an UPDATE. */
@@ -32,6 +37,7 @@ final class UpdateRun {
     private final MutationOutcome outcome;
     private final Source source;
     private final ListAssignments lists;
+    private final CounterAssignments counters;
 
     UpdateRun(Execution execution, Program.Update update, Target target) {
         this.execution = execution;
@@ -41,16 +47,31 @@ final class UpdateRun {
         this.outcome = new MutationOutcome(execution, update, update.returning(), target);
         this.source = target.source();
         this.lists = new ListAssignments(update, source, scope);
+        this.counters = new CounterAssignments(update.typing(), execution.arguments);
     }
 
-    /** The modifications of one document, and the change of the statement that has caused each. */
-    private record DocumentUpdate(DocumentId id, List<Modification> modifications, List<Program.Change> causes) {}
+    /** The modifications of one document, and the position in the statement that has caused each. */
+    private record DocumentUpdate(
+            DocumentId id, Typing typing, List<Modification> modifications, List<Integer> causes) {
+        DocumentUpdate(DocumentId id, Typing typing) {
+            this(id, typing, new ArrayList<>(), new ArrayList<>());
+        }
+
+        void add(Modification modification, int at) {
+            modifications.add(modification);
+            causes.add(at);
+        }
+    }
 
     Result run() {
-        requireSeparatePaths();
+        if (update.hasKeyParameters()) {
+            assignedPaths();
+        }
+        boolean isFound = false;
         PendingWrites writes = execution.writesTo(update.target());
         try (Cursor rows = execution.open(update, update.rows(), source)) {
             while (rows.next()) {
+                isFound = true;
                 DocumentUpdate document = evaluate(execution.current());
                 if (document != null) {
                     check(document);
@@ -60,15 +81,19 @@ final class UpdateRun {
             }
         }
         writes.flush();
+        if (update.copies() != null && !isFound) {
+            scope.warnings()
+                    .add("APPLY CHANGES found no document in " + update.target().collection()
+                            + ", and has saved nothing. The document may have been deleted or evicted");
+        }
         return outcome.result();
     }
 
-    /** Checks the paths again if arguments supply some of their keys. */
-    private void requireSeparatePaths() {
-        if (update.hasKeyParameters()) {
-            AssignedPaths paths = new AssignedPaths(execution.text);
-            update.changes().forEach(change -> paths.add(pathOf(change), change.at()));
-        }
+    /** Throws if two assignments overlap, now that the arguments have supplied their keys. */
+    private AssignedPaths assignedPaths() {
+        AssignedPaths paths = new AssignedPaths(execution.text);
+        update.changes().forEach(change -> paths.add(pathOf(change), change.at()));
+        return paths;
     }
 
     private Path pathOf(Program.Change change) {
@@ -77,8 +102,9 @@ final class UpdateRun {
 
     /** Returns null if the document must stay as it is, because it would lose an undeclared list. */
     private @Nullable DocumentUpdate evaluate(Row row) {
-        int size = update.changes().size();
-        DocumentUpdate document = new DocumentUpdate(row.documentId(), new ArrayList<>(size), new ArrayList<>(size));
+        Program.Copies copies = update.copies();
+        DocumentUpdate document =
+                copies == null ? new DocumentUpdate(row.documentId(), update.typing()) : save(copies, row.documentId());
         for (Program.Change change : update.changes()) {
             Path path = pathOf(change);
             Compiled operand = change.operand();
@@ -100,12 +126,42 @@ final class UpdateRun {
                 }
                 modification = modification(change, path, value);
             }
-            if (modification != null) {
-                document.modifications.add(modification);
-                document.causes.add(change);
+            if (modification instanceof Modification.Set set && operand != null) {
+                counters.of(set, operand.expression(), row).forEach(meant -> document.add(meant, change.at()));
+            } else if (modification != null) {
+                document.add(modification, change.at());
             }
         }
         return document;
+    }
+
+    private DocumentUpdate save(Program.Copies copies, DocumentId id) {
+        SavedChanges changes;
+        try {
+            Row stored = Objects.requireNonNull(find(id));
+            changes = SavedChanges.of(copy(copies.read()), copy(copies.edited()), stored, update.typing());
+        } catch (IbidException failure) {
+            throw execution.placed(failure, copies.at());
+        }
+        for (String conflict : changes.conflicts()) {
+            scope.warnings()
+                    .add(new Warning(id.value(), "Document `_id = " + Json.write(id.value()) + "`: " + conflict));
+        }
+        AssignedPaths assigned = assignedPaths();
+        DocumentUpdate document = new DocumentUpdate(id, changes.typing());
+        for (Modification modification : changes.modifications()) {
+            assigned.requireSeparate(modification.path(), copies.at());
+            document.add(modification, copies.at());
+        }
+        return document;
+    }
+
+    private Value.Struct copy(Compiled operand) {
+        Value value = Storable.of(operand.evaluate(scope), null, scope.warnings());
+        if (value instanceof Value.Struct copy) {
+            return copy;
+        }
+        throw execution.error("APPLY CHANGES takes two copies of a document, not " + shown(value), operand.at());
     }
 
     private @Nullable Modification computedList(Path path, Compiled operand, Row row) {
@@ -185,7 +241,7 @@ final class UpdateRun {
         WriteCheck.Former former = new FormerDocument(target, update.target(), document.id.value());
         List<Modification> all = document.modifications;
         for (int i = 0; i < all.size(); i++) {
-            int at = document.causes.get(i).at();
+            int at = document.causes.get(i);
             all.set(i, check.modification(all.get(i), all, former, scope.limits, (path, message) -> {
                 throw execution.error(message, at);
             }));
@@ -197,12 +253,11 @@ final class UpdateRun {
         boolean changed;
         try {
             changed = execution.profiler.change(
-                    () -> target.update(collection, document.id, document.modifications, update.typing()));
+                    () -> target.update(collection, document.id, document.modifications, document.typing));
         } catch (IbidException failure) {
-            Program.Change cause = failure instanceof RefusedModification refused
-                    ? document.causes.get(refused.index())
-                    : update.changes().getFirst();
-            throw execution.placed(failure, cause.at());
+            int index = failure instanceof RefusedModification refused ? refused.index() : 0;
+            throw execution.placed(
+                    failure, document.causes.isEmpty() ? update.target().at() : document.causes.get(index));
         }
         if (changed) {
             outcome.add(document.id, () -> find(document.id));

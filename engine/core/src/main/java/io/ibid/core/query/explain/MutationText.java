@@ -3,6 +3,7 @@ package io.ibid.core.query.explain;
 import io.ibid.core.query.access.Selection;
 import io.ibid.core.query.cursor.OperatorStats;
 import io.ibid.core.query.data.IndexShape;
+import io.ibid.core.query.expression.Compiled;
 import io.ibid.core.query.plan.Plan;
 import io.ibid.core.query.plan.Projector;
 import io.ibid.core.query.plan.Term;
@@ -33,11 +34,14 @@ final class MutationText {
         List<Value> set = new ArrayList<>();
         List<Value> unset = new ArrayList<>();
         List<Value> apply = new ArrayList<>();
+        Program.Copies copies = update.copies();
+        if (copies != null) {
+            apply.add(
+                    Value.of("CHANGES FROM " + operand(copies.read(), text) + " TO " + operand(copies.edited(), text)));
+        }
         for (Program.Change change : update.changes()) {
             String path = path(change.path().prefix()) + change.path().restText();
-            String operand = change.operand() == null || !(text.text(change.operand()) instanceof Value.Text written)
-                    ? ""
-                    : written.value();
+            String operand = operand(change.operand(), text);
             switch (change.kind()) {
                 case SET -> set.add(Value.of(path + " = " + operand));
                 case UNSET -> unset.add(Value.of(path));
@@ -52,6 +56,10 @@ final class MutationText {
         put(attributes, "unset", unset);
         put(attributes, "apply", apply);
         return operator("update", returning(attributes, update.returning(), update.target()), rows, stats);
+    }
+
+    private static String operand(@Nullable Compiled operand, PlanText text) {
+        return operand != null && text.text(operand) instanceof Value.Text(String written) ? written : "";
     }
 
     static Operator remove(Program.Remove remove, double rows, @Nullable OperatorStats stats) {

@@ -15,12 +15,17 @@ public final class AssignedPaths {
         this.text = text;
     }
 
+    public void add(Path path, int at) {
+        requireSeparate(path, at);
+        paths.add(path);
+    }
+
     /**
      * Rejects the id, and a path that overlaps an earlier one. A path sorts directly before all paths that it is a
      * prefix of. So two overlapping paths are either neighbours, or a path between them has already collided with the
      * first.
      */
-    public void add(Path path, int at) {
+    public void requireSeparate(Path path, int at) {
         if (path.key(0).equals("_id")) {
             throw QueryException.at(ErrorCode.QUERY_EVALUATION, "The document id `_id` cannot be modified", text, at);
         }
@@ -30,6 +35,5 @@ public final class AssignedPaths {
             throw QueryException.at(
                     ErrorCode.QUERY_EVALUATION, "More than one modification specified for the path " + path, text, at);
         }
-        paths.add(path);
     }
 }

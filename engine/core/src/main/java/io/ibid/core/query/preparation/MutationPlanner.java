@@ -15,13 +15,11 @@ import io.ibid.core.query.plan.Plan;
 import io.ibid.core.query.plan.Term;
 import io.ibid.core.query.preparation.Program.ChangeKind;
 import io.ibid.core.query.schema.FieldShape;
-import io.ibid.core.query.schema.ShapeKind;
 import io.ibid.core.query.syntax.Command;
 import io.ibid.core.query.syntax.Command.Assignment;
 import io.ibid.core.query.syntax.Command.Step;
 import io.ibid.core.query.syntax.Expression;
 import io.ibid.core.query.syntax.QueryException;
-import io.ibid.core.query.syntax.Trees;
 import io.ibid.core.value.FieldType;
 import io.ibid.core.value.Path;
 import java.util.ArrayList;
@@ -139,10 +137,23 @@ final class MutationPlanner {
                 read.add(change.operand().expression());
             }
         }
+        Program.Copies copies = update.save() == null ? null : copies(update.save(), binder);
+        if (copies != null) {
+            changed.add(Path.ROOT);
+            read.addAll(List.of(copies.read().expression(), copies.edited().expression()));
+        }
         Directives directives = preparation.directives(update.directive(), target);
         Selection rows =
                 rows(target, binder, update.where(), update.range(), FieldUse.of(0, read), changed, directives);
-        return new Program.Update(target, typing, check(target), rows, changes, returning(update.returning(), target));
+        return new Program.Update(
+                target, typing, check(target), rows, copies, changes, returning(update.returning(), target));
+    }
+
+    private Program.Copies copies(Command.Save save, Binder binder) {
+        return new Program.Copies(
+                save.at(),
+                preparation.compiled(binder.bind(save.read(), "APPLY CHANGES")),
+                preparation.compiled(binder.bind(save.edited(), "APPLY CHANGES")));
     }
 
     private void add(
@@ -175,9 +186,7 @@ final class MutationPlanner {
                 switch (assignment) {
                     case Assignment.Set set -> {
                         warnAboutEmptyObject(set, path, writeTyping(target));
-                        Program.Change change = change(at, ChangeKind.SET, path, set.value(), binder, "SET");
-                        warnAboutRestart(change, target.typing());
-                        yield change;
+                        yield change(at, ChangeKind.SET, path, set.value(), binder, "SET");
                     }
                     case Assignment.Increment increment ->
                         change(at, ChangeKind.INCREMENT, path, increment.amount(), binder, "INCREMENT BY");
@@ -208,31 +217,6 @@ final class MutationPlanner {
                     .warnings()
                     .add("SET " + path.prefix() + path.restText()
                             + " = {} leaves a MAP as it is; UNSET removes its fields");
-        }
-    }
-
-    /** Warns about {@code SET n = n + 1} for a counter of the schema, whose type the statement does not show. */
-    private void warnAboutRestart(Program.Change set, Typing typing) {
-        PathTemplate path = set.path();
-        FieldShape shape = typing.hasSchema() ? typing.shapeAt(path.prefix()) : null;
-        for (Step step : path.rest()) {
-            if (shape != null) {
-                shape = step instanceof Step.Name(String name) ? shape.child(name) : shape.element();
-            }
-        }
-        Compiled operand = set.operand();
-        if (shape != null
-                && shape.kind() == ShapeKind.COUNTER
-                && operand != null
-                && Trees.any(
-                        operand.expression(),
-                        node -> node instanceof Expression.Field field
-                                && field.path().equals(path.prefix()))) {
-            String name = path.prefix() + path.restText();
-            preparation
-                    .warnings()
-                    .add("SET restarts the counter " + name + ", which discards concurrent changes; write APPLY " + name
-                            + " INCREMENT BY");
         }
     }
 

@@ -63,6 +63,7 @@ public sealed interface Program {
             Typing typing,
             @Nullable WriteCheck check,
             Selection rows,
+            @Nullable Copies copies,
             List<Change> changes,
             @Nullable Plan returning)
             implements Program {
@@ -75,6 +76,9 @@ public sealed interface Program {
             return false;
         }
     }
+
+    /** The operands of APPLY CHANGES. */
+    record Copies(int at, Compiled read, Compiled edited) {}
 
     /** One assignment; the operand is null where the kind has none. */
     record Change(

@@ -48,6 +48,21 @@ public record FieldShape(
         return new FieldShape(kind, false, null, new LinkedHashMap<>(), false, element.constrained(isSequence, null));
     }
 
+    /** Returns a MAP that declares these fields and their parents, and may have others. */
+    public static FieldShape ofPaths(Map<Path, ShapeKind> kinds) {
+        Map<String, Map<Path, ShapeKind>> byFirstKey = new LinkedHashMap<>();
+        kinds.forEach((path, kind) -> {
+            if (path.depth() > 0) {
+                byFirstKey
+                        .computeIfAbsent(path.key(0), any -> new LinkedHashMap<>())
+                        .put(new Path(path.keys().subList(1, path.depth())), kind);
+            }
+        });
+        Map<String, FieldShape> fields = new LinkedHashMap<>();
+        byFirstKey.forEach((name, below) -> fields.put(name, ofPaths(below)));
+        return new FieldShape(kinds.getOrDefault(Path.ROOT, ShapeKind.MAP), false, null, fields, false, null);
+    }
+
     /** Returns this shape with other constraints. */
     public FieldShape constrained(boolean isRequired, @Nullable String condition) {
         return new FieldShape(kind, isRequired, condition, fields, closed, element);

@@ -29,6 +29,17 @@ public enum ShapeKind {
         this.storedAs = storedAs;
     }
 
+    /** Returns the kind that declares only this CRDT type. */
+    public static ShapeKind of(FieldType type) {
+        return switch (type) {
+            case REGISTER -> REGISTER;
+            case MAP -> MAP;
+            case COUNTER -> COUNTER;
+            case PN_COUNTER -> PN_COUNTER;
+            case ATTACHMENT -> ATTACHMENT;
+        };
+    }
+
     /** Returns the CRDT type of a field of this kind. */
     public FieldType storedAs() {
         return storedAs;

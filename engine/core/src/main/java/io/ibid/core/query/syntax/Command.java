@@ -171,11 +171,15 @@ public sealed interface Command {
             int at,
             @Nullable Directive directive,
             FromTerm target,
+            @Nullable Save save,
             List<Assignment> assignments,
             @Nullable Expression where,
             Range range,
             @Nullable Returning returning)
             implements Command {}
+
+    /** {@code APPLY CHANGES FROM read TO edited}. */
+    record Save(int at, Expression read, Expression edited) {}
 
     /** One change of an UPDATE; {@code names} is the path as written. */
     sealed interface Assignment {

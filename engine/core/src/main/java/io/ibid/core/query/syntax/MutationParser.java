@@ -78,9 +78,16 @@ final class MutationParser {
         in.expect(TokenKind.UPDATE);
         Command.FromTerm target = target();
         List<Assignment> assignments = new ArrayList<>();
+        Command.Save save = null;
         if (in.accept(TokenKind.APPLY)) {
             do {
-                assignments.add(apply());
+                if (!in.isWord(0, "CHANGES") || in.kind(1) != TokenKind.FROM) {
+                    assignments.add(apply());
+                } else if (save == null) {
+                    save = save();
+                } else {
+                    throw in.error("an UPDATE can apply CHANGES only once");
+                }
             } while (in.accept(TokenKind.COMMA));
         }
         if (in.accept(TokenKind.SET)) {
@@ -94,11 +101,18 @@ final class MutationParser {
                 assignments.add(new Assignment.Unset(unsetAt, path()));
             } while (in.accept(TokenKind.COMMA));
         }
-        if (assignments.isEmpty()) {
+        if (assignments.isEmpty() && save == null) {
             throw in.error("Missing SET and/or UNSET clause");
         }
         return new Command.Update(
-                at, directive, target, assignments, selects.where(), selects.rangeInAnyOrder(), selects.returning());
+                at,
+                directive,
+                target,
+                save,
+                assignments,
+                selects.where(),
+                selects.rangeInAnyOrder(),
+                selects.returning());
     }
 
     private Command.FromTerm target() {
@@ -127,6 +141,15 @@ final class MutationParser {
             steps.add(isName ? new Command.Step.Name(in.member()) : in.key());
         }
         return steps;
+    }
+
+    private Command.Save save() {
+        int at = in.at();
+        in.skip();
+        in.expect(TokenKind.FROM);
+        Expression read = expressions.parse();
+        in.expect(TokenKind.TO);
+        return new Command.Save(at, read, expressions.parse());
     }
 
     private Assignment apply() {

@@ -6,6 +6,7 @@ import io.ibid.core.crdt.Author;
 import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.Document;
 import io.ibid.core.crdt.Dot;
+import io.ibid.core.crdt.HiddenStarts;
 import io.ibid.core.crdt.HybridClock;
 import io.ibid.core.crdt.Known;
 import io.ibid.core.crdt.LateEdits;
@@ -490,6 +491,7 @@ public final class Apply {
             document.merge(deletion, commit);
             staleCopies++;
         }
+        isAmended |= outcome.changed() && HiddenStarts.reveal(document, this::settlesEditsOf, commit);
         if (outcome.receiverKnewMore() || deletion != null || isAmended) {
             addRepair(staged.key());
         }
@@ -553,6 +555,14 @@ public final class Apply {
         return switch (((Change.Unit) change).unit().reception().settlement()) {
             case NONE -> false;
             case OWN_EDITS -> UndoActors.bringsUndo(remote, local) && hasOwnEditBeyond(local, remote);
+            case ALL_EDITS -> true;
+        };
+    }
+
+    private boolean settlesEditsOf(Actor actor) {
+        return switch (((Change.Unit) change).unit().reception().settlement()) {
+            case NONE -> false;
+            case OWN_EDITS -> base.identity().actors().test(actor);
             case ALL_EDITS -> true;
         };
     }

@@ -78,7 +78,7 @@ public interface Reception {
         return false;
     }
 
-    /** Returns for which edits this store amends a merge with an undo ({@link io.ibid.core.crdt.LateEdits}). */
+    /** Returns for which edits this store amends a merge, as {@code LateEdits} and {@code HiddenStarts} do. */
     default Settlement settlement() {
         return Settlement.NONE;
     }

@@ -3,6 +3,7 @@ package io.ibid.core.store.decision;
 import io.ibid.core.crdt.Actor;
 import io.ibid.core.crdt.Arrivals;
 import io.ibid.core.crdt.Author;
+import io.ibid.core.crdt.CounterStarts;
 import io.ibid.core.crdt.Document;
 import io.ibid.core.crdt.HybridClock;
 import io.ibid.core.crdt.Known;
@@ -83,7 +84,7 @@ public final class RedatingDecision {
         long bytes = versions.stream().mapToLong(Record::sizeBytes).sum();
         Stub stub = Pending.load(image, key).stub();
         VersionVector vv = versions.stream().map(Record::vv).reduce(VersionVector.EMPTY, VersionVector::join);
-        long presentHlc = afterOtherStores(vv, stub, earliestHlc);
+        long presentHlc = afterOtherStores(CounterStarts.withoutShared(vv), stub, earliestHlc);
         if (!HybridClock.isFarAhead(vv.maxHlc(), HybridClock.milliseconds(presentHlc))) {
             return bytes;
         }

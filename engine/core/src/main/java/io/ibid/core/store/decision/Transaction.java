@@ -218,7 +218,12 @@ public final class Transaction implements Target {
         }
         Document target = pending.document(image);
         Edit edit = edit(pending, target);
-        edit.insert(hideHusks());
+        // An updating upsert may hold a copied total, which is no start value.
+        if (typing.hasSchema() && (policy == Conflict.FAIL || policy == Conflict.NOTHING)) {
+            edit.create(hideHusks(), typing::declaresByName);
+        } else {
+            edit.insert(hideHusks());
+        }
         if (target.hasOnlyExist() && fields.arePlain(document)) {
             written(pending, target.vv(), writer.inserted(target, document, typing), "Insert");
             return id;

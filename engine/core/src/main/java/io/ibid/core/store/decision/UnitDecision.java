@@ -1,5 +1,6 @@
 package io.ibid.core.store.decision;
 
+import io.ibid.core.crdt.CounterStarts;
 import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.Document;
 import io.ibid.core.crdt.DocumentBounds;
@@ -235,7 +236,7 @@ final class UnitDecision {
     /** A sender that may not read the document learns only whether its own events are here. */
     private void refuseUnreadable(IncomingUnit.Staged staged, Refusals.Refused refused) {
         DocumentKey key = staged.key();
-        VersionVector vv = staged.vv();
+        VersionVector vv = CounterStarts.withoutShared(staged.vv());
         VersionVector here = head.vv(key);
         boolean deletesNothing = isIgnorableDeletion(staged)
                 && IntStream.range(0, vv.size()).allMatch(i -> here.indexOf(vv.actor(i)) < 0);

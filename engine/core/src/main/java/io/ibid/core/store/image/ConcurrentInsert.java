@@ -2,6 +2,7 @@ package io.ibid.core.store.image;
 
 import io.ibid.core.crdt.Author;
 import io.ibid.core.crdt.Cell;
+import io.ibid.core.crdt.CounterStarts;
 import io.ibid.core.crdt.Document;
 import io.ibid.core.crdt.Dot;
 import io.ibid.core.crdt.Edit;
@@ -9,6 +10,7 @@ import io.ibid.core.crdt.Slot;
 import io.ibid.core.crdt.SlotKey;
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.store.record.Record;
+import io.ibid.core.value.FieldType;
 import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
@@ -80,7 +82,8 @@ record ConcurrentInsert(Dot dot, Value.Struct values) {
     }
 
     /** Tells the first insert from a later upsert, with which another upsert may be concurrent. */
-    private static boolean isEarliest(Dot dot, VersionVector known) {
+    private static boolean isEarliest(Dot dot, VersionVector events) {
+        VersionVector known = CounterStarts.withoutShared(events);
         for (int i = 0; i < known.size(); i++) {
             if (known.hlc(i) < dot.hlc()) {
                 return false;
@@ -105,12 +108,13 @@ record ConcurrentInsert(Dot dot, Value.Struct values) {
         Value value = null;
         long increments = 0;
         for (int i = 0; i < slot.size(); i++) {
-            if (isMeant.test(slot.dot(i))) {
+            if (isMeant.test(slot.dot(i)) && !CounterStarts.isStart(slot.dot(i), slot.cell(i))) {
                 increments += slot.cell(i) instanceof Cell.Counter counter ? counter.increment() : 0;
                 value = switch (slot.cell(i)) {
                     case Cell.Register(Value assigned) -> assigned;
                     case Cell.Attachment(Value.Struct token) -> token;
-                    case Cell.Counter counter -> Value.of(counter.base() + increments);
+                    case Cell.Counter counter ->
+                        Value.of(CounterStarts.valueIn(slot, counter.epoch()) + counter.base() + increments);
                     case Cell.PnCounter counter -> counter.increment();
                     case Cell.MapMarker marker -> Value.Struct.EMPTY;
                     default -> value;
@@ -118,6 +122,22 @@ record ConcurrentInsert(Dot dot, Value.Struct values) {
             }
         }
         return value;
+    }
+
+    /**
+     * Returns a document as it was before a merge, but with the start values that the merge has brought to its counters.
+     * A row that exists keeps its count, so only the increments of a concurrent insert may differ from the result.
+     */
+    static Value.Struct withNewStarts(Value.Struct before, Document old, Document now) {
+        Map<Path, Value> counts = new TreeMap<>();
+        for (int i = 0; i < now.slots().size(); i++) {
+            SlotKey key = now.slots().key(i);
+            long change = key.type() == FieldType.COUNTER ? CounterStarts.changeOfStart(old, now, key) : 0;
+            if (change != 0 && key.path().valueIn(before) instanceof Value.Int(long count)) {
+                counts.put(key.path(), Value.of(count + change));
+            }
+        }
+        return counts.isEmpty() ? before : Path.setAll(before, counts);
     }
 
     /** Adds the insert itself if it has lost, so that a connector can tell whether it was pushed before. */

@@ -88,10 +88,14 @@ public record ConnectorEvent(
         if (before == null && after == null) {
             return null;
         }
-        List<FieldWrite> writes = FieldWrite.between(old == null ? new Document() : old.document(), now.document());
-        ConcurrentInsert insert = isLocal || old == null || before == null || after == null
-                ? null
-                : ConcurrentInsert.find(old.document(), now.document());
+        Document earlier = old == null ? new Document() : old.document();
+        Document merged = now.document();
+        List<FieldWrite> writes = FieldWrite.between(earlier, merged);
+        ConcurrentInsert insert = null;
+        if (!isLocal && before != null && after != null) {
+            insert = ConcurrentInsert.find(earlier, merged);
+            before = ConcurrentInsert.withNewStarts(before, earlier, merged);
+        }
         if (insert != null) {
             return new ConnectorEvent(
                     commit,
@@ -211,6 +215,14 @@ public record ConnectorEvent(
             }
         }
         return kept;
+    }
+
+    /** Whether a merge has brought the share of a new writer. Its start value is no part of the event's change. */
+    public boolean mayHaveStartedCounter() {
+        return origin == Origin.MERGE
+                && writes.stream()
+                        .anyMatch(
+                                write -> write.share() != null && write.share().knownHlc() == 0);
     }
 
     /** Returns this event as a change between other values. */

@@ -2,6 +2,7 @@ package io.ibid.core.store.image;
 
 import io.ibid.core.crdt.Actor;
 import io.ibid.core.crdt.Cell;
+import io.ibid.core.crdt.CounterStarts;
 import io.ibid.core.crdt.Document;
 import io.ibid.core.crdt.Dot;
 import io.ibid.core.crdt.Slot;
@@ -57,8 +58,10 @@ public record FieldWrite(Path path, Dot dot, @Nullable Share share) {
         for (int i = 0; i < slot.size(); i++) {
             Dot dot = slot.dot(i);
             Long total = totalOf(slot.cell(i), epochHlc);
-            // A sibling that has lost changes nothing that readers see.
-            if (old.vv().covers(dot) || (total == null && i < slot.winner())) {
+            // A sibling that has lost changes nothing that readers see. A start is a part of its insert.
+            if (old.vv().covers(dot)
+                    || (total == null && i < slot.winner())
+                    || CounterStarts.isStart(dot, slot.cell(i))) {
                 continue;
             }
             Share share = total == null

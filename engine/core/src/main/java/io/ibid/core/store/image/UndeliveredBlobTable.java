@@ -36,11 +36,7 @@ public final class UndeliveredBlobTable {
     /** The newest event of a version of a document. A later version that lacks the token has dropped it. */
     public record Version(Dot newest) {
         public static Version of(VersionVector vv) {
-            Dot newest = Dot.ZERO;
-            for (int i = 0; i < vv.size(); i++) {
-                newest = Dot.max(newest, new Dot(vv.hlc(i), vv.actor(i)));
-            }
-            return new Version(newest);
+            return new Version(vv.greatest());
         }
 
         public static Version read(ByteReader in) {

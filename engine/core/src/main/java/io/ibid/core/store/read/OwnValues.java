@@ -3,6 +3,7 @@ package io.ibid.core.store.read;
 import io.ibid.core.crdt.Actor;
 import io.ibid.core.crdt.Arrivals;
 import io.ibid.core.crdt.Author;
+import io.ibid.core.crdt.CounterStarts;
 import io.ibid.core.crdt.Document;
 import io.ibid.core.crdt.Dot;
 import io.ibid.core.query.data.SystemTarget;
@@ -86,9 +87,12 @@ public final class OwnValues {
         Document document = version.document();
         Arrivals arrivals = document.arrivals();
         for (int i = 0; i < arrivals.size(); i++) {
-            Actor actor = arrivals.dot(i).actor();
-            if ((author.owns(actor) || actors.test(actor)) && isOfUser(arrivals.commit(i))) {
-                events.add(arrivals.dot(i));
+            Dot event = arrivals.dot(i);
+            Dot cause = CounterStarts.isShared(event) ? CounterStarts.insertOf(event, arrivals) : event;
+            if (cause != null
+                    && (author.owns(cause.actor()) || actors.test(cause.actor()))
+                    && isOfUser(arrivals.commit(i))) {
+                events.add(event);
             }
         }
         joined.mergeStored(document);

@@ -19,6 +19,8 @@ import io.ibid.core.value.Value;
 import io.ibid.core.value.View;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A document as it is seen by a statement that hides no variants. Fields are read in place from the record's bytes.
@@ -149,6 +151,12 @@ public class DocumentRow implements Row {
     /** Whether a statement sees the variant at the path. */
     boolean isShown(Path path, View variant) {
         return true;
+    }
+
+    @Override
+    public @Nullable FieldType typeAt(Path path) {
+        return record.guarded(() -> Optional.ofNullable(view.at(path)).map(View::fieldType))
+                .orElse(null);
     }
 
     @Override

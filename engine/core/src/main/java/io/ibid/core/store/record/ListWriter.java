@@ -217,8 +217,11 @@ final class ListWriter {
     private void field(
             Path parent, @Nullable FieldShape shape, String name, Value given, Value seen, @Nullable View map) {
         FieldShape declared = shape == null ? null : shape.child(name);
-        boolean isCounter = declared != null && declared.kind() == ShapeKind.COUNTER;
         View stored = map == null ? null : map.field(name);
+        if (declared == null && intent.keepsTypes() && stored != null) {
+            declared = storedShape(stored, seen, given);
+        }
+        boolean isCounter = declared != null && declared.kind() == ShapeKind.COUNTER;
         if (isCounter
                 && map != null
                 && Arithmetic.isNumber(given)
@@ -236,6 +239,15 @@ final class ListWriter {
         } else {
             value(parent.child(name), declared, given, seen, stored);
         }
+    }
+
+    /** Returns a declaration that keeps the stored type, unless the given value is of another kind than the seen one. */
+    private static @Nullable FieldShape storedShape(View stored, Value seen, Value given) {
+        boolean isSameKind = (Arithmetic.isNumber(seen) && Arithmetic.isNumber(given))
+                || (seen instanceof Value.Struct
+                        && given instanceof Value.Struct
+                        && AttachmentToken.is(seen) == AttachmentToken.is(given));
+        return isSameKind ? FieldShape.of(ShapeKind.of(stored.fieldType())) : null;
     }
 
     private void write(Path path, FieldType type, Value value) {

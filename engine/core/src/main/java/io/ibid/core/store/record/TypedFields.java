@@ -159,7 +159,7 @@ public record TypedFields(
                 }
                 out.attachment(path, token);
             }
-            case COUNTER -> out.restart(path, integer(value));
+            case COUNTER -> out.counter(path, integer(value));
             case PN_COUNTER -> {
                 boolean isNumber = value instanceof Value.Int
                         || (value instanceof Value.Float number && Double.isFinite(number.value()));

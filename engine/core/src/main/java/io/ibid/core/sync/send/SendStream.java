@@ -1,6 +1,7 @@
 package io.ibid.core.sync.send;
 
 import io.ibid.core.crdt.Author;
+import io.ibid.core.crdt.CounterStarts;
 import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.Known;
 import io.ibid.core.crdt.VersionVector;
@@ -226,8 +227,11 @@ final class SendStream {
                 rightsHistory = WriteRightsHistory.of(snapshot.image());
             }
         }
-        VersionVector vv = record.vv(); // sorted, so the actors of one author stand together
-        return !Author.isSame(vv.actor(0), vv.actor(vv.size() - 1)) || rightsHistory.covers(record.key());
+        // A vector is sorted, so the actors of one author stand together.
+        VersionVector vv = CounterStarts.withoutShared(record.vv());
+        return vv.isEmpty()
+                || !Author.isSame(vv.actor(0), vv.actor(vv.size() - 1))
+                || rightsHistory.covers(record.key());
     }
 
     /** Like {@link SendContext#mayShare}, but counts the documents that are withheld. */

@@ -121,7 +121,7 @@ final class EntryReader {
         VersionVector vv = knownVv.join(changed);
         // The entry is charged for the vectors that the dictionary supplies, however short it is on the wire.
         budget.charge(ITEM_BYTES + (long) DictionaryReader.ACTOR_BYTES * (knownVv.size() + knownReap.size()));
-        previousDot = EntryWriter.greatest(changed);
+        previousDot = changed.greatest();
         if (kind == EntryWriter.KIND_DIGEST) {
             if ((head & ~EntryWriter.IS_FRESH) != kind) {
                 throw new ProtocolException("CHUNK with a digest that has content");

@@ -78,7 +78,7 @@ final class EntryWriter {
         out.set(headAt, head);
         VersionVector changed = beyond(delta.vv(), knownVv);
         dictionaries.vector(out, changed);
-        previousDot = greatest(changed);
+        previousDot = changed.greatest();
         if ((head & HAS_REAP) != 0) {
             dictionaries.vector(out, beyond(delta.reap(), knownReap));
         }
@@ -111,7 +111,7 @@ final class EntryWriter {
         out.u8(KIND_DIGEST | (isFresh ? IS_FRESH : 0)).bytes(name.toByteArray());
         VersionVector changed = beyond(vv, isFresh ? VersionVector.EMPTY : document.vv());
         dictionaries.vector(out, changed);
-        previousDot = greatest(changed);
+        previousDot = changed.greatest();
         document.remember(vv, isFresh ? VersionVector.EMPTY : document.reap());
     }
 
@@ -133,14 +133,6 @@ final class EntryWriter {
             }
         }
         return VersionVector.ofSorted(actors, hlcs);
-    }
-
-    static Dot greatest(VersionVector vector) {
-        Dot greatest = Dot.ZERO;
-        for (int i = 0; i < vector.size(); i++) {
-            greatest = Dot.max(greatest, new Dot(vector.hlc(i), vector.actor(i)));
-        }
-        return greatest;
     }
 
     private void slots(ByteWriter out, Slots slots) {

@@ -258,6 +258,11 @@ final class CommandPrinter {
 
     private void assignments(Command.Update update) {
         String before = "";
+        if (update.save() != null) {
+            clause(" APPLY CHANGES FROM ", update.save().read());
+            clause(" TO ", update.save().edited());
+            before = " APPLY ";
+        }
         for (Assignment assignment : update.assignments()) {
             String clause = switch (assignment) {
                 case Assignment.Increment it -> " APPLY ";

@@ -1,0 +1,77 @@
+package io.ibid.core.query.execution;
+
+import io.ibid.core.query.data.Modification;
+import io.ibid.core.query.data.Row;
+import io.ibid.core.query.data.Typing;
+import io.ibid.core.query.function.Arithmetic;
+import io.ibid.core.query.syntax.Expression;
+import io.ibid.core.query.syntax.Trees;
+import io.ibid.core.value.FieldType;
+import io.ibid.core.value.Path;
+import io.ibid.core.value.Value;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Under a schema, a SET that calculates with a counter's own value increments the counter by the difference. So does
+ * one that reads the counter and leaves it as it is. Any other SET restarts it. Confined to one UPDATE.
+ */
+record CounterAssignments(Typing typing, Value.Struct arguments) {
+
+    /** Returns the modifications that an evaluated SET means. An object is split, because it may hold counters. */
+    List<Modification> of(Modification.Set set, Expression operand, Row row) {
+        Path path = set.path();
+        FieldType type = typing.hasSchema() ? typing.typeAt(path) : null;
+        if ((type != FieldType.COUNTER && type != FieldType.MAP) || !reads(operand, path)) {
+            return List.of(set);
+        }
+        if (type == FieldType.COUNTER && Arithmetic.wholeAsInteger(set.value()) instanceof Value.Int(long assigned)) {
+            long amount = assigned - (row.field(path) instanceof Value.Int(long count) ? count : 0);
+            return List.of(
+                    amount == 0 || calculatesWith(operand, path) ? new Modification.Increment(path, amount) : set);
+        }
+        List<Modification> members = new ArrayList<>();
+        if (type == FieldType.MAP && !typing.isList(path) && set.value() instanceof Value.Struct fields) {
+            for (int i = 0; i < fields.size(); i++) {
+                members.addAll(of(new Modification.Set(path.child(fields.name(i)), fields.value(i)), operand, row));
+            }
+        }
+        return members.stream().anyMatch(member -> member instanceof Modification.Increment) ? members : List.of(set);
+    }
+
+    private boolean calculatesWith(Expression operand, Path counter) {
+        return Trees.any(
+                operand,
+                node -> node instanceof Expression.Operation operation
+                        && !operation.operator().isComparison()
+                        && reads(operation, counter));
+    }
+
+    /** Whether an expression reads the field at a path, a part of it, or the whole of a map that holds it. */
+    private boolean reads(Expression expression, Path path) {
+        Path read = pathOf(expression);
+        if (read != null) {
+            return read.startsWith(path) || path.startsWith(read);
+        }
+        List<Expression> children = new ArrayList<>();
+        Trees.forEachChild(expression, children::add);
+        return children.stream().anyMatch(child -> reads(child, path));
+    }
+
+    /** Returns the path that an expression names, or null if it computes a value. */
+    private @Nullable Path pathOf(Expression expression) {
+        return switch (expression) {
+            case Expression.Field field -> field.path();
+            case Expression.Member member -> childOf(member.base(), Value.of(member.name()));
+            case Expression.Keyed keyed ->
+                childOf(keyed.base(), arguments.get(keyed.key().name()));
+            default -> null;
+        };
+    }
+
+    private @Nullable Path childOf(Expression base, Value key) {
+        Path parent = pathOf(base);
+        return parent != null && key instanceof Value.Text(String name) ? parent.child(name) : null;
+    }
+}

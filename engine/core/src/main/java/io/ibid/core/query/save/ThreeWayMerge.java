@@ -1,0 +1,168 @@
+package io.ibid.core.query.save;
+
+import static io.ibid.core.query.save.CopyValues.areEqual;
+import static io.ibid.core.query.save.CopyValues.elementsOf;
+import static io.ibid.core.query.save.CopyValues.fieldsOf;
+import static io.ibid.core.query.save.CopyValues.isAbsent;
+import static io.ibid.core.query.save.CopyValues.isStillStored;
+import static io.ibid.core.query.save.CopyValues.namesOf;
+
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+import io.ibid.core.list.ListReplay;
+import io.ibid.core.query.function.Arithmetic;
+import io.ibid.core.query.schema.FieldShape;
+import io.ibid.core.query.schema.ShapeKind;
+import io.ibid.core.query.schema.TokenShape;
+import io.ibid.core.value.Value;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** Computes the value that a stored field has with the changes between a read copy and an edited one. Used once. */
+final class ThreeWayMerge {
+    private static final Value ZERO = Value.of(0);
+
+    private final List<String> conflicts = new ArrayList<>();
+    private final Set<String> movedIds = new TreeSet<>();
+
+    /** Returns a sentence for each field that both the user and another write have changed. */
+    List<String> conflicts() {
+        return conflicts;
+    }
+
+    /** Returns the ids of the elements that the user has moved. */
+    Set<String> movedIds() {
+        return movedIds;
+    }
+
+    Value merge(SavedField field, Value read, Value edited) {
+        if (areEqual(read, edited)) {
+            return field.stored();
+        }
+        if (field.isUndeclaredList(read)) {
+            throw new IbidException(
+                    ErrorCode.QUERY_EVALUATION, field.name() + " holds a list. Declare the field as LIST");
+        }
+        ShapeKind kind = field.kind(isAbsent(edited) ? read : edited);
+        if (!fits(kind, read) || !fits(kind, edited)) {
+            return replace(field, read, edited);
+        }
+        return switch (kind) {
+            case MAP -> map(field, read, edited);
+            case LIST -> list(field, read, edited);
+            case COUNTER, PN_COUNTER -> counter(field, kind, read, edited);
+            default -> replace(field, read, edited);
+        };
+    }
+
+    private static boolean fits(ShapeKind kind, Value value) {
+        return isAbsent(value) || (kind.accepts(value) && !TokenShape.matches(value));
+    }
+
+    private Value replace(SavedField field, Value read, Value edited) {
+        if (!isStillStored(read, field.stored()) && !areEqual(edited, field.stored())) {
+            conflict(field, "this save replaces that change");
+        }
+        return edited;
+    }
+
+    private void conflict(SavedField field, String outcome) {
+        conflicts.add(field.name() + " has changed since it was read, and " + outcome);
+    }
+
+    private static Value counter(SavedField field, ShapeKind kind, Value read, Value edited) {
+        if (isAbsent(edited) && isAbsent(field.stored())) {
+            return edited;
+        }
+        Value countedSince = difference(kind, read, field.stored());
+        return areEqual(countedSince, ZERO) ? edited : difference(kind, difference(kind, edited, read), field.stored());
+    }
+
+    /** Returns {@code to - from} for two values of a counter. An absent one is 0, and a COUNTER wraps at 64 bits. */
+    static Value difference(ShapeKind kind, Value from, Value to) {
+        Value start = isAbsent(from) ? ZERO : Arithmetic.wholeAsInteger(from);
+        Value end = isAbsent(to) ? ZERO : Arithmetic.wholeAsInteger(to);
+        return kind == ShapeKind.COUNTER
+                ? Value.of(((Value.Int) end).value() - ((Value.Int) start).value())
+                : Arithmetic.subtract(end, start);
+    }
+
+    private Value map(SavedField field, Value read, Value edited) {
+        FieldShape shape = field.shape();
+        boolean hasRequired = shape != null && shape.fields().values().stream().anyMatch(FieldShape::required);
+        if (hasRequired && (isAbsent(edited) || isAbsent(field.stored()))) {
+            return replace(field, read, edited); // a part of this map would not be valid
+        }
+        Value.Struct before = fieldsOf(read);
+        Value.Struct after = fieldsOf(edited);
+        Value.Struct.Builder fields = Value.Struct.builder();
+        boolean isEmpty = true;
+        for (String name : namesOf(before, after, fieldsOf(field.stored()))) {
+            Value merged = merge(field.child(name), before.get(name), after.get(name));
+            fields.put(name, merged);
+            isEmpty &= isAbsent(merged);
+        }
+        return isEmpty ? emptied(field, read, edited, fields.build()) : fields.build();
+    }
+
+    private Value list(SavedField field, Value read, Value edited) {
+        List<Value> elements =
+                ListReplay.of(elementsOf(read), elementsOf(edited), elementsOf(field.stored()), new Elements(field));
+        return elements.isEmpty() ? emptied(field, read, edited, Value.Array.EMPTY) : new Value.Array(elements);
+    }
+
+    /** A map or a list that ends up empty is absent if either side has removed it. */
+    private static Value emptied(SavedField field, Value read, Value edited, Value empty) {
+        if (isAbsent(edited)) {
+            return edited;
+        }
+        return isAbsent(field.stored()) && !isAbsent(read) ? field.stored() : empty;
+    }
+
+    /** The rules for the elements of one list. A removal wins over an edit, as it does between peers. */
+    private final class Elements implements ListReplay.ElementRules {
+        private final SavedField list;
+
+        Elements(SavedField list) {
+            this.list = list;
+        }
+
+        @Override
+        public Value comparable(Value element) {
+            return CopyValues.withoutNulls(element);
+        }
+
+        @Override
+        public Value merge(Value read, Value edited, Value stored) {
+            if (read instanceof Value.Missing && stored instanceof Value.Missing) {
+                return edited;
+            }
+            Value known = read instanceof Value.Missing ? edited : read;
+            if (fieldsOf(known).get(FieldShape.ID) instanceof Value.Text(String id)) {
+                return identified(list.element(id, stored), read, edited);
+            }
+            if (read instanceof Value.Struct && edited instanceof Value.Missing && stored instanceof Value.Missing) {
+                conflict(list, "lacks an element without an _id that this save edits or removes");
+            }
+            return edited instanceof Value.Missing ? edited : stored;
+        }
+
+        private Value identified(SavedField element, Value read, Value edited) {
+            if (edited instanceof Value.Missing) {
+                return replace(element, read, edited);
+            }
+            if (element.stored() instanceof Value.Missing && !areEqual(read, edited)) {
+                conflict(element, "stays removed, without the edit of this save");
+                return Value.MISSING;
+            }
+            return ThreeWayMerge.this.merge(element, read, edited);
+        }
+
+        @Override
+        public void moved(String id) {
+            movedIds.add(id);
+        }
+    }
+}

@@ -1,0 +1,203 @@
+package io.ibid.core.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ibid.core.crdt.HybridClock;
+import io.ibid.core.crdt.Known;
+import io.ibid.core.store.change.Reception;
+import io.ibid.core.store.decision.RedatingDecision;
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.value.DocumentId;
+import io.ibid.core.value.Value;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The start values and the increments of a counter that two tills, a and b, and a server, s, write. */
+@Tag("slow")
+class CounterStartTest {
+    private final UndoneStore hub = new UndoneStore();
+    private final List<ListPeer> peers =
+            List.of(new ListPeer(2, "COUNTER"), new ListPeer(3, "COUNTER"), new ListPeer(hub.server, "COUNTER"));
+    private long mistake;
+
+    private ListPeer peer(String name) {
+        return peers.get("abs".indexOf(name));
+    }
+
+    private void play(String steps) {
+        for (String step : steps.split(", ")) {
+            peers.forEach(peer -> peer.store.advanceClock(1_000));
+            String[] words = step.split(" ", 3);
+            play(peer(words[0]), words[1], words[words.length - 1]);
+        }
+    }
+
+    private void play(ListPeer peer, String verb, String operand) {
+        String document = " DOCUMENTS ({'_id': 1, 'items': " + operand + "})";
+        switch (verb) {
+            case "inserts" -> peer.run("INSERT INTO c" + document + " ON ID CONFLICT DO NOTHING");
+            case "upserts" -> peer.run("INSERT INTO c" + document + " ON ID CONFLICT DO UPDATE");
+            case "seeds" -> peer.run("INSERT INTO c INITIAL" + document);
+            case "declares" -> peer.raw("INSERT INTO COLLECTION c (items COUNTER)" + document);
+            case "renews" -> peer.run("DELETE FROM c", "INSERT INTO c" + document);
+            case "adds" -> peer.run("UPDATE c APPLY items INCREMENT BY " + operand);
+            case "sets" -> peer.run("UPDATE c SET items = " + operand);
+            case "unsets" -> peer.run("UPDATE c UNSET items");
+            case "deletes" -> peer.run("DELETE FROM c");
+            case "evicts" -> peer.run("EVICT FROM c");
+            case "regrets" -> mistake = peer.store.store.head().commitId();
+            case "undoes" -> hub.undo(mistake, mistake);
+            case "pulls" -> {
+                TestUnit unit = TestUnit.since(peer(operand).store, 0);
+                unit.reception = UndoneStore.settling(
+                        peer.equals(peer("s")) ? Reception.Settlement.ALL_EDITS : Reception.Settlement.OWN_EDITS);
+                TestUnit.pull(peer.store, unit);
+            }
+            default -> throw new AssertionError(verb);
+        }
+    }
+
+    private void syncAll() {
+        play("s pulls a, s pulls b, a pulls s, b pulls s, s pulls a, s pulls b, a pulls s, b pulls s");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            8 | a inserts 0, a adds 5, b inserts 0, b adds 3
+            92 | a inserts 100, a adds -5, b inserts 100, b adds -3
+            42 | a inserts 100, a adds -5, b inserts 50, b adds -3
+            97 | a inserts 100, b inserts 0, b adds -3
+            92 | s inserts 7, s sets 9, s deletes, a pulls s, b pulls s, a inserts 100, a adds -5, b inserts 100, b adds -3
+            97 | a inserts 1, b pulls a, a deletes, a inserts 100, a adds -5, b deletes, b inserts 100, b adds -3
+            100 | a inserts 1, b pulls a, b adds 40, a deletes, a inserts 100, b adds 1
+            100 | a inserts 1, b pulls a, b adds 40, a renews 100
+            95 | a declares 100, a adds -5, b inserts 100, b adds -3
+            92 | a inserts 100, a adds -8, b upserts 92
+            92 | a inserts 100, a adds -5, s pulls a, a evicts, a inserts 100, a adds -3
+            # A SET that calculates with the counter is an increment.
+            16 | a inserts 10, b pulls a, a adds 5, b sets items + 1
+            13 | a inserts 10, b pulls a, a adds 5, b sets coalesce(items,0) - 2.0
+            14 | a inserts 10, b pulls a, a adds 5, b sets CASE WHEN items > 0 THEN items - 1 ELSE 0 END
+            15 | a inserts 10, b pulls a, a adds 5, b sets coalesce(items,0)
+            7 | a inserts 10, b pulls a, a adds 5, b sets coalesce(7,items)
+            10 | a inserts 10, b pulls a, a adds 5, b sets 10
+            # A tombstone that the insert has not seen hides nothing.
+            95 | s inserts 7, s deletes, a inserts 100, a adds -5
+            95 | s declares 7, s deletes, a inserts 100, a adds -5
+            8 | s declares 7, s deletes, a inserts 0, a adds 5, b inserts 0, b adds 3
+            92 | s declares 7, s deletes, a inserts 100, a adds -5, s pulls a, b inserts 100, b adds -3
+            7 | s declares 7, s deletes, b pulls s, a inserts 0, a adds 1, s pulls a, a adds 2, a pulls b, a adds 4
+            92 | s declares 7, s deletes, b pulls s, a inserts 100, a adds -5, b pulls a, b adds -3
+            95 | s inserts 1, s deletes, s inserts 2, s deletes, a inserts 100, a adds -5
+            # An insert replaces a default.
+            42 | s inserts 50, s adds -5, a seeds 100, a adds -3
+            0 | s inserts 0, a seeds 100
+            47 | s inserts 50, a seeds 0, a adds -3
+            # An undo counts a start once.
+            92 | a inserts 100, a adds -5, s pulls a, s deletes, s regrets, a adds -3, s undoes
+            47 | s inserts 100, s deletes, s regrets, s undoes, b inserts 50, b adds -3
+            47 | s inserts 100, s deletes, s regrets, b inserts 50, b adds -3, s pulls b, s undoes
+            97 | s inserts 100, s sets 0, s regrets, s undoes, b inserts 100, b adds -3
+            100 | s inserts 100, b inserts 50, s pulls b, s regrets, s undoes
+            10 | s inserts 7, a pulls s, s renews 100, s regrets, a adds 3, s undoes
+            """)
+    void all_peers_end_with_the_same_count(String count, String steps) {
+        play(steps);
+        syncAll();
+        assertThat(peers).extracting(ListPeer::items).containsOnly(count);
+    }
+
+    @Test
+    void a_device_that_only_reads_sees_the_inserted_count_in_place_of_its_default() {
+        play("a seeds 100, s inserts 50, a pulls s, s adds -5, a pulls s");
+        assertThat(peer("a").items()).isEqualTo("45");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            (n COUNTER) | {'n':10} | items = {'n': items.n + 1} | {'n':12}
+            MAP OF COUNTER | {'n':0} | items.n = items.n + 1 | {'n':2}
+            MAP OF COUNTER | {'m':0,'n':0} | items.n = items.m + 1 | {'m':0,'n':1}
+            LIST (n COUNTER) | [{'_id':'a','n':0}] | items = array_update(items, 'a', {'n': 1}) | [{'_id':'a','n':2}]
+            """)
+    void nested_counters_start_and_count_alike(String type, String start, String assignment, String result) {
+        ListPeer one = new ListPeer(1, type).insert(start);
+        ListPeer two = new ListPeer(2, type).insert(start);
+        one.run("UPDATE c SET " + assignment);
+        two.run("UPDATE c SET " + assignment);
+        one.syncWith(two);
+        assertThat(one.items()).isEqualTo(result);
+    }
+
+    @Test
+    void an_id_that_is_inserted_again_and_again_has_a_bounded_vector() {
+        for (int day = 1; day <= 40; day++) {
+            play("a deletes, a inserts " + day);
+            assertThat(peer("a").items()).isEqualTo(String.valueOf(day));
+            assertThat(peer("a").document().vv().size()).isEqualTo(1 + Math.min(day, 32));
+        }
+    }
+
+    @Test
+    void a_start_is_redated_with_its_insert() {
+        TestStore till = peer("a").store;
+        long wrongByMs = 800L * 24 * 3_600_000;
+        till.advanceClock(wrongByMs);
+        play("a inserts 100, a adds -5");
+        till.advanceClock(-wrongByMs);
+        DocumentKey key = new DocumentKey("c", DocumentId.of(Value.of(1)));
+        till.write(RedatingDecision.decide(till.store.head(), new TreeMap<>(Map.of(key, 0L))));
+        assertThat(HybridClock.isFarAhead(peer("a").document().vv().maxHlc(), till.clock.nowMs))
+                .isFalse();
+        play("b inserts 100, b adds -3");
+        syncAll();
+        assertThat(peers).extracting(ListPeer::items).containsOnly("92");
+    }
+
+    @Test
+    void random_histories_converge() {
+        List<String> writes = List.of(
+                "inserts 0",
+                "inserts 50",
+                "inserts 100",
+                "seeds 30",
+                "upserts 7",
+                "renews 9",
+                "adds 1",
+                "adds 2",
+                "sets 20",
+                "unsets",
+                "deletes",
+                "deletes",
+                "evicts",
+                "pulls a",
+                "pulls b",
+                "pulls s");
+        for (int seed = 0; seed < (Boolean.getBoolean("ibid.long") ? 10_000 : 100); seed++) {
+            Random random = new Random(seed);
+            CounterStartTest history = new CounterStartTest();
+            for (int step = 0; step < 24; step++) {
+                String name = List.of("a", "b", "s").get(random.nextInt(3));
+                String write = writes.get(random.nextInt(writes.size()));
+                history.play(name + " " + (write.equals("pulls " + name) ? "inserts 100" : write));
+            }
+            history.play("a inserts 1");
+            history.syncAll();
+            assertThat(history.peers)
+                    .as("seed %d", seed)
+                    .extracting(peer -> peer.document()
+                            .extract(Known.NOTHING)
+                            .requireValid()
+                            .slots()
+                            .live()
+                            .toString())
+                    .containsOnly(history.peer("s").document().slots().live().toString());
+        }
+    }
+}
