@@ -229,7 +229,7 @@ public final class Edit implements FieldWriter {
      */
     public void increment(Path path, long amount) {
         SlotKey key = slotKey(path, FieldType.COUNTER);
-        HiddenStarts.reveal(document, key, anyActor -> true);
+        HiddenStarts.reveal(document, key);
         Slot slot = document.slots.get(key);
         Dot epoch = Variants.currentEpoch(slot, document.epoch(path));
         if (Ablation.NOZERO.isOn() && Variants.newestEpoch(slot) == null) {

@@ -1,5 +1,9 @@
 package io.ibid.core.crdt;
 
+import java.util.List;
+
+import org.jspecify.annotations.Nullable;
+
 import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.FieldType;
 import java.util.Map;
@@ -9,7 +13,8 @@ import java.util.function.Predicate;
 
 /**
  * Lets the counter of an INSERT count although it has met a greater epoch that must not beat it: that of an earlier
- * counter which was removed, or that of an INITIAL document. Each hidden cell gets a copy in the epoch that counts.
+ * deletion or of a removed counter, which the INSERT has not seen, or that of an INITIAL document. Each hidden cell gets
+ * a copy in the epoch that counts.
  *
  * <p>A copy keeps its cell's time, and its actor is a hash. So peers that copy the same cell write the same event, and
  * the copy of a later share replaces that of the earlier one. Used once, for one counter.
@@ -30,65 +35,92 @@ public final class HiddenStarts {
     /**
      * Amends the result of a merge, and returns whether that has changed it.
      *
+     * @param local the document's events before the merge
      * @param mayAmend whether this store may write a document in which that actor has counted
      */
-    public static boolean reveal(Document document, Predicate<Actor> mayAmend, long commit) {
+    public static boolean reveal(Document merged, VersionVector local, VersionVector remote, Predicate<Actor> mayAmend, long commit) {
         boolean hasChanged = false;
-        for (int i = 0; i < document.slots.size(); i++) {
-            if (document.slots.key(i).type() == FieldType.COUNTER) {
-                hasChanged |= reveal(document, document.slots.key(i), mayAmend);
+        for (int i = 0; i < merged.slots.size(); i++) {
+            if (merged.slots.key(i).type() == FieldType.COUNTER) {
+                hasChanged |= new HiddenStarts(merged, merged.slots.key(i), merged.slots.slot(i))
+                        .reveal(mayAmend, List.of(local, remote));
             }
         }
         if (hasChanged) {
-            document.stamp(commit);
+            merged.stamp(commit);
         }
         return hasChanged;
     }
 
-    static boolean reveal(Document document, SlotKey counter, Predicate<Actor> mayAmend) {
+    /** Precedes an increment, which drops the hidden cells. */
+    static void reveal(Document document, SlotKey counter) {
         Slot slot = document.slots.get(counter);
-        return slot != null && document.exists() && new HiddenStarts(document, counter, slot).reveal(mayAmend);
+        if (slot != null) {
+            new HiddenStarts(document, counter, slot).reveal(anyActor -> true, List.of());
+        }
     }
 
-    private boolean reveal(Predicate<Actor> mayAmend) {
+    /** @param sides the events of the versions that were just merged */
+    private boolean reveal(Predicate<Actor> mayAmend, List<VersionVector> sides) {
+        Dot from = greatestHiddenEpoch();
+        // An INSERT joins only the zero epoch or that of a deletion. The others are RESTARTs, which have lost.
+        if (from == null || !document.exists() || !document.reap.covers(from) || hasRestartValue(from)) {
+            return false;
+        }
+        if (document.vv.get(UndoActors.bridge(key.path(), epoch)) != 0) {
+            return false; // an undo has taken the epoch back, and gives the hidden shares stand-ins itself
+        }
         boolean isDefault = epoch.hlc() == Edit.INITIAL_HLC;
-        if (!isDefault && document.epoch(key.path()).equals(Dot.ZERO)) {
+        boolean isAbsent = !Variants.isPresent(slot, epoch);
+        SortedMap<Dot, Cell.Counter> hidden = cellsOf(from);
+        if (!isDefault && from.equals(document.epoch(key.path()))) {
+            // The deleted counter had this epoch too, and a late share of it includes what was deleted.
+            hidden.keySet().removeIf(dot -> !isUnknownToDeletion(dot, from, sides));
+        }
+        if (!hasCopiesOf(from) && !((isDefault || isAbsent || isEpochOfDeletion()) && areOfLaterInsert(hidden))) {
             return false;
         }
-        SortedMap<Dot, Cell.Counter> hidden = cellsOfGreatestHiddenEpoch();
         // A device may seed a document that it may not write. No other peer would then see both counters.
-        if (hidden.isEmpty() || !(isDefault || hidden.keySet().stream().anyMatch(dot -> mayAmend.test(dot.actor())))) {
-            return false;
-        }
-        if (hasCopiesOf(hidden.values().iterator().next().epoch())) {
-            return copy(hidden, epoch);
-        }
-        if (!areOfLaterInsert(hidden)) {
-            return false;
-        }
-        if (!Variants.isPresent(slot, epoch)) {
-            return copy(hidden, Dot.max(epoch, CounterStarts.latestDeletion(document)));
-        }
-        return isDefault && copy(hidden, epoch);
+        return (isDefault || Amendment.cellsOf(slot).keySet().stream().map(Dot::actor).anyMatch(mayAmend))
+                && copy(hidden, isAbsent ? Dot.max(epoch, CounterStarts.latestDeletion(document)) : epoch);
     }
 
-    private SortedMap<Dot, Cell.Counter> cellsOfGreatestHiddenEpoch() {
+    private boolean isUnknownToDeletion(Dot cell, Dot from, List<VersionVector> sides) {
+        return CounterStarts.isShared(cell)
+                || document.vv.get(copyActor(cell, from, epoch)) != 0
+                || sides.stream().anyMatch(side -> side.covers(epoch) && side.get(cell.actor()) == 0);
+    }
+
+    /** Ignores the epochs of INITIAL documents, and returns null if no other one is hidden. */
+    private @Nullable Dot greatestHiddenEpoch() {
+        Dot greatest = null;
+        for (int i = 0; i < slot.size(); i++) {
+            if (slot.cell(i) instanceof Cell.Counter cell && !cell.epoch().equals(epoch) && cell.epoch().hlc() != Edit.INITIAL_HLC) {
+                greatest = greatest == null ? cell.epoch() : Dot.max(greatest, cell.epoch());
+            }
+        }
+        return greatest;
+    }
+
+    /** Returns the cells that statements other than INITIAL inserts have written in an epoch. */
+    private SortedMap<Dot, Cell.Counter> cellsOf(Dot wanted) {
         SortedMap<Dot, Cell.Counter> cells = new TreeMap<>();
         for (int i = 0; i < slot.size(); i++) {
-            if (slot.cell(i) instanceof Cell.Counter cell
-                    && !cell.epoch().equals(epoch)
-                    && cell.epoch().hlc() != Edit.INITIAL_HLC
-                    && slot.dot(i).hlc() != Edit.INITIAL_HLC) {
+            if (slot.cell(i) instanceof Cell.Counter cell && cell.epoch().equals(wanted) && slot.dot(i).hlc() != Edit.INITIAL_HLC) {
                 cells.put(slot.dot(i), cell);
             }
         }
-        Dot greatest = cells.values().stream().map(Cell.Counter::epoch).reduce(Dot.ZERO, Dot::max);
-        cells.values().removeIf(cell -> !cell.epoch().equals(greatest));
-        // An INSERT joins only the zero epoch or that of a deletion. The others are RESTARTs, which have lost.
-        boolean isJoined = document.reap.covers(greatest)
-                && cells.entrySet().stream()
-                        .allMatch(cell -> cell.getValue().base() == 0 || CounterStarts.isShared(cell.getKey()));
-        return isJoined ? cells : new TreeMap<>();
+        return cells;
+    }
+
+    private boolean hasRestartValue(Dot wanted) {
+        return cellsOf(wanted).entrySet().stream()
+                .anyMatch(cell -> cell.getValue().base() != 0 && !CounterStarts.isShared(cell.getKey()));
+    }
+
+    /** Whether the epoch that counts is a deletion's. A transaction that deletes and inserts is a RESTART instead. */
+    private boolean isEpochOfDeletion() {
+        return document.reap.get(epoch.actor()) == epoch.hlc() && !hasRestartValue(epoch) && !inserts().containsKey(epoch);
     }
 
     /** Whether the cells have a start, or the share of an author with an INSERT, that is later than the epoch. */

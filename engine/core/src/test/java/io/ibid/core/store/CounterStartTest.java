@@ -95,6 +95,11 @@ class CounterStartTest {
             7 | s declares 7, s deletes, b pulls s, a inserts 0, a adds 1, s pulls a, a adds 2, a pulls b, a adds 4
             92 | s declares 7, s deletes, b pulls s, a inserts 100, a adds -5, b pulls a, b adds -3
             95 | s inserts 1, s deletes, s inserts 2, s deletes, a inserts 100, a adds -5
+            # Of two inserts, only one has seen the tombstone.
+            92 | s inserts 7, s deletes, a pulls s, a inserts 100, a adds -5, b inserts 100, b adds -3
+            8 | s inserts 0, s deletes, b pulls s, a inserts 0, a adds 5, b inserts 0, b adds 3
+            9 | s declares 7, s deletes, a pulls s, a inserts 0, a adds 5, b inserts 0, b adds 3, a pulls b, b adds 1
+            4 | a inserts 0, a adds 40, s pulls a, s deletes, s inserts 0, b inserts 0, b adds 3, s pulls b, a adds 9, b adds 1
             # An insert replaces a default.
             42 | s inserts 50, s adds -5, a seeds 100, a adds -3
             0 | s inserts 0, a seeds 100

@@ -88,6 +88,16 @@ final class RefusalsTest {
     }
 
     @Test
+    void a_refused_insert_shows_the_start_value_of_its_counter_and_can_be_deleted() {
+        run("ALTER SYSTEM SET schema = 'COLLECTION jobs (stock COUNTER)'");
+        run("INSERT INTO jobs DOCUMENTS ({'_id': 3, 'stock': 100})");
+        run("UPDATE jobs SET stock = stock - 5 WHERE _id = 3");
+        Wait.until(() -> run(FIELDS).equals("[{fields:{stock:95}}]"));
+        run("DELETE FROM jobs WHERE _id = 3");
+        Wait.until(() -> run(FIELDS).equals("[]"));
+    }
+
+    @Test
     void every_forbidden_mutation_fails_whole_and_local_ones_are_exempt() {
         run(FAIL);
         String before = run("SELECT * FROM jobs");

@@ -484,14 +484,15 @@ public final class Apply {
             throw new AssertionError("a delta of " + staged.key() + " was accepted that builds on more than is here");
         }
         Delta deletion = purgedDeletion(staged, document);
-        Delta local = settlesLateEdits(document.vv(), delta.vv()) ? document.extract(Known.NOTHING) : null;
+        VersionVector before = document.vv();
+        Delta local = settlesLateEdits(before, delta.vv()) ? document.extract(Known.NOTHING) : null;
         MergeOutcome outcome = document.merge(delta, commit);
         boolean isAmended = local != null && outcome.changed() && LateEdits.settle(local, delta, document, commit);
         if (deletion != null) {
             document.merge(deletion, commit);
             staleCopies++;
         }
-        isAmended |= outcome.changed() && HiddenStarts.reveal(document, this::settlesEditsOf, commit);
+        isAmended |= outcome.changed() && HiddenStarts.reveal(document, before, delta.vv(), this::settlesEditsOf, commit);
         if (outcome.receiverKnewMore() || deletion != null || isAmended) {
             addRepair(staged.key());
         }
