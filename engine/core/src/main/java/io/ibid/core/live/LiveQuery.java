@@ -8,12 +8,15 @@ import io.ibid.core.query.LiveTerm;
 import io.ibid.core.query.data.Row;
 import io.ibid.core.query.data.Typing;
 import io.ibid.core.query.data.Warning;
+import io.ibid.core.query.plan.Term;
+import io.ibid.core.query.preparation.DoubtfulName;
 import io.ibid.core.threshold.QueryThreshold;
 import io.ibid.core.value.DocumentId;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -50,7 +53,7 @@ public final class LiveQuery {
         LOADING,
         /** The loaded result is kept up to date. */
         KEPT,
-        /** The result is exhausted, and no other is loaded until the listener is ready. */
+        /** The result is exhausted or outdated, and no other is loaded until the listener is ready. */
         PARKED
     }
 
@@ -73,6 +76,13 @@ public final class LiveQuery {
     private volatile Mode mode = Mode.RUN;
 
     private @Nullable KeptResult result;
+
+    /** The former result while it awaits its refresh. Invariant: null unless the mode is PARKED or QUEUED. */
+    private @Nullable SubqueryWindow outdated;
+
+    /** What the commits after {@link #since} have outdated. Empty unless the query has lookups. */
+    private Invalidations invalidations = new Invalidations();
+
     private long reservedBytes;
     private final Map<DocumentId, Missed> missed = new LinkedHashMap<>();
     private long missedBytes;
@@ -91,12 +101,21 @@ public final class LiveQuery {
         this.select = select;
         this.listener = listener;
         reading = select.isTestable() ? select.reading() : null;
-        for (LiveTerm term : select.terms()) {
+        for (int i = 0; i < select.terms().size(); i++) {
+            LiveTerm term = select.terms().get(i);
             watchers.computeIfAbsent(term.collection(), unused -> new ArrayList<>())
-                    .add(new JoinedCollection(this, term));
+                    .add(new JoinedCollection(this, term, i));
         }
         for (String collection : select.statement().collections()) {
-            watchers.putIfAbsent(collection, List.of(new ObservedCollection(this)));
+            watchers.putIfAbsent(collection, new ArrayList<>(List.of(new ObservedCollection(this))));
+        }
+        for (DoubtfulName name : select.doubtfulNames()) {
+            for (Term term : name.required()) {
+                if (!term.system() && !term.typing().hasSchema()) {
+                    Objects.requireNonNull(watchers.get(term.collection()))
+                            .add(new AliasWatcher(this, term.collection(), name.field()));
+                }
+            }
         }
     }
 
@@ -162,7 +181,7 @@ public final class LiveQuery {
     }
 
     private boolean canKeepResult() {
-        return select.isRowWise() || select.isGroupWise();
+        return select.isRowWise() || select.isGroupWise() || select.lookups() != null;
     }
 
     void restart() {
@@ -188,13 +207,21 @@ public final class LiveQuery {
         queries.requestLoad(this);
     }
 
-    /** Records that a result is being loaded from the snapshot of this commit. */
-    void beginLoad(long commit) {
+    /**
+     * Records that a result is being loaded from the snapshot of this commit.
+     *
+     * @return null if the whole result must be loaded
+     */
+    Loads.@Nullable Refresh beginLoad(long commit) {
+        boolean knowsAllChanges = queries.examinedCommit() >= commit;
+        Loads.Refresh refresh = outdated != null && knowsAllChanges ? new Loads.Refresh(outdated, invalidations) : null;
+        dropResult();
         mode = Mode.LOADING;
         since = commit;
         reading = select.reading(); // without the warnings of earlier documents
         clearMissed();
         missedOverflow = false;
+        return refresh;
     }
 
     /** @param loaded null if the load has failed, or if the result is too large to be cached */
@@ -217,7 +244,13 @@ public final class LiveQuery {
         result = loaded;
         mode = Mode.KEPT;
         reserveMemory(loaded);
-        if (queries.isBehind(since)) {
+        if (result instanceof SubqueryWindow) {
+            // The result is published before its refresh, or steady writes would starve the listener.
+            publish(loaded.asOf(since));
+            if (invalidations.size() > 0) {
+                redeliver();
+            }
+        } else if (queries.isBehind(since)) {
             // The changes buffered during the load end in the middle of a commit, so the listener must wait for its
             // end.
             markAffected();
@@ -340,13 +373,29 @@ public final class LiveQuery {
             case RUN -> markAffected();
             case LOADING -> missedOverflow = true;
             case KEPT -> reload();
-            case QUEUED, PARKED -> {}
+            case QUEUED, PARKED -> dropResult();
+        }
+    }
+
+    /** Handles a version of a changed document that may contribute to a term of a join, or to a subquery. */
+    private void invalidate(long commit, int term, Row document) {
+        if (mode == Mode.RUN || QueryThreshold.OBSERVER_MISSED_CHANGES.isReachedBy(invalidations.size())) {
+            skip(commit);
+        } else if (commit > since && !closed) {
+            invalidations.add(select, term, document);
+            if (mode == Mode.KEPT) {
+                markAffected();
+            }
         }
     }
 
     /** Loads a new result once the listener is ready. A result loaded for a busy listener might need loading again. */
     private void reload() {
         dropResult();
+        park();
+    }
+
+    private void park() {
         mode = Mode.PARKED;
         if (delivery.isWaiting()) {
             resume();
@@ -366,6 +415,8 @@ public final class LiveQuery {
         queries.memory().release(reservedBytes);
         reservedBytes = 0;
         result = null;
+        outdated = null;
+        invalidations = new Invalidations();
     }
 
     /** Charges the result's size to the memory account, and drops the result if it is too large. */
@@ -402,6 +453,12 @@ public final class LiveQuery {
         if (closed || (kept == null && mode != Mode.RUN)) {
             return;
         }
+        if (kept instanceof SubqueryWindow window && invalidations.size() > 0) {
+            outdated = window;
+            result = null;
+            park();
+            return;
+        }
         // The load waits for the listener, whose run in flight may read a newer snapshot than the load would.
         if (kept == null
                 && canKeepResult()
@@ -410,7 +467,11 @@ public final class LiveQuery {
             load();
             return;
         }
-        newest = kept == null ? null : kept.asOf(Math.max(queries.examinedCommit(), since));
+        publish(kept == null ? null : kept.asOf(Math.max(queries.examinedCommit(), since)));
+    }
+
+    private void publish(@Nullable LiveResult next) {
+        newest = next;
         if (delivery.offer()) {
             listener.changed(this);
         }
@@ -444,9 +505,11 @@ public final class LiveQuery {
     private static final class JoinedCollection implements Watcher {
         private final LiveQuery join;
         private final LiveTerm term;
+        private final int position;
         private final Predicate<Row> test;
 
-        JoinedCollection(LiveQuery join, LiveTerm term) {
+        JoinedCollection(LiveQuery join, LiveTerm term, int position) {
+            this.position = position;
             this.join = join;
             this.term = term;
             this.test = term.test();
@@ -464,14 +527,17 @@ public final class LiveQuery {
 
         @Override
         public void examine(long commit, long stamp, DocumentId id, @Nullable Row before, @Nullable Row after) {
-            if (counts(after) || counts(before)) {
-                join.skip(commit);
+            if (before != null && counts(before)) {
+                join.invalidate(commit, position, before);
+            }
+            if (after != null && counts(after)) {
+                join.invalidate(commit, position, after);
             }
         }
 
-        private boolean counts(@Nullable Row row) {
+        private boolean counts(Row row) {
             try {
-                return row != null && test.test(row);
+                return test.test(row);
             } catch (IbidException failure) { // running the query will report the error
                 return true;
             }

@@ -57,24 +57,39 @@ final class Loads {
 
     private void start(LiveQuery query) {
         Published snapshot = published.get();
-        query.beginLoad(snapshot.commitId());
+        Refresh refresh = query.beginLoad(snapshot.commitId());
         int startedIn = generation;
         KeptResult[] loaded = new KeptResult[1];
         LoadLimits limits = new LoadLimits(query);
-        offload.run(() -> loaded[0] = load(query.select(), snapshot.source(queries.reading()), limits), failure -> {
-            snapshot.close();
-            running--;
-            limits.releaseAll();
-            // After a failed load, the query runs for each delivery, which reports the cause.
-            if (startedIn == generation) {
-                query.loaded(failure == null ? loaded[0] : null);
-            }
-            startNext();
-        });
+        offload.run(
+                () -> loaded[0] = load(query.select(), refresh, snapshot.source(queries.reading()), limits),
+                failure -> {
+                    snapshot.close();
+                    running--;
+                    limits.releaseAll();
+                    // After a failed load, the query runs for each delivery, which reports the cause.
+                    if (startedIn == generation) {
+                        query.loaded(failure == null ? loaded[0] : null);
+                    }
+                    startNext();
+                });
         running++;
     }
 
-    private static @Nullable KeptResult load(LiveSelect select, Source source, LoadLimits limits) {
+    /** An earlier result, with everything that has outdated it up to the snapshot of a load. */
+    record Refresh(SubqueryWindow window, Invalidations invalidations) {}
+
+    private static @Nullable KeptResult load(
+            LiveSelect select, @Nullable Refresh refresh, Source source, LoadLimits limits) {
+        if (refresh != null) {
+            return refresh.window.refresh(refresh.invalidations, source, limits);
+        }
+        if (select.lacksAlias(source, limits)) {
+            return null; // each run gives the warning
+        }
+        if (select.lookups() != null) {
+            return SubqueryWindow.load(select, source, limits);
+        }
         return select.isGroupWise() ? KeptGroups.load(select, source, limits) : Window.load(select, source, limits);
     }
 

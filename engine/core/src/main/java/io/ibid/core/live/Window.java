@@ -84,7 +84,7 @@ final class Window implements KeptResult {
      */
     static @Nullable Window load(LiveSelect select, Source source, Loads.LoadLimits limits) {
         Window window = new Window(select);
-        try (Result rows = select.load(sum(window.capacity, 1), source, limits)) {
+        try (Result rows = select.load(window.rowsToLoad(), source, limits)) {
             for (ResultRow row = rows.next(); row != null; row = rows.next()) {
                 Row document = row.document();
                 if (document == null) {
@@ -100,6 +100,11 @@ final class Window implements KeptResult {
         }
         window.version(); // builds the tree here, off the loop
         return window;
+    }
+
+    /** Returns one more than the capacity, so that a load finds out whether later rows exist. */
+    long rowsToLoad() {
+        return sum(capacity, 1);
     }
 
     @Override

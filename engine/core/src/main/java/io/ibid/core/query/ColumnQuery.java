@@ -15,6 +15,7 @@ import io.ibid.core.query.function.Truth;
 import io.ibid.core.query.plan.StatementOptions;
 import io.ibid.core.query.plan.Term;
 import io.ibid.core.query.preparation.Binder;
+import io.ibid.core.query.preparation.KeyClauses;
 import io.ibid.core.query.preparation.Preparation;
 import io.ibid.core.query.syntax.Command;
 import io.ibid.core.query.syntax.Expression;
@@ -76,7 +77,8 @@ public final class ColumnQuery implements RowFilter {
         this.criteria = new Criteria(part -> ConditionFilter.constant(part, text, arguments)).alternatives(boundWhere);
         this.column = compile(binder.bind(selected.expression(), "a set"), text, arguments);
         for (Command.OrderTerm sorted : select.range().order()) {
-            Expression key = binder.bind(withoutAlias(sorted.key(), selected), "a set");
+            Expression numbered = KeyClauses.column(sorted.key(), select);
+            Expression key = binder.bind(numbered == null ? withoutAlias(sorted.key(), selected) : numbered, "a set");
             order.add(new SortKey(compile(key, text, arguments), sorted.descending()));
         }
     }

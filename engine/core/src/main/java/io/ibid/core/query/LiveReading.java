@@ -1,6 +1,5 @@
 package io.ibid.core.query;
 
-import io.ibid.core.query.data.Navigation;
 import io.ibid.core.query.data.ResultRow;
 import io.ibid.core.query.data.Row;
 import io.ibid.core.query.data.Sizes;
@@ -10,7 +9,6 @@ import io.ibid.core.query.expression.Scope;
 import io.ibid.core.query.plan.Plan;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.OrderedKey;
-import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.List;
@@ -111,10 +109,5 @@ public final class LiveReading {
             bytes += Sizes.of(key);
         }
         return bytes;
-    }
-
-    /** Returns a field of a document. The path may begin with {@code _id}. */
-    public static Value field(Row row, Path path) {
-        return path.key(0).equals("_id") ? Navigation.follow(row.id(), path, 1) : row.field(path);
     }
 }

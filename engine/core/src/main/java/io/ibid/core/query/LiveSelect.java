@@ -15,7 +15,9 @@ import io.ibid.core.query.plan.Plan;
 import io.ibid.core.query.plan.Projector;
 import io.ibid.core.query.plan.Term;
 import io.ibid.core.query.preparation.Binder;
+import io.ibid.core.query.preparation.DoubtfulName;
 import io.ibid.core.query.preparation.Grouping;
+import io.ibid.core.query.preparation.KeyClauses;
 import io.ibid.core.query.preparation.Preparation;
 import io.ibid.core.query.preparation.SelectPlanner;
 import io.ibid.core.query.syntax.Command;
@@ -40,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  * <li>If the condition reads the clock, nothing is known, and every change of the query's collections may change the
  *     result.
  * <li>Otherwise every document that contributes to the result meets a known condition. A join has one condition for
- *     each of its {@link #terms}, and a query with subqueries counts as a join.
+ *     each of its {@link #terms}, and a query with subqueries counts as a join. It may have {@link #lookups}.
  * <li>If, in addition, the query is no join and each such document yields one row by itself, the query
  *     {@link #isRowWise()}. The result is then the rows of these documents, ordered by {@link LiveReading#keys} and
  *     then by id, from {@link #offset()} on and at most {@link #limit()}.
@@ -65,6 +67,7 @@ public final class LiveSelect {
     private final Scope.Layout layout;
     private final Value[] parameters;
     private final List<LiveTerm> terms;
+    private final @Nullable LiveLookups lookups;
 
     /**
      * @throws QueryException {@code query/unsupported} for anything but a SELECT, {@code query/parameter} if an
@@ -94,6 +97,10 @@ public final class LiveSelect {
         RowWise rowWise = testable ? RowWise.of(preparation, binder, term, select) : null;
         projector = rowWise == null ? null : rowWise.projector();
         boolean rangeReadsData = select.range().expressions().stream().anyMatch(Trees::hasSubquery);
+        lookups = rangeReadsData ? null : LiveLookups.of(statement);
+        if (lookups != null && terms.size() != 1 + statement.subqueries().size()) {
+            throw new AssertionError("not one term for each subquery: " + statement.text());
+        }
         Plan.Bounds bounds = preparation.bounds(rangeReadsData ? Command.Range.ALL : select.range(), binder);
         layout = preparation.compiler().layout(1);
         parameters = observed.of(preparation.compiler());
@@ -135,7 +142,9 @@ public final class LiveSelect {
             }
             List<Plan.SortKey> keys = new ArrayList<>();
             for (Command.OrderTerm order : select.range().order()) {
-                Expression bound = binder.bindOrder(order.key(), aliases);
+                Expression column = KeyClauses.column(order.key(), select);
+                Expression bound =
+                        column == null ? binder.bindOrder(order.key(), aliases) : binder.bindAggregating(column);
                 if (Grouping.isAggregate(bound) || Compiler.readsTheClock(bound)) {
                     return null;
                 }
@@ -177,6 +186,26 @@ public final class LiveSelect {
      */
     public List<LiveTerm> terms() {
         return terms;
+    }
+
+    /**
+     * Returns null unless the query has subqueries that can be followed. Its {@link #terms} are then the outer collection,
+     * and that of each subquery.
+     */
+    public @Nullable LiveLookups lookups() {
+        return lookups;
+    }
+
+    /** Returns the paths that may lack an alias. */
+    public List<DoubtfulName> doubtfulNames() {
+        return statement.doubtfulNames();
+    }
+
+    /** Returns whether a run would warn about a forgotten alias. Blocks. */
+    public boolean lacksAlias(Source source, Limits limits) {
+        Scope scope = statement.scopeWithoutWarnings(arguments, limits);
+        statement.checkAliases(() -> statement.restricted(source, limits), scope);
+        return scope.hasWarnings();
     }
 
     /** Returns whether a single condition determines which documents contribute to the result. */
@@ -243,8 +272,8 @@ public final class LiveSelect {
 
     /**
      * Returns the query's ORDER BY followed by the id, and a LIMIT, so that an index can find the first rows. Aliases
-     * of the projection are replaced by their expressions. If an alias is part of a larger expression, the range covers
-     * all rows.
+     * and positions of columns are replaced by their expressions. If an alias is part of a larger expression, the range
+     * covers all rows.
      */
     private Command.Range firstOf(long rows) {
         if (command.from() == null) {
@@ -264,7 +293,10 @@ public final class LiveSelect {
         List<Command.OrderTerm> order = new ArrayList<>();
         for (Command.OrderTerm written : command.range().order()) {
             Expression key = written.key();
-            if (key instanceof Expression.Names(int at, List<String> names) && names.size() == 1) {
+            Expression column = KeyClauses.column(key, command);
+            if (column != null) {
+                key = column;
+            } else if (key instanceof Expression.Names(int at, List<String> names) && names.size() == 1) {
                 key = aliases.getOrDefault(names.getFirst(), key);
             } else if (Trees.any(
                     key,

@@ -1,5 +1,6 @@
 package io.ibid.core.query;
 
+import io.ibid.core.query.data.Navigation;
 import io.ibid.core.query.data.Row;
 import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
@@ -156,8 +157,8 @@ public final class PredicateIndex<T> {
         always.forEach(found);
         int count = always.size();
         for (Field<T> field : fields) {
-            Value was = before == null ? null : LiveReading.field(before, field.path);
-            Value is = after == null ? null : LiveReading.field(after, field.path);
+            Value was = before == null ? null : Navigation.field(before, field.path);
+            Value is = after == null ? null : Navigation.field(after, field.path);
             if (was != null) {
                 count += find(field, was, found);
             }

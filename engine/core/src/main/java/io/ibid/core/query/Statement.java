@@ -16,6 +16,7 @@ import io.ibid.core.query.data.Source;
 import io.ibid.core.query.data.Target;
 import io.ibid.core.query.data.Warning;
 import io.ibid.core.query.execution.Adviser;
+import io.ibid.core.query.execution.AliasCheck;
 import io.ibid.core.query.execution.Execution;
 import io.ibid.core.query.execution.ProcedureExecution;
 import io.ibid.core.query.execution.Procedures;
@@ -33,6 +34,7 @@ import io.ibid.core.query.plan.Plan;
 import io.ibid.core.query.plan.StatementKind;
 import io.ibid.core.query.plan.StatementOptions;
 import io.ibid.core.query.plan.Term;
+import io.ibid.core.query.preparation.DoubtfulName;
 import io.ibid.core.query.preparation.PlannedSubquery;
 import io.ibid.core.query.preparation.Preparation;
 import io.ibid.core.query.preparation.Program;
@@ -60,6 +62,9 @@ public final class Statement {
     private final StatementOptions options;
     private final Program program;
     private final List<PlannedSubquery> subqueries;
+    private final List<DoubtfulName> doubtfulNames;
+    private final boolean hasNestedSubquery;
+    private final boolean isVolatile;
     private final StatementKind kind;
     private final StatementKind innerKind;
     private final boolean forServers;
@@ -83,6 +88,9 @@ public final class Statement {
         this.options = options;
         program = preparation.program(command);
         subqueries = preparation.subqueries();
+        doubtfulNames = preparation.doubtfulNames();
+        hasNestedSubquery = preparation.hasNestedSubquery();
+        isVolatile = preparation.compiler().hasVolatileCall();
         StatementKind written = StatementKind.of(command);
         kind = preparation.isProfiled() ? written.profiled() : written;
         innerKind = StatementKind.of(command.inner());
@@ -109,6 +117,9 @@ public final class Statement {
         options = prepared.options;
         program = prepared.program;
         subqueries = prepared.subqueries;
+        doubtfulNames = prepared.doubtfulNames;
+        hasNestedSubquery = prepared.hasNestedSubquery;
+        isVolatile = prepared.isVolatile;
         kind = prepared.kind;
         innerKind = prepared.innerKind;
         forServers = prepared.forServers;
@@ -169,7 +180,7 @@ public final class Statement {
         return original.access == null ? this : restrictedTo(original.access);
     }
 
-    boolean mayRead(String collection, Row row) {
+    public boolean mayRead(String collection, Row row) {
         return access == null || access.mayRead(collection, row.documentId());
     }
 
@@ -184,6 +195,26 @@ public final class Statement {
 
     List<PlannedSubquery> subqueries() {
         return subqueries;
+    }
+
+    boolean hasNestedSubquery() {
+        return hasNestedSubquery;
+    }
+
+    /** Returns whether the result can change although no document does. */
+    boolean isVolatile() {
+        return isVolatile;
+    }
+
+    List<DoubtfulName> doubtfulNames() {
+        return doubtfulNames;
+    }
+
+    /** See {@link AliasCheck}. */
+    void checkAliases(Supplier<Source> readable, Scope scope) {
+        if (!doubtfulNames.isEmpty()) {
+            new AliasCheck(program, readable.get(), scope, text).run(doubtfulNames);
+        }
     }
 
     Source restricted(Source source, Limits limits) {
@@ -320,7 +351,10 @@ public final class Statement {
         Execution execution = execution(arguments, scope, () -> readable);
         try {
             return switch (program) {
-                case Program.Select select -> execution.select(select, readable);
+                case Program.Select select -> {
+                    checkAliases(() -> readable, scope);
+                    yield execution.select(select, readable);
+                }
                 case Program.Explain(Program shown) -> execution.explain(shown, readable);
                 case Program.Advise advise -> new Adviser(kind, scope, readable, subqueries, text).advise(advise, null);
                 default -> throw new AssertionError(program);
@@ -346,6 +380,7 @@ public final class Statement {
         Target writable = access == null ? target : new RestrictedTarget(target, access, limits);
         Execution execution = execution(arguments, scope, writable::source);
         try {
+            checkAliases(writable::source, scope);
             return switch (program) {
                 case Program.Insert insert -> execution.insert(insert, writable);
                 case Program.Update update -> execution.update(update, writable);
@@ -446,12 +481,16 @@ public final class Statement {
         if (!warnings.isEmpty()) {
             scope.warnings().addAll(warnings);
         }
+        warnAboutArguments(arguments, scope);
+        return scope;
+    }
+
+    void warnAboutArguments(Value.Struct arguments, Scope scope) {
         arrayWarnings.forEach((name, warning) -> {
             if (arguments.get(name) instanceof Value.Array) {
                 scope.warnings().add(warning);
             }
         });
-        return scope;
     }
 
     /** Returns the error for a caller that may not run this statement, or not in this context. */

@@ -68,17 +68,20 @@ public class LiveOracleTest {
         int deliveries = 0;
         int kept = 0;
         int keptGroups = 0;
+        int keptSubqueries = 0;
         for (long seed = 0; seed < RUNS; seed++) {
             try (Tuning.Scope scope = Tuning.tiny(seed).install()) {
                 for (LiveRun.Watcher watcher : run(seed)) {
                     deliveries += watcher.deliveries;
                     kept += watcher.kept;
                     keptGroups += watcher.select.isGroupWise() ? watcher.kept : 0;
+                    keptSubqueries += watcher.select.lookups() != null ? watcher.kept : 0;
                 }
             }
         }
         assertThat(deliveries).isGreaterThan(RUNS * 20);
         assertThat(keptGroups).isGreaterThan(RUNS * 5);
+        assertThat(keptSubqueries).isGreaterThan(RUNS);
         assertThat(kept).isGreaterThan(deliveries / 4).isLessThan(deliveries);
     }
 
@@ -289,13 +292,28 @@ public class LiveOracleTest {
     }
 
     private static String withSubquery(Random random) {
-        String inner =
-                " FROM c r WHERE " + comparison(random) + pick(random, "", " AND r.a = l.a", " AND r._id = l.n") + ")";
-        String outer = " FROM c l WHERE " + comparison(random);
+        String inner = " FROM c r WHERE " + pick(random, "true", comparison(random))
+                + pick(
+                        random,
+                        "",
+                        " AND r.a = l.a",
+                        " AND r._id = l.n",
+                        " AND r.n = l._id",
+                        " AND r.n IN l.b",
+                        " AND r.a = l.b AND r.n IN (l.n, 1)",
+                        " AND r.n < l.n")
+                + ")";
+        String outer = " FROM c l WHERE " + pick(random, "true", comparison(random));
         return pick(
                 random,
                 "SELECT _id, (SELECT COUNT(*)" + inner + outer,
                 "SELECT *" + outer + pick(random, " AND", " OR", " AND NOT") + " EXISTS (SELECT 1" + inner,
+                "SELECT *" + outer + pick(random, " AND b", " AND _id", " AND n NOT") + " IN (SELECT n" + inner,
+                "SELECT n" + outer + " AND EXISTS (SELECT 1" + inner + pick(random, "", " ORDER BY 1 DESC")
+                        + " LIMIT 2 OFFSET 1",
+                "SELECT (SELECT MIN(b)" + inner + outer
+                        + " AND ANY v IN [a, n] SATISFIES EXISTS (SELECT 1 FROM c s WHERE s.b = v) END LIMIT 3",
+                "SELECT *" + outer + " AND _id IN ARRAY (SELECT COUNT(*) FROM c s WHERE s.b = v) FOR v IN :list END",
                 "SELECT COUNT(*)" + outer + " AND b IN (SELECT n" + inner,
                 "SELECT *" + outer + " ORDER BY (SELECT MAX(n)" + inner + " LIMIT 2",
                 "SELECT *" + outer + " LIMIT (SELECT COUNT(*) FROM c WHERE b = 1)");
@@ -326,7 +344,7 @@ public class LiveOracleTest {
         if (random.nextInt(10) == 0) {
             return join(random);
         }
-        if (random.nextInt(10) == 0) {
+        if (random.nextInt(5) == 0) {
             return withSubquery(random);
         }
         if (random.nextInt(3) == 0) {
@@ -342,7 +360,7 @@ public class LiveOracleTest {
         List<String> order = new ArrayList<>();
         if (!text.toString().contains("COUNT") && !text.toString().contains("DISTINCT")) {
             for (int i = random.nextInt(3); i > 0; i--) {
-                order.add(pick(random, "a", "b", "n", "x", "c._id", "n + 1", "color") + pick(random, "", " DESC"));
+                order.add(pick(random, "a", "b", "n", "x", "c._id", "n + 1", "color", "2") + pick(random, "", " DESC"));
             }
         }
         text.append(order.isEmpty() ? "" : " ORDER BY " + String.join(", ", order));

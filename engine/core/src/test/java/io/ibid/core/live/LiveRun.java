@@ -10,6 +10,7 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.memory.MemoryAccount;
 import io.ibid.core.query.LiveSelect;
 import io.ibid.core.query.Statement;
+import io.ibid.core.query.data.IndexShape;
 import io.ibid.core.query.data.ResultRow;
 import io.ibid.core.query.data.Target;
 import io.ibid.core.query.data.Typing;
@@ -20,6 +21,8 @@ import io.ibid.core.query.plan.StatementOptions;
 import io.ibid.core.storage.MemoryStorage;
 import io.ibid.core.store.Commit;
 import io.ibid.core.store.Store;
+import io.ibid.core.store.change.Change;
+import io.ibid.core.store.decision.IndexWork;
 import io.ibid.core.store.decision.Transaction;
 import io.ibid.core.store.decision.WriteSettings;
 import io.ibid.core.store.image.StoreIdentity;
@@ -130,6 +133,19 @@ final class LiveRun implements AutoCloseable {
                 live.onCommit(commit);
             }
         }
+    }
+
+    void createIndex(IndexShape shape) {
+        for (Change step = IndexWork.create(store.head(), shape, false);
+                !step.equals(Change.NOTHING);
+                step = IndexWork.next(store.head(), 100)) {
+            write(step);
+        }
+    }
+
+    private void write(Change indexing) {
+        assertThat(store.write(indexing)).isNull();
+        store.show(store.written());
     }
 
     void upsert(String... documents) {

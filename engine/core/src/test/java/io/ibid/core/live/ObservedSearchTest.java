@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ibid.core.memory.MemoryAccounts;
 import io.ibid.core.memory.MemoryUse;
 import io.ibid.core.query.data.IndexShape;
-import io.ibid.core.store.change.Change;
-import io.ibid.core.store.decision.IndexWork;
 import io.ibid.core.value.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -22,17 +20,7 @@ class ObservedSearchTest {
     @Test
     void changes_update_the_result_without_another_load() {
         try (LiveRun run = new LiveRun(1, MemoryAccounts.ofHeap(1 << 30).of(MemoryUse.OBSERVERS))) {
-            write(
-                    run,
-                    IndexWork.create(
-                            run.store.head(),
-                            IndexShape.inverted("c", "words", IndexShape.Kind.FULLTEXT, List.of(Path.of("name"))),
-                            false));
-            for (Change step = IndexWork.next(run.store.head(), 100);
-                    !step.equals(Change.NOTHING);
-                    step = IndexWork.next(run.store.head(), 100)) {
-                write(run, step);
-            }
+            run.createIndex(IndexShape.inverted("c", "words", IndexShape.Kind.FULLTEXT, List.of(Path.of("name"))));
             for (int id = 0; id < 200; id++) {
                 run.upsert(document(run, id));
             }
@@ -55,11 +43,6 @@ class ObservedSearchTest {
             }
             assertThat(run.loads).isEqualTo(loads);
         }
-    }
-
-    private static void write(LiveRun run, Change indexing) {
-        assertThat(run.store.write(indexing)).isNull();
-        run.store.show(run.store.written());
     }
 
     private static String document(LiveRun run, int id) {

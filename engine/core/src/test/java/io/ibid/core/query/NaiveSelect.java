@@ -11,6 +11,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Runs a SELECT in the order in which the reference describes it. Each step covers all rows, and there is no plan. */
@@ -238,8 +239,21 @@ final class NaiveSelect {
         });
         NaiveEvaluator evaluator = evaluator(row.group).withVariables(known);
         return select.range().order().stream()
-                .map(term -> evaluator.evaluate(term.key()))
+                .map(term -> numbered(term.key())
+                        .map(column -> value(row.group, column))
+                        .orElseGet(() -> evaluator.evaluate(term.key())))
                 .toList();
+    }
+
+    /** Returns the column whose position the key is. */
+    private Optional<Expression> numbered(Expression key) {
+        for (int i = 0; i < select.projections().size(); i++) {
+            if (key.equals(new Expression.Literal(key.at(), Value.of(i + 1)))
+                    && select.projections().get(i) instanceof Projection.Column column) {
+                return Optional.of(column.expression());
+            }
+        }
+        return Optional.empty();
     }
 
     private Comparator<Answers.Row> order() {

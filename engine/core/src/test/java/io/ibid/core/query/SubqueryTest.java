@@ -52,7 +52,7 @@ class SubqueryTest {
     @Test
     void an_uncorrelated_subquery_runs_once_also_inside_a_correlated_one() {
         assertThat(dql.run("SELECT COUNT(*) AS n FROM jobs j WHERE EXISTS (SELECT 1 FROM jobs k"
-                        + " WHERE k._id = j.n AND k.n IN (SELECT _id.job FROM photos WHERE _id.n < 5))"))
+                        + " WHERE k._id = j.n AND k.n IN (SELECT p._id.job FROM photos p WHERE p._id.n < 5))"))
                 .isEqualTo("{\"n\":5}");
         assertThat(scansOf("photos")).isEqualTo(1);
     }

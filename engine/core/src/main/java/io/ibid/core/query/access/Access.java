@@ -2,15 +2,18 @@ package io.ibid.core.query.access;
 
 import io.ibid.core.query.data.IndexCatalogue;
 import io.ibid.core.query.data.IndexShape;
+import io.ibid.core.query.data.Source;
 import io.ibid.core.query.expression.Compiled;
 import io.ibid.core.query.expression.Evaluator;
 import io.ibid.core.query.expression.OperatorCompiler;
+import io.ibid.core.query.expression.Scope;
 import io.ibid.core.query.plan.Directives;
 import io.ibid.core.query.plan.Plan;
 import io.ibid.core.query.plan.Restriction;
 import io.ibid.core.query.plan.Term;
 import io.ibid.core.query.schema.FieldShape;
 import io.ibid.core.query.syntax.Expression;
+import io.ibid.core.query.syntax.Trees;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -84,6 +87,23 @@ public final class Access {
     /** Returns the ids that the statement names, or null if it names none. */
     public Plan.@Nullable Ids ids() {
         return base instanceof Plan.IdScan scan ? scan.ids() : null;
+    }
+
+    /** Returns a plan of whole documents that include all matches of a first term. It runs no subquery. */
+    public Plan supersetWithoutSubqueries(Source source, Scope scope) {
+        if (term.system()) {
+            return new Plan.SystemScan(term, index);
+        }
+        Plan.Ids ids = ids();
+        if (ids != null && ids.asTest().operands().stream().noneMatch(id -> Trees.hasSubquery(id.expression()))) {
+            return base;
+        }
+        List<Condition> simple = conditions.stream()
+                .filter(it -> !(it.restriction() instanceof Restriction.Opaque)
+                        && !Trees.hasSubquery(it.test().expression()))
+                .toList();
+        Access wider = new Access(term, index, new Plan.Scan(term, index), false, simple, directives);
+        return AccessChooser.choose(wider, RowRequirements.ALL, source, scope).rows();
     }
 
     /** Returns whether the access path is fixed, so that there is nothing to choose. */

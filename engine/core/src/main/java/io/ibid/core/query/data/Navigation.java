@@ -31,4 +31,9 @@ public final class Navigation {
         long position = index < 0 ? elements.size() + index : index;
         return position >= 0 && position < elements.size() ? elements.get((int) position) : Value.MISSING;
     }
+
+    /** Returns a field of a document. The path may begin with {@code _id}. */
+    public static Value field(Row row, Path path) {
+        return path.key(0).equals("_id") ? follow(row.id(), path, 1) : row.field(path);
+    }
 }

@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /** The subqueries of one execution. They read the statement's own source, and so have its permissions. */
-final class Subqueries implements SubqueryValues {
+public final class Subqueries implements SubqueryValues {
     private final List<SubqueryRunner> runners = new ArrayList<>();
     private final List<SubqueryCache> caches = new ArrayList<>();
     private final SortedMap<String, List<Value.Struct>> systemRows = new TreeMap<>();
@@ -26,7 +26,7 @@ final class Subqueries implements SubqueryValues {
      *
      * @param timed whether the statement is profiled
      */
-    static Subqueries attach(
+    public static Subqueries attach(
             List<PlannedSubquery> planned, Supplier<Source> source, Scope scope, String text, boolean timed) {
         Subqueries all = new Subqueries();
         scope.subqueries = all;

@@ -2,30 +2,22 @@ package io.ibid.core.query.execution;
 
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.access.Access;
-import io.ibid.core.query.access.FieldUse;
 import io.ibid.core.query.cursor.PlanStats;
-import io.ibid.core.query.data.Navigation;
 import io.ibid.core.query.data.Row;
 import io.ibid.core.query.data.Rows;
 import io.ibid.core.query.data.Source;
 import io.ibid.core.query.expression.Compiled;
 import io.ibid.core.query.expression.Evaluator;
 import io.ibid.core.query.expression.Scope;
-import io.ibid.core.query.plan.FieldTest;
 import io.ibid.core.query.plan.Plan;
-import io.ibid.core.query.plan.Restriction;
 import io.ibid.core.query.plan.Term;
 import io.ibid.core.query.syntax.Expression;
-import io.ibid.core.query.syntax.Trees;
 import io.ibid.core.value.Cbor;
 import io.ibid.core.value.Value;
-import io.ibid.core.value.ValueOrder;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,8 +36,7 @@ final class TemporaryIndex {
     private final Source source;
     private final Scope statement;
 
-    /** At most one of them is an IN, so that the lookups of a run do not multiply. */
-    private final List<FieldTest> keys = new ArrayList<>();
+    private final CorrelationKey key;
 
     private long rejected;
     private int scans;
@@ -53,7 +44,7 @@ final class TemporaryIndex {
     /** The most documents that one run has read before the index was built. A longer lookup would be slower. */
     private long readMax;
 
-    /** Whether the index was built, or has not fitted into memory. */
+    /** Whether the index was built, has not fitted into memory, or cannot help. */
     private boolean attempted;
 
     private @Nullable Table table;
@@ -75,18 +66,8 @@ final class TemporaryIndex {
         this.term = access.term();
         this.source = source;
         this.statement = statement;
-        for (Access.Condition condition : access.conditions()) {
-            if (condition.restriction() instanceof Restriction.Test(FieldTest test)
-                    && (test.kind() == FieldTest.Kind.EQUAL
-                            || (isIn(test) && keys.stream().noneMatch(TemporaryIndex::isIn)))
-                    && test.operands().stream().anyMatch(operand -> Trees.hasOuterValue(operand.expression()))) {
-                keys.add(test);
-            }
-        }
-    }
-
-    private static boolean isIn(FieldTest test) {
-        return test.kind() == FieldTest.Kind.LISTED || test.kind() == FieldTest.Kind.ELEMENT;
+        this.key = new CorrelationKey(access);
+        this.attempted = access.isSettled() || key.isEmpty();
     }
 
     boolean isBuilt() {
@@ -95,7 +76,7 @@ final class TemporaryIndex {
 
     /** Records the work that a run has done to find the documents of its first term. */
     void onRun(Plan documents, PlanStats stats) {
-        if (!attempted && !keys.isEmpty() && documents instanceof Plan.Filter filter) {
+        if (!attempted && documents instanceof Plan.Filter filter) {
             long read = stats.of(filter.input(), 0).out();
             rejected += read - stats.of(filter, read).out();
             readMax = Math.max(readMax, read);
@@ -115,7 +96,7 @@ final class TemporaryIndex {
         }
         Set<Long> hashes;
         try {
-            hashes = wantedHashes(run);
+            hashes = key.wantedHashes(run);
         } catch (IbidException failure) { // the filter reports it, if a document gets that far
             return null;
         }
@@ -132,26 +113,6 @@ final class TemporaryIndex {
         }
         Expression shown = new Expression.Names(term.at(), List.of("$temporaryIndex"));
         return new Plan.Ids.Elements(new Compiled(shown, new Evaluator.Constant(new Value.Array(ids))));
-    }
-
-    /** Returns the hashes of the documents that can match the scope's outer values. */
-    private Set<Long> wantedHashes(Scope run) {
-        Set<Long> hashes = Collections.singleton(0L);
-        for (FieldTest key : keys) {
-            Set<Long> extended = new TreeSet<>();
-            for (Value value : wantedValues(key, run)) {
-                hashes.forEach(hash -> extended.add(extend(hash, value)));
-            }
-            hashes = extended;
-        }
-        return hashes;
-    }
-
-    private static List<Value> wantedValues(FieldTest key, Scope run) {
-        if (key.kind() != FieldTest.Kind.ELEMENT) {
-            return key.operands().stream().map(operand -> operand.evaluate(run)).toList();
-        }
-        return key.operands().getFirst().evaluate(run) instanceof Value.Array(List<Value> values) ? values : List.of();
     }
 
     /** Returns null if the index would take more than half of the statement's free memory. */
@@ -177,27 +138,12 @@ final class TemporaryIndex {
                 if (ids.size() == entries.length) {
                     entries = Arrays.copyOf(entries, 2 * entries.length);
                 }
-                entries[ids.size()] = hashOf(row) | ids.size();
+                entries[ids.size()] = key.hashOf(row) | ids.size();
                 ids.add(id);
             }
         }
         entries = Arrays.copyOf(entries, ids.size());
         Arrays.sort(entries);
         return new Table(entries, ids);
-    }
-
-    private long hashOf(Row row) {
-        long hash = 0;
-        for (FieldTest key : keys) {
-            hash = extend(
-                    hash,
-                    FieldUse.isOfId(key.path()) ? Navigation.follow(row.id(), key.path(), 1) : row.field(key.path()));
-        }
-        return hash;
-    }
-
-    /** Adds the value of one more key to a hash, which is the upper half of an entry. */
-    private static long extend(long hash, Value value) {
-        return hash * 0x9e3779b1L + ((long) ValueOrder.hash(value) << 32);
     }
 }

@@ -41,6 +41,7 @@ public final class Compiler {
     private int unknowns;
 
     private boolean quiet;
+    private boolean hasVolatileCall;
     private int variables;
     private int caches;
 
@@ -86,6 +87,11 @@ public final class Compiler {
     /** Returns the functions of the peer that the compiled expressions call. */
     public List<PeerFunction> peerFunctions() {
         return List.copyOf(peerFunctions);
+    }
+
+    /** Returns whether a compiled expression calls a function that {@link #isVolatile}. */
+    public boolean hasVolatileCall() {
+        return hasVolatileCall;
     }
 
     public Scope.Layout layout(int terms) {
@@ -257,7 +263,10 @@ public final class Compiler {
             case Expression.Match match -> negated(calls.match(match), match.negated());
             case Expression.Case choice -> loops.choice(choice);
             case Expression.Cast cast -> operators.cast(cast);
-            case Expression.Call call -> calls.call(call);
+            case Expression.Call call -> {
+                hasVolatileCall |= isVolatile(call);
+                yield calls.call(call);
+            }
             case Expression.Quantified quantified -> loops.quantified(quantified);
             case Expression.ArrayComprehension array -> loops.array(array);
             case Expression.ObjectComprehension object -> loops.object(object);

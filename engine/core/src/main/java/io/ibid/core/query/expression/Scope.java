@@ -95,6 +95,11 @@ public final class Scope implements Invocation, MisfitListener {
         return nested;
     }
 
+    /** Returns a scope of one term with the same parameters, for reads whose warnings are not the statement's. */
+    public Scope silent() {
+        return new Scope(new Layout(1, variables.length, caches.length), parameters, limits, caches);
+    }
+
     /** Returns the memory account. It is created on demand, because most executions keep no rows. */
     public Memory memory() {
         if (memory == null) {

@@ -215,6 +215,17 @@ public sealed interface Plan {
             };
         }
 
+        /** Returns the test that selects these ids. */
+        default FieldTest asTest() {
+            return switch (this) {
+                case One(Compiled value) -> new FieldTest(Term.ID, FieldTest.Kind.EQUAL, List.of(value), true);
+                case Several(List<Compiled> values) -> new FieldTest(Term.ID, FieldTest.Kind.LISTED, values, true);
+                case Elements(Compiled array) -> new FieldTest(Term.ID, FieldTest.Kind.ELEMENT, List.of(array), true);
+                case Hinted(List<Compiled> values) -> new Several(values).asTest();
+                case HintedList(Compiled array) -> new Elements(array).asTest();
+            };
+        }
+
         /** {@code _id = value}. */
         record One(Compiled value) implements Ids {}
 

@@ -244,7 +244,26 @@ public final class Binder {
                             + "?",
                     at);
         }
+        if (outer != null) {
+            outer.addUnqualified(written);
+        } else if (subqueries != null) {
+            subqueries.addUnqualified(written, terms);
+        }
         return terms.size() == 1 ? new Expression.Field(at, 0, new Path(names)) : unqualified(at, names);
+    }
+
+    /** Returns the terms whose fields a subquery in the current expression could read, innermost first. */
+    List<Term> visibleTerms() {
+        List<Term> visible = new ArrayList<>(terms.subList(0, constantPlace == null ? joined : 0));
+        visible.removeIf(term -> term.system() && term.collection().equals(Term.DUAL));
+        if (outer != null) {
+            visible.addAll(outer.terms());
+        }
+        return visible;
+    }
+
+    boolean isOfSubquery() {
+        return outer != null;
     }
 
     /** Returns the innermost term, of this statement or of an enclosing one, in which the schema allows the field. */
@@ -397,7 +416,8 @@ public final class Binder {
             return aggregate;
         }
         aggregateFreePlace = "an aggregate";
-        Expression bound = Trees.mapChildren(aggregate, this::bind);
+        Expression.Aggregate bound = (Expression.Aggregate) Trees.mapChildren(aggregate, this::bind);
+        bound.order().forEach(order -> KeyClauses.warnIfConstant("ORDER BY", order.key(), warnings));
         aggregateFreePlace = null;
         return bound;
     }

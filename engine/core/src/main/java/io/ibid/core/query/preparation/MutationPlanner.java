@@ -249,6 +249,7 @@ final class MutationPlanner {
         read.add(new Expression.Field(target.at(), 0, Term.ID));
         for (Command.OrderTerm order : range.order()) {
             Expression key = binder.bind(order.key(), "ORDER BY");
+            KeyClauses.warnIfConstant("ORDER BY", key, preparation.warnings());
             read.add(key);
             keys.add(new Plan.SortKey(preparation.compiled(key), order.descending()));
         }

@@ -15,6 +15,7 @@ final class OuterNames {
     private final boolean hasFrom;
     private final Map<Path, Integer> slots = new LinkedHashMap<>();
     private final List<Expression> arguments = new ArrayList<>();
+    private final List<Expression.Names> unqualified = new ArrayList<>();
 
     /** @param hasFrom false for a subquery without FROM, which has no fields of its own */
     OuterNames(Binder enclosing, boolean hasFrom) {
@@ -44,6 +45,20 @@ final class OuterNames {
             arguments.add(enclosing.names(written, qualifies));
         }
         return new Expression.OuterValue(written.at(), slot, written.names());
+    }
+
+    /** See {@link Binder#visibleTerms}. */
+    List<Term> terms() {
+        return enclosing.visibleTerms();
+    }
+
+    /** Records a path that has become a field of the subquery, because it has no alias. */
+    void addUnqualified(Expression.Names written) {
+        unqualified.add(written);
+    }
+
+    List<Expression.Names> unqualified() {
+        return unqualified;
     }
 
     List<Path> paths() {

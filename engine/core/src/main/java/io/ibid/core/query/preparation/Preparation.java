@@ -81,6 +81,14 @@ public final class Preparation {
         return subqueryPlanner == null ? List.of() : subqueryPlanner.planned();
     }
 
+    public List<DoubtfulName> doubtfulNames() {
+        return subqueryPlanner == null ? List.of() : subqueryPlanner.doubtfulNames();
+    }
+
+    public boolean hasNestedSubquery() {
+        return subqueryPlanner != null && subqueryPlanner.hasNested();
+    }
+
     boolean isObserved() {
         return observed;
     }

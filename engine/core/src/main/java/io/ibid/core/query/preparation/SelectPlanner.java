@@ -107,7 +107,7 @@ public final class SelectPlanner {
                 || items.stream().anyMatch(item -> item.bound() != null && Grouping.isAggregate(item.bound()))
                 || orderKeys.stream().anyMatch(Grouping::isAggregate);
         if (grouped) {
-            grouping = new Grouping(preparation.text(), compiler, aliases, groupKeys());
+            grouping = new Grouping(preparation.text(), compiler, aliases, groupKeys(items));
         }
         requireDistinctOrder(items, orderKeys);
 
@@ -252,17 +252,36 @@ public final class SelectPlanner {
         }
         List<Expression> keys = new ArrayList<>();
         for (Command.OrderTerm order : select.range().order()) {
-            keys.add(binder.bindOrder(order.key(), aliases));
+            Expression column = columnAt(order.key(), items);
+            Expression key = column == null ? binder.bindOrder(order.key(), aliases) : column;
+            KeyClauses.warnIfConstant("ORDER BY", key, preparation.warnings());
+            keys.add(key);
         }
         return keys;
     }
 
-    private List<Expression> groupKeys() {
+    /** Returns the bound column that a written key names by its position, or null if it names none. */
+    private @Nullable Expression columnAt(Expression key, List<Item> items) {
+        int index = KeyClauses.columnIndex(key, select);
+        return index < 0 ? null : items.get(index).bound();
+    }
+
+    private Expression groupKey(Expression written, List<Item> items) {
+        Expression column = columnAt(written, items);
+        if (column != null && !Grouping.isAggregate(column)) {
+            return column;
+        }
+        Expression key = binder.bind(written, "GROUP BY");
+        KeyClauses.warnIfConstant("GROUP BY", key, preparation.warnings());
+        return key;
+    }
+
+    private List<Expression> groupKeys(List<Item> items) {
         if (select.grouping() == null) {
             return List.of();
         }
         return select.grouping().keys().stream()
-                .map(key -> binder.bind(key, "GROUP BY"))
+                .map(key -> groupKey(key, items))
                 .toList();
     }
 

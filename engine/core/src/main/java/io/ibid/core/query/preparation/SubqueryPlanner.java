@@ -17,6 +17,8 @@ final class SubqueryPlanner {
     private final Preparation preparation;
     private final boolean inMutation;
     private final List<PlannedSubquery> planned = new ArrayList<>();
+    private final List<DoubtfulName> doubtful = new ArrayList<>();
+    private boolean hasNested;
 
     /** Equal subqueries share a position, so that they run once, and so that a column can repeat a GROUP BY key. */
     private final Map<Identity, Integer> positions = new LinkedHashMap<>();
@@ -35,6 +37,26 @@ final class SubqueryPlanner {
         return List.copyOf(planned);
     }
 
+    List<DoubtfulName> doubtfulNames() {
+        return List.copyOf(doubtful);
+    }
+
+    boolean hasNested() {
+        return hasNested;
+    }
+
+    /** Records a path without an alias that stands outside all subqueries. */
+    void addUnqualified(Expression.Names written, List<Term> terms) {
+        DoubtfulName name = DoubtfulNames.ofStatement(written, terms);
+        // The binder has warned about a collection's name that an alias hides, which suffices for a query.
+        if (name != null
+                && (inMutation
+                        || terms.stream()
+                                .noneMatch(term -> name.written().key(0).equals(term.hiddenName())))) {
+            doubtful.add(name);
+        }
+    }
+
     /** Declares that all further subqueries are in RETURNING, which is evaluated between the writes. */
     void beginReturning(Term target) {
         returned = target;
@@ -46,9 +68,8 @@ final class SubqueryPlanner {
                 : requireOneColumn(written.select());
         OuterNames outer = new OuterNames(enclosing, select.from() != null);
         PlannedSubquery subquery = SelectPlanner.planSubquery(preparation, written.kind(), select, outer);
-        if (!subquery.isCorrelated() && written.kind() != Expression.SubqueryKind.IN) {
-            checkForgottenAlias(select, subquery);
-        }
+        doubtful.addAll(DoubtfulNames.of(subquery, select.where(), outer));
+        hasNested |= enclosing.isOfSubquery();
         if (subquery.isCorrelated() && returned != null && subquery.reads(returned)) {
             throw preparation.error(
                     ErrorCode.QUERY_UNSUPPORTED,
@@ -93,32 +114,5 @@ final class SubqueryPlanner {
                 select.grouping(),
                 select.having(),
                 range.limit() == null ? new Command.Range(range.at(), range.order(), one, range.offset()) : range);
-    }
-
-    /**
-     * Looks for {@code j._id = job} in an uncorrelated subquery. SQL would find {@code job} in the enclosing statement,
-     * but documents need no schema, so it is the subquery's field. NOT EXISTS would then select every document, so a
-     * mutation fails if it has EXISTS, or an alias on only one side. Other statements warn.
-     */
-    private void checkForgottenAlias(Command.Select select, PlannedSubquery subquery) {
-        List<String> aliases =
-                subquery.selection().terms().stream().map(Term::alias).toList();
-        for (Expression part : SourcePlanner.split(select.where())) {
-            if (part instanceof Expression.Operation equal
-                    && equal.operator() == Expression.Operator.EQUAL
-                    && equal.left() instanceof Expression.Names left
-                    && equal.right() instanceof Expression.Names right
-                    && !(aliases.contains(left.names().getFirst())
-                            && aliases.contains(right.names().getFirst()))) {
-                String message = "both " + new Path(left.names()) + " and " + new Path(right.names())
-                        + " are fields of the subquery's own documents; begin each with the alias of its collection";
-                boolean hasOneAlias = aliases.contains(left.names().getFirst())
-                        || aliases.contains(right.names().getFirst());
-                if (inMutation && (hasOneAlias || subquery.kind() == Expression.SubqueryKind.EXISTS)) {
-                    throw preparation.error(ErrorCode.QUERY_INVALID, message, equal.at());
-                }
-                preparation.warnings().add(message);
-            }
-        }
     }
 }
