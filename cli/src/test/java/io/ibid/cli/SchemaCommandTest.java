@@ -88,6 +88,14 @@ final class SchemaCommandTest {
     }
 
     @Test
+    void a_string_or_an_object_is_a_register() throws IOException {
+        execute("INSERT INTO work DOCUMENTS ({'owner': 'ann'}), ({'owner': {'name': 'ben'}}), ({'owner': {'id': 1}})");
+        String proposal = served("schema", "propose").output();
+        assertThat(proposal).contains("owner REGISTER").doesNotContain("No type");
+        assertThat(served("schema", "check", file(proposal)).output()).contains("all fit");
+    }
+
+    @Test
     void a_proposal_has_the_stored_types_and_fits_its_documents() throws IOException {
         execute("""
                 INSERT INTO COLLECTION work (minutes COUNTER, balance PN_COUNTER, spot REGISTER, items LIST (photo ATTACHMENT)) DOCUMENTS

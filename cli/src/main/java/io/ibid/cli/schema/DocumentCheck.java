@@ -44,7 +44,7 @@ final class DocumentCheck {
             return stored.value();
         }
         ShapeKind kind = declared.kind();
-        if (stored.type() != kind.storedAs()) {
+        if (!declared.reads(stored.type())) {
             misfits.put(
                     path,
                     path + " is declared as " + (kind == ShapeKind.OBJECT ? ShapeKind.REGISTER : kind)

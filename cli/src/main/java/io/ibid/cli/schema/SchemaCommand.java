@@ -88,6 +88,10 @@ public final class SchemaCommand implements Callable<Integer> {
     public Integer call() {
         checkOptions();
         DeclaredSchema given = file == null ? null : SchemaFile.read(file);
+        String warning = given == null ? null : given.warning();
+        if (warning != null) {
+            warn(warning);
+        }
         boolean readsDocuments = action == Action.PROPOSE || action == Action.CHECK;
         try (StatementClient client = readsDocuments ? database.openExisting() : database.openServed()) {
             switch (action) {

@@ -9,7 +9,6 @@ import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.StringJoiner;
 import java.util.stream.Stream;
 
@@ -90,6 +89,9 @@ final class ShapeChoice {
 
     /** A counter wins over more frequent numbers, which an INSERT without a declaration has left in its place. */
     private static ShapeKind kind(FieldSurvey survey) {
+        if (survey.kinds().size() > 1 && !hidesValues(survey)) {
+            return ShapeKind.REGISTER;
+        }
         Map<FieldType, Long> types = crdtTypes(survey);
         if (types.containsKey(FieldType.COUNTER) || types.containsKey(FieldType.PN_COUNTER)) {
             types.remove(FieldType.REGISTER);
@@ -107,8 +109,11 @@ final class ShapeChoice {
         return type == FieldType.MAP ? ShapeKind.LIST : ShapeKind.REGISTER;
     }
 
+    /** A bare REGISTER shows all registers and maps, but it would show a list as its stored map. */
     private static boolean hidesValues(FieldSurvey survey) {
-        return survey.kinds().size() > 1 && !crdtTypes(survey).keySet().equals(Set.of(FieldType.REGISTER));
+        return survey.kinds().size() > 1
+                && survey.kinds().keySet().stream()
+                        .anyMatch(kind -> kind == ShapeKind.LIST || !FieldShape.ANY_VALUE.reads(kind.storedAs()));
     }
 
     private static Map<FieldType, Long> crdtTypes(FieldSurvey survey) {

@@ -57,14 +57,13 @@ public final class ListDifference {
      * Throws {@code query/evaluation} if the array repeats an id, or is too long.
      *
      * @param isStored whether the map has a key, also for a hidden entry
-     * @param moved the ids that the statement has passed to {@code array_move}
      */
     public static ListDifference of(
             Path list,
             List<Shown> before,
             Predicate<String> isStored,
             List<Value> after,
-            Collection<String> moved,
+            ListIntent intent,
             ListOrigin origin) {
         // A merge may exceed the limit. Such a list can still be edited and shortened.
         if (after.size() > before.size() && StoreThreshold.LIST_ELEMENTS.isExceededBy(after.size())) {
@@ -74,9 +73,9 @@ public final class ListDifference {
                             + "; store them as documents of their own");
         }
         ListDifference difference = new ListDifference(before, after, origin);
-        difference.chooseKeys(distinctIds(list, after), isStored);
+        difference.chooseKeys(distinctIds(list, after), isStored, intent.put());
         if (!difference.place(
-                ElementMatching.staying(difference.sources, i -> moved.contains(difference.keys.get(i))))) {
+                ElementMatching.staying(difference.sources, i -> intent.moved().contains(difference.keys.get(i))))) {
             difference.placeRun(0, after.size());
         }
         return difference;
@@ -97,7 +96,8 @@ public final class ListDifference {
         return new IbidException(ErrorCode.QUERY_EVALUATION, "The LIST " + list + " " + reason);
     }
 
-    private void chooseKeys(Set<String> taken, Predicate<String> isStored) {
+    private void chooseKeys(Set<String> taken, Predicate<String> isStored, Collection<Value> put) {
+        ListOrigin byValue = new ListOrigin.Initial();
         for (int i = 0; i < sources.length; i++) {
             String id = ElementMatching.idOf(after.get(i));
             if (id != null) {
@@ -107,13 +107,24 @@ public final class ListDifference {
                 keys.add(stored(i).key());
             } else {
                 sources[i] = ElementMatching.NEW; // also if another element has its key as an id
-                String key = origin.nextKey(after.get(i));
+                // Peers that put the same value write the same entry.
+                ListOrigin keyOrigin = put.contains(after.get(i)) && !mayHoldList(after.get(i)) ? byValue : origin;
+                String key = keyOrigin.nextKey(after.get(i));
                 while (isStored.test(key) || !taken.add(key)) {
-                    key = origin.nextKey(after.get(i));
+                    key = keyOrigin.nextKey(after.get(i));
                 }
                 keys.add(key);
             }
         }
+    }
+
+    /** Two writes of one entry would each add their elements to a list inside it. */
+    private static boolean mayHoldList(Value value) {
+        boolean found = value instanceof Value.Array;
+        for (int i = 0; !found && value instanceof Value.Struct fields && i < fields.size(); i++) {
+            found = mayHoldList(fields.value(i));
+        }
+        return found;
     }
 
     /** Positions the elements that do not stay. Returns false if the list must be renumbered instead. */

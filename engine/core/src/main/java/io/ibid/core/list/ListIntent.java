@@ -1,5 +1,6 @@
 package io.ibid.core.list;
 
+import io.ibid.core.value.Value;
 import java.util.Collection;
 import java.util.List;
 
@@ -7,19 +8,21 @@ import java.util.List;
  * What a statement tells about its assignment of a list, besides the array.
  *
  * @param moved the ids that it has passed to {@code array_move}
+ * @param put the values that it has passed to {@code array_put}
  * @param appends whether the array has only the elements to append, because the statement has not read the list
  * @param keepsTypes whether the undeclared fields of elements keep their stored types, such as COUNTER
  */
-public record ListIntent(Collection<String> moved, boolean appends, boolean keepsTypes) {
-    public static final ListIntent NONE = new ListIntent(List.of(), false);
-    public static final ListIntent APPEND = new ListIntent(List.of(), true);
+public record ListIntent(Collection<String> moved, Collection<Value> put, boolean appends, boolean keepsTypes) {
+    public static final ListIntent NONE = new ListIntent(List.of(), List.of(), false, false);
+    public static final ListIntent APPEND = new ListIntent(List.of(), List.of(), true, false);
 
-    public ListIntent(Collection<String> moved, boolean appends) {
-        this(moved, appends, false);
+    /** Returns the intent of an expression that has read the list. */
+    public static ListIntent ofFunctions(Collection<String> moved, Collection<Value> put) {
+        return new ListIntent(moved, put, false, false);
     }
 
     /** Returns the intent of an APPLY CHANGES. */
     public static ListIntent ofSave(Collection<String> moved) {
-        return new ListIntent(moved, false, true);
+        return new ListIntent(moved, List.of(), false, true);
     }
 }

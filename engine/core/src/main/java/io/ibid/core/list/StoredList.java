@@ -117,7 +117,7 @@ public record StoredList(List<Element> elements, List<String> remains) {
     public static Value.Struct mapOf(Path list, Value.Array array) {
         Value.Struct.Builder map = Value.Struct.builder(array.elements().size());
         for (ListDifference.ElementWrite write : ListDifference.of(
-                        list, List.of(), key -> false, array.elements(), List.of(), new ListOrigin.Initial())
+                        list, List.of(), key -> false, array.elements(), ListIntent.NONE, new ListOrigin.Initial())
                 .writes()) {
             Value at = Objects.requireNonNull(write.position()).toValue();
             map.put(

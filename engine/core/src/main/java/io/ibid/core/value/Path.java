@@ -102,6 +102,11 @@ public record Path(List<String> keys) implements Comparable<Path> {
         return true;
     }
 
+    /** Returns whether one of the two paths begins with the other. */
+    public boolean overlaps(Path other) {
+        return startsWith(other) || other.startsWith(this);
+    }
+
     @Override
     @SuppressWarnings("ReferenceEquality") // the same object needs no comparison
     public int compareTo(Path other) {

@@ -6,7 +6,10 @@ import io.ibid.core.memory.MemoryAccounts;
 import io.ibid.core.memory.MemoryUse;
 import io.ibid.core.query.Schemas;
 import io.ibid.core.query.Statement;
+import io.ibid.core.query.data.Modification;
+import io.ibid.core.query.data.Typing;
 import io.ibid.core.query.plan.StatementOptions;
+import io.ibid.core.value.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -43,6 +46,20 @@ class ObservedSchemaTest {
             run.settle();
             assertThat(watcher.warnings).singleElement().asString().contains("is left out");
             assertThat(run.loads).isEqualTo(1);
+        }
+    }
+
+    @Test
+    void a_result_warns_of_a_later_value_of_another_crdt_type() {
+        try (LiveRun run = new LiveRun(1, MemoryAccounts.ofHeap(1 << 30).of(MemoryUse.OBSERVERS))) {
+            run.upsert("{\"_id\":1,\"r\":\"a\",\"n\":1}");
+            LiveRun.Watcher watcher = run.watch(Statement.prepare(QUERIES.getFirst(), DECLARED), "{}");
+            run.settle();
+            run.commit(tx -> tx.update(
+                    "c", LiveRun.id(1), List.of(new Modification.Increment(Path.of("n"), 5)), Typing.FLEXIBLE));
+            run.upsert("{\"_id\":2,\"r\":\"a\"}");
+            run.settle();
+            assertThat(watcher.warnings).singleElement().asString().contains("n holds 5 as COUNTER");
         }
     }
 

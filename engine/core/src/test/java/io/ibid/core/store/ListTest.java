@@ -149,6 +149,60 @@ class ListTest {
         assertThat(one.insert(ABC).ids()).isEqualTo("abc");
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            UPDATE            | {'n': 10}            | restarted the COUNTER items.n
+            UPDATE_LOCAL_DIFF | {'n': 11, 'l': [1]}  | removed elements of the LIST items.l and restarted the COUNTER items.n
+            UPDATE            | {'l': null}          | removed elements of the LIST items.l
+            UPDATE_LOCAL_DIFF | {'n': 10, 'l': [2, 1, 3]} |
+            NOTHING           | {'n': 0, 'l': []}    |
+            """)
+    void an_upsert_warns_if_it_removes_an_element_or_restarts_a_counter(String policy, String value, String warning) {
+        declare("MAP (n COUNTER, l LIST)");
+        String upsert = "INSERT INTO c DOCUMENTS ({'_id': 1, 'items': %s}) ON ID CONFLICT DO " + policy;
+        one.run(upsert.formatted("{'n': 10, 'l': [1, 2]}"), upsert.formatted(value));
+        assertThat(one.warnings)
+                .hasSize(warning == null ? 0 : 1)
+                .allSatisfy(text -> assertThat(text).contains(warning + ",", "APPLY CHANGES FROM :read TO :edited"));
+    }
+
+    @Test
+    void two_peers_that_put_one_value_add_one_element() {
+        declare("LIST");
+        one.insert("['new']");
+        assertThat(concurrently("array_put(items, 'paid')", "array_put(items, 'paid', 'new')"))
+                .isEqualTo("['new','paid']");
+        concurrently("['new']", "['paid', 'new']");
+        one.set("array_put(items, 'paid')");
+        two.set("array_remove(array_put(items, 'paid'), 'new')");
+        assertThat(concurrently("array_append(items, 'x')", "array_append(items, 'x')"))
+                .isEqualTo("['paid','x','x']");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"LIST", "ARRAY"})
+    void an_update_cannot_name_an_element_if_no_object_has_an_id(String kind) {
+        declare(kind + " (id STRING, n INTEGER)");
+        one.insert("[{'id': 'x'}]");
+        for (String call : List.of(
+                "array_update(items, 'x', {'n': 1})", "array_delete(items, 'x')", "array_move(items, 'x', NULL)")) {
+            assertFails("UPDATE c SET items = " + call, "Give each element a string _id");
+            assertThat(one.run("SELECT " + call + " FROM c")).isEqualTo("[{'id':'x'}]");
+        }
+    }
+
+    @Test
+    void a_schema_warns_of_a_list_whose_id_has_another_name() {
+        assertThat(new ListPeer(1, "LIST (steps LIST (id STRING))")
+                        .options
+                        .schema()
+                        .warning())
+                .contains("c.items[].steps[].id");
+        for (String type : List.of(CHECKLIST, "LIST (_id STRING, id INTEGER)", "ARRAY (id STRING)")) {
+            assertThat(new ListPeer(1, type).options.schema().warning()).isNull();
+        }
+    }
+
     @Test
     void equal_defaults_are_one_event_and_two_versions_share_their_elements() {
         declare("LIST");
@@ -281,7 +335,7 @@ class ListTest {
     void a_list_that_hides_an_existing_array_warns() {
         one.raw("INSERT INTO c DOCUMENTS ({'_id': 1, 'items': [{'_id': 'a'}]})");
         one.set("array_append(items, {'_id': 'b'})");
-        assertThat(one.warnings).anyMatch(text -> text.contains("items held an array"));
+        assertThat(one.warnings).anyMatch(text -> text.contains("items holds an array"));
         assertThat(one.raw("SELECT items FROM COLLECTION c (items REGISTER)")).isEqualTo("[{'_id':'a'}]");
     }
 

@@ -36,8 +36,10 @@ final class SchemaMistakesTest {
         ListPeer peer = new ListPeer(1, "ARRAY (_id STRING, n INTEGER)");
         peer.raw(
                 "INSERT INTO c DOCUMENTS ({'_id': 1, 'items': [{'_id': 'a', 'x': 1}, {'_id': 'b', 'x': 2}, {'_id': 'b', 'x': 3}]})");
-        peer.set("[{'_id': 'b', 'n': 8}, {'_id': 'a', 'n': 7}]");
-        assertThat(peer.raw("SELECT items FROM c")).isEqualTo("[{'_id':'b','n':8},{'_id':'a','n':7,'x':1}]");
+        assertThatThrownBy(() -> peer.set("[{'_id': 'b', 'n': 8}, {'_id': 'a', 'n': 7}]"))
+                .hasMessageContaining("would drop items[1].x");
+        peer.set("[{'_id': 'c', 'n': 8}, {'_id': 'a', 'n': 7}]");
+        assertThat(peer.raw("SELECT items FROM c")).isEqualTo("[{'_id':'c','n':8},{'_id':'a','n':7,'x':1}]");
     }
 
     @Test

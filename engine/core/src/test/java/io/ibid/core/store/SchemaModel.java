@@ -7,6 +7,7 @@ import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** A schema, and what its statements must see of a CRDT document. It shares no code with the product's reading. */
 final class SchemaModel {
@@ -29,7 +30,7 @@ final class SchemaModel {
                 .put("n", register(root, "n", SchemaModel::number))
                 .put("b", register(root, "b", value -> only(value instanceof Value.Bool, value)))
                 .put("t", field(root, "t", FieldType.COUNTER, Node::value))
-                .put("x", register(root, "x", value -> value))
+                .put("x", anyValue(root.field("x")))
                 .put("m", map(root, "m", map -> pair(map).with("t", field(map, "t", FieldType.COUNTER, Node::value))))
                 .put("q", map(root, "q", map -> withA(pair(map))))
                 .put("d", map(root, "d", SchemaModel::numbers))
@@ -55,6 +56,17 @@ final class SchemaModel {
             return Value.NULL;
         }
         return variant == null ? Value.MISSING : read.apply(variant);
+    }
+
+    /** A bare REGISTER shows the later of a register and a map. */
+    private static Value anyValue(Field field) {
+        return field == null
+                ? Value.MISSING
+                : Stream.concat(Stream.of(field.shown()), field.hidden().stream())
+                        .filter(node -> node.type() == FieldType.REGISTER || node.type() == FieldType.MAP)
+                        .map(Node::value)
+                        .findFirst()
+                        .orElse(Value.MISSING);
     }
 
     private static Value register(Node.Branch parent, String name, Function<Value, Value> read) {

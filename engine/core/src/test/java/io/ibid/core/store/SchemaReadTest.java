@@ -44,7 +44,8 @@ class SchemaReadTest {
             new TreeMap<>(), false, FieldType.MAP, SCHEMA.collections().get("c"));
     private static final IndexShape BY_N =
             new IndexShape("c", "by_n", List.of(new IndexShape.Key(Path.of("n"), false)), true);
-    private static final String LEFT_OUT = "Document `_id = 2` of c is left out: r is REQUIRED, but has no value";
+    private static final String LEFT_OUT =
+            "Document `_id = 2` of c: r is REQUIRED, but has no value, so the document is left out";
 
     private final SearchedStore store = new SearchedStore(1);
 
@@ -94,7 +95,8 @@ class SchemaReadTest {
                         warning,
                         "Document `_id = 1` of c: os[0].a is declared as INTEGER, but holds a string, so it is MISSING",
                         "Document `_id = 1` of c: os[1] is declared as an object, but holds an integer, so it is MISSING",
-                        "Document `_id = 1` of c: t is declared as COUNTER, but holds a REGISTER, so it is MISSING");
+                        "Document `_id = 1` of c: t holds 3 as REGISTER, but this statement uses COUNTER, so it is MISSING"
+                                + ". Declare one type for all writers, in their statements or their schema (at a server: ibid schema set)");
         assertThat(declared("SELECT n FROM c USE INDEX '' WHERE n IS MISSING ORDER BY n"))
                 .containsExactly("{}", warning);
         assertThat(declared("SELECT _id FROM c WHERE n IS MISSING")).containsExactly("{'_id':1}", warning);
@@ -125,6 +127,16 @@ class SchemaReadTest {
     }
 
     @Test
+    void no_failure_reveals_the_hidden_values_of_an_unreadable_document() {
+        stored("INSERT INTO c DOCUMENTS ({'_id': 1, 'r': 'a', 'os': [{'a': 1, 'z': 3}]})");
+        store.permitted = id -> false;
+        store.mayWriteAll = true;
+        assertThat(declared(
+                        "INSERT INTO c DOCUMENTS ({'_id': 1, 'r': 'a', 'os': [{'a': 2}]}) ON ID CONFLICT DO UPDATE"))
+                .isEmpty();
+    }
+
+    @Test
     void saving_a_document_keeps_what_the_schema_hides() {
         String whole = "{'_id':1,'m':{'a':1,'z':1},'n':'x','o':{'a':1,'z':2},'os':[{'a':1,'z':3},4],'r':'a','z':4}";
         stored("INSERT INTO COLLECTION c (o REGISTER) DOCUMENTS (" + whole + ")");
@@ -134,7 +146,7 @@ class SchemaReadTest {
         assertThat(stored("SELECT * FROM c")).containsExactly(whole);
 
         declared("UPDATE c SET o = {'a': 5}, os = [{'a': 6}, {'a': 1}] WHERE _id = 1");
-        assertThat(stored("SELECT o, os FROM c")).containsExactly("{'o':{'a':5,'z':2},'os':[{'a':6},{'a':1,'z':3}]}");
+        assertThat(stored("SELECT o, os FROM c")).containsExactly("{'o':{'a':5,'z':2},'os':[{'a':6},{'a':1,'z':3},4]}");
     }
 
     @Test

@@ -28,6 +28,9 @@ final class SearchedStore implements AutoCloseable {
     @Nullable
     Predicate<DocumentId> permitted;
 
+    /** Whether {@link #permitted} restricts only reading. */
+    boolean mayWriteAll;
+
     SearchedStore(int device) {
         this(new TestStore(device));
     }
@@ -71,7 +74,7 @@ final class SearchedStore implements AutoCloseable {
 
     Result execute(Target target, String text, Value argument) {
         Statement statement = Statement.prepare(text, options);
-        return (permitted == null ? statement : statement.restrictedTo(new Permitted(permitted)))
+        return (permitted == null ? statement : statement.restrictedTo(new Permitted(permitted, mayWriteAll)))
                 .execute(target, Value.Struct.builder().put("q", argument).build(), Limits.of(0, memoryBytes));
     }
 
@@ -80,7 +83,7 @@ final class SearchedStore implements AutoCloseable {
         store.close();
     }
 
-    private record Permitted(Predicate<DocumentId> ids) implements DocumentAccess {
+    private record Permitted(Predicate<DocumentId> ids, boolean writesAll) implements DocumentAccess {
         @Override
         public boolean mayRead(String collection, DocumentId id) {
             return ids.test(id);
@@ -103,7 +106,7 @@ final class SearchedStore implements AutoCloseable {
 
         @Override
         public boolean mayWrite(String collection, DocumentId id) {
-            return ids.test(id);
+            return writesAll || ids.test(id);
         }
     }
 }

@@ -85,7 +85,7 @@ final class IndexCursor implements Cursor {
         meter.start();
         Row row = entries.row();
         meter.document(row != null);
-        if (isSuspect && row != null) {
+        if (row != null && !isCertain && scan.term().typing().hasDeclarations()) {
             reportMisfitKeys(row);
         }
         return idFilter == null || isCertain || row == null || idFilter.accepts(entries.id()) ? row : null;

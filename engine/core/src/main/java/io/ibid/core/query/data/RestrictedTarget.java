@@ -41,7 +41,7 @@ public final class RestrictedTarget extends WriteCheckedTarget {
                     + (initial ? "INITIAL DOCUMENTS" : "DO UPDATE_LOCAL_DIFF")
                     + ": the credential may not read it; use DOCUMENTS with DO UPDATE or DO NOTHING");
         }
-        DocumentId written = target.insert(collection, document, typing, policy, false);
+        DocumentId written = target.insert(collection, document, typing.withoutReading(), policy, false);
         target.warnings(); // discarded: they give the size of the merged document
         return written;
     }

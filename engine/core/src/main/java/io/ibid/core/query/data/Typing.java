@@ -23,6 +23,7 @@ public final class Typing {
     private final boolean strict;
     private final FieldType objects;
     private final @Nullable FieldShape shape;
+    private final boolean mayRead;
 
     /** Compiled by the first read. A race compiles it twice, which is harmless. */
     private @Nullable ShapePattern pattern;
@@ -38,6 +39,16 @@ public final class Typing {
      *     everything, which is so without a schema, lists and types of values
      */
     public Typing(SortedMap<Path, FieldType> declared, boolean strict, FieldType objects, @Nullable FieldShape shape) {
+        this(declared, strict, objects, shape, true);
+    }
+
+    private Typing(
+            SortedMap<Path, FieldType> declared,
+            boolean strict,
+            FieldType objects,
+            @Nullable FieldShape shape,
+            boolean mayRead) {
+        this.mayRead = mayRead;
         this.declared = Collections.unmodifiableSortedMap(new TreeMap<>(declared));
         this.strict = strict;
         this.objects = objects;
@@ -66,6 +77,16 @@ public final class Typing {
 
     public @Nullable FieldShape shape() {
         return shape;
+    }
+
+    /** Returns this typing for a write to a document that its author may not read. */
+    public Typing withoutReading() {
+        return new Typing(declared, strict, objects, shape, false);
+    }
+
+    /** Returns whether a write may fail because of the stored values, which reveals something about them. */
+    public boolean mayRead() {
+        return mayRead;
     }
 
     /** Returns the compiled {@link #shape}, or null if there is none. */
@@ -150,6 +171,7 @@ public final class Typing {
         return this == other
                 || (other instanceof Typing that
                         && strict == that.strict
+                        && mayRead == that.mayRead
                         && objects == that.objects
                         && declared.equals(that.declared)
                         && Objects.equals(shape, that.shape));

@@ -1,5 +1,6 @@
 package io.ibid.core.query.data;
 
+import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import org.jspecify.annotations.Nullable;
 
@@ -8,4 +9,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param id the document concerned, or null
  */
-public record Warning(@Nullable Value id, String description) {}
+public record Warning(@Nullable Value id, String description) {
+    /** Returns a warning that names a document before its text. */
+    public static Warning about(Row document, String text) {
+        Value id = document.id();
+        return new Warning(id, "Document `_id = " + Json.write(id) + "` of " + document.collection() + ": " + text);
+    }
+}

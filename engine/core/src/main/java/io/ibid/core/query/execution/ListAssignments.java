@@ -10,21 +10,22 @@ import io.ibid.core.query.data.Row;
 import io.ibid.core.query.data.Source;
 import io.ibid.core.query.data.StructRow;
 import io.ibid.core.query.data.Typing;
-import io.ibid.core.query.data.Warning;
 import io.ibid.core.query.expression.Compiled;
 import io.ibid.core.query.expression.Scope;
+import io.ibid.core.query.function.ElementNotes;
 import io.ibid.core.query.preparation.Program;
 import io.ibid.core.query.preparation.WriteCheck;
+import io.ibid.core.query.schema.Misfit;
+import io.ibid.core.query.schema.ShapeKind;
+import io.ibid.core.query.schema.UnseenValues;
 import io.ibid.core.query.syntax.Expression;
 import io.ibid.core.value.DocumentId;
-import io.ibid.core.value.Json;
+import io.ibid.core.value.FieldType;
 import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +33,9 @@ import org.jspecify.annotations.Nullable;
  * would remove the whole list on every peer. Confined to one UPDATE.
  */
 record ListAssignments(Program.Update update, Source source, Scope scope) {
+    ListAssignments {
+        scope.elementNotes = new ElementNotes(null);
+    }
 
     /** Returns whether an operand computes its value, and does not merely name one. */
     static boolean isComputed(Expression operand) {
@@ -55,15 +59,15 @@ record ListAssignments(Program.Update update, Source source, Scope scope) {
         if (append != null) {
             return append;
         }
-        Set<String> moved = new TreeSet<>();
-        Value value = evaluate(operand, row, moved);
+        ElementNotes notes = new ElementNotes(path);
+        Value value = evaluate(operand, row, notes);
         if (isAbsent(value)) {
             Row whole = source.find(
                     update.target().collection(),
                     row.documentId(),
                     update.target().typing());
             if (whole != null && isAbsent(whole.field(path))) {
-                value = evaluate(operand, withEmptyList(whole.document(), path), moved);
+                value = evaluate(operand, withEmptyList(whole.document(), path), notes);
                 if (value.equals(Value.Array.EMPTY)) {
                     return null;
                 }
@@ -72,8 +76,7 @@ record ListAssignments(Program.Update update, Source source, Scope scope) {
         if (isAbsent(value)) {
             throw notAnArray(path, value);
         }
-        return new Modification.Set(
-                path, Storable.of(value, path, scope.warnings()), false, new ListIntent(moved, false));
+        return new Modification.Set(path, Storable.of(value, path, scope.warnings()), false, notes.intent());
     }
 
     /**
@@ -87,8 +90,9 @@ record ListAssignments(Program.Update update, Source source, Scope scope) {
                 && list.path().equals(path)
                 && FieldUse.of(0, call.arguments().subList(1, call.arguments().size()))
                         .equals(FieldUse.NOTHING);
-        Value elements =
-                isAppend ? evaluate(operand, withEmptyList(Value.Struct.EMPTY, path), new TreeSet<>()) : Value.MISSING;
+        Value elements = isAppend
+                ? evaluate(operand, withEmptyList(Value.Struct.EMPTY, path), new ElementNotes(path))
+                : Value.MISSING;
         if (isAbsent(elements)) {
             return null;
         }
@@ -111,15 +115,16 @@ record ListAssignments(Program.Update update, Source source, Scope scope) {
         return StructRow.of(Path.setAll(document, Collections.singletonMap(path, Value.Array.EMPTY)), Typing.FLEXIBLE);
     }
 
-    private Value evaluate(Compiled operand, Row row, Set<String> moved) {
+    private Value evaluate(Compiled operand, Row row, ElementNotes notes) {
+        ElementNotes outer = scope.elementNotes;
         Row current = scope.rows[0];
         scope.rows[0] = row;
-        scope.movedIds = moved;
+        scope.elementNotes = notes;
         try {
             return operand.evaluate(scope);
         } finally {
             scope.rows[0] = current;
-            scope.movedIds = null;
+            scope.elementNotes = outer;
         }
     }
 
@@ -133,7 +138,7 @@ record ListAssignments(Program.Update update, Source source, Scope scope) {
 
     /**
      * Returns whether a computed NULL or MISSING, which may be a member of the value, would remove an undeclared list,
-     * and then warns. Fails if the list is declared.
+     * and then warns. Fails if the list is declared, or if the statement cannot see all that it would remove.
      */
     boolean wouldRemoveList(DocumentId id, Path path, Expression operand, Value value) {
         if (!isComputed(operand)) {
@@ -148,19 +153,30 @@ record ListAssignments(Program.Update update, Source source, Scope scope) {
             }
         }
         Row stored = isAbsent(value) ? source.find(update.target().collection(), id, Typing.ofMapAt(path)) : null;
-        Path list = stored == null ? null : firstList(path, stored.field(path));
+        if (stored == null) {
+            return false;
+        }
+        Path list = firstList(path, stored.field(path));
         if (list == null) {
+            requireNothingUnseen(stored, path, value);
             return false;
         }
         if (update.typing().isList(list)) {
             throw notAnArray(list, value);
         }
-        scope.warnings()
-                .add(new Warning(
-                        id.value(),
-                        "Document `_id = " + Json.write(id.value()) + "` was not updated: " + list
-                                + " holds a list, which this statement would remove. Declare the field as LIST"));
+        Misfit misfit = Misfit.ofCrdtType(list.toString(), stored.field(list), FieldType.MAP, ShapeKind.REGISTER);
+        scope.hidden(stored, misfit.withConsequence("the document was not updated"));
         return true;
+    }
+
+    private void requireNothingUnseen(Row document, Path path, Value absent) {
+        if (update.typing().shapeAt(path) != null) {
+            Value seen = document.withTyping(update.typing()).field(path);
+            if (!seen.equals(absent)) {
+                UnseenValues.requireNone(
+                        path.toString(), document.withTyping(Typing.FLEXIBLE).field(path), seen);
+            }
+        }
     }
 
     /** Returns the expression of an object literal's member, or else the expression of the whole object. */

@@ -42,7 +42,7 @@ final class MutationOutcome {
     /** @param document called only for RETURNING */
     void add(DocumentId id, Supplier<@Nullable Row> document) {
         scope.memory().grow(ids.append(id.value()), "The list of written ids", "narrow the WHERE clause");
-        target.warnings().forEach(scope.warnings()::add);
+        target.warnings().forEach(scope.warnings()::addOnce);
         Row image = returning == null ? null : document.get();
         if (returning == null || image == null) {
             return;

@@ -4,12 +4,13 @@ import io.ibid.core.query.data.MisfitListener;
 import io.ibid.core.query.data.ResultRow;
 import io.ibid.core.query.data.Row;
 import io.ibid.core.query.data.Sizes;
+import io.ibid.core.query.data.Warning;
+import io.ibid.core.query.function.ElementNotes;
 import io.ibid.core.query.function.Invocation;
 import io.ibid.core.query.schema.Misfit;
 import io.ibid.core.search.SearchMatcher;
 import io.ibid.core.search.SearchQuery;
 import io.ibid.core.threshold.QueryThreshold;
-import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.value.ParseBudget;
 import io.ibid.core.value.Value;
 import java.time.Instant;
@@ -17,7 +18,6 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -54,8 +54,8 @@ public final class Scope implements Invocation, MisfitListener {
     /** The recent search queries. Their number is bounded, because each document may supply its own. */
     private @Nullable Map<String, SearchMatcher> searches;
 
-    /** Collects the ids of {@code array_move} while the new value of a list is computed. */
-    public @Nullable Set<String> movedIds;
+    /** Null unless the statement is an UPDATE. */
+    public @Nullable ElementNotes elementNotes;
 
     /** The keys of the current group, if the statement groups. */
     public Value[] groupKeys = NONE;
@@ -131,13 +131,13 @@ public final class Scope implements Invocation, MisfitListener {
 
     @Override
     public void hidden(Row document, Misfit misfit) {
-        warnings().addOnce(document, ": " + misfit + ", so it is MISSING");
+        warnings().addOnce(Warning.about(document, misfit.warning()));
     }
 
     /** Returns whether a result may show a document, and warns if a violation of its schema forbids that. */
     public boolean admits(Row document, @Nullable Misfit violation) {
         if (violation != null) {
-            warnings().addOnce(document, " is left out: " + violation);
+            hidden(document, violation.withConsequence("the document is left out"));
         }
         return violation == null;
     }
@@ -231,12 +231,8 @@ public final class Scope implements Invocation, MisfitListener {
     }
 
     @Override
-    public void noteMove(Value id) {
-        if (movedIds != null
-                && id instanceof Value.Text(String text)
-                && !StoreThreshold.LIST_ELEMENTS.isReachedBy(movedIds.size())) {
-            movedIds.add(text);
-        }
+    public @Nullable ElementNotes elementNotes() {
+        return elementNotes;
     }
 
     @Override

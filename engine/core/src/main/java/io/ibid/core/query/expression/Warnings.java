@@ -1,9 +1,7 @@
 package io.ibid.core.query.expression;
 
-import io.ibid.core.query.data.Row;
 import io.ibid.core.query.data.Warning;
 import io.ibid.core.threshold.QueryThreshold;
-import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -36,10 +34,8 @@ public final class Warnings {
         }
     }
 
-    /** Adds a warning about a document, unless it repeats a kept one or the last one. The text follows the id. */
-    void addOnce(Row document, String text) {
-        Value id = document.id();
-        Warning warning = new Warning(id, "Document `_id = " + Json.write(id) + "` of " + document.collection() + text);
+    /** Adds a warning, unless it repeats a kept one or the last one. */
+    public void addOnce(Warning warning) {
         if (!warning.equals(last) && !kept.contains(warning)) {
             last = warning;
             add(warning);

@@ -34,7 +34,9 @@ final class AddedArrayFunctions {
                     return insert(list, 0, Arrays.asList(a).subList(0, a.length - 1));
                 }),
                 withValues("array_insert", 3, AddedArrayFunctions::insertAt),
-                withValues("array_put", 2, AddedArrayFunctions::put),
+                ElementFunctions.noting(
+                        withValues("array_put", 2, AddedArrayFunctions::put),
+                        (notes, a) -> from(a, 1).forEach(notes::notePut)),
                 withValues("array_remove", 2, AddedArrayFunctions::remove),
                 ofArray("array_replace", 3, 4, false, AddedArrayFunctions::replace),
                 ofArray("array_position", 2, 2, true, AddedArrayFunctions::position),

@@ -1,28 +1,62 @@
 package io.ibid.core.query.function;
 
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Value;
 import io.ibid.core.value.ValueOrder;
 import java.util.List;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The array functions that find an element by its {@code _id}, since an index from the screen may be stale. An unknown
- * id changes nothing, because another peer may have removed its element.
+ * id changes nothing, because another peer may have removed its element. An UPDATE fails if no object has an id.
  */
 final class ElementFunctions {
 
     private ElementFunctions() {}
 
     static List<Function> all() {
-        Function move =
-                AddedArrayFunctions.ofArray("array_move", 3, 3, false, (list, a, budget) -> move(list, a[1], a[2]));
+        Function move = byId("array_move", 3, (list, a, budget) -> move(list, a[1], a[2]));
         return List.of(
-                Function.lenient(move.name(), 3, 3, (arguments, in) -> {
-                    in.noteMove(arguments[1]);
-                    return move.apply(arguments, in);
-                }),
-                AddedArrayFunctions.ofArray("array_update", 3, 3, false, (list, a, budget) -> update(list, a[1], a[2])),
-                AddedArrayFunctions.ofArray("array_delete", 2, 2, false, (list, a, budget) -> delete(list, a[1])));
+                noting(move, (notes, arguments) -> notes.noteMove(arguments[1])),
+                byId("array_update", 3, (list, a, budget) -> update(list, a[1], a[2])),
+                byId("array_delete", 2, (list, a, budget) -> delete(list, a[1])));
+    }
+
+    /** Returns a function that, in an UPDATE, first passes its arguments to an action. */
+    static Function noting(Function function, BiConsumer<ElementNotes, Value[]> action) {
+        return Function.lenient(function.name(), function.argumentsMin(), function.argumentsMax(), (arguments, in) -> {
+            ElementNotes notes = in.elementNotes();
+            if (notes != null) {
+                action.accept(notes, arguments);
+            }
+            return function.apply(arguments, in);
+        });
+    }
+
+    private static Function byId(String name, int arity, AddedArrayFunctions.OfArray body) {
+        return noting(AddedArrayFunctions.ofArray(name, arity, arity, false, body), (notes, arguments) -> {
+            if (arguments[0] instanceof Value.Array(List<Value> list) && hasObjectsButNoId(list)) {
+                throw new IbidException(
+                        ErrorCode.QUERY_EVALUATION,
+                        name + " finds an element by its _id, but no object in " + notes.subject()
+                                + " has one. Give each element a string _id");
+            }
+        });
+    }
+
+    private static boolean hasObjectsButNoId(List<Value> list) {
+        boolean hasObjects = false;
+        for (Value element : list) {
+            if (element instanceof Value.Struct fields) {
+                if (!Truth.isMissing(fields.get("_id")) && !Truth.isNull(fields.get("_id"))) {
+                    return false;
+                }
+                hasObjects = true;
+            }
+        }
+        return hasObjects;
     }
 
     private static Value move(List<Value> list, Value id, Value beforeId) {

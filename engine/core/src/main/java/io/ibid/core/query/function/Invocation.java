@@ -3,6 +3,7 @@ package io.ibid.core.query.function;
 import io.ibid.core.search.SearchMatcher;
 import io.ibid.core.value.ParseBudget;
 import io.ibid.core.value.Value;
+import org.jspecify.annotations.Nullable;
 
 /** A function's view of the execution that calls it. */
 public interface Invocation {
@@ -22,8 +23,9 @@ public interface Invocation {
     /** Returns the matcher for a search query. An execution parses each query once, and warns if it is too long. */
     SearchMatcher searchMatcher(String query);
 
-    /** Reports which element {@code array_move} moves. Its result alone does not show that for two neighbours. */
-    void noteMove(Value id);
+    /** Returns where the array functions of an UPDATE report what they do. It is null in other statements. */
+    @Nullable
+    ElementNotes elementNotes();
 
     /** Counts an operand of the wrong type for a warning, and returns MISSING as the function's result. */
     Value wrongType(String function);

@@ -1,5 +1,6 @@
 package io.ibid.core.query.schema;
 
+import io.ibid.core.value.FieldType;
 import io.ibid.core.value.Path;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  *     and a statement's is not. A top-level {@code _id} is valid even if it is not among the fields
  * @param element the shape of each element of an ARRAY or a LIST, or of each value of a MAP or an OBJECT with arbitrary
  *     keys; null if they are untyped
+ * @param readsMaps whether this is a schema's bare REGISTER, which also shows an object that was written as a MAP
  */
 public record FieldShape(
         ShapeKind kind,
@@ -23,13 +25,31 @@ public record FieldShape(
         @Nullable String check,
         Map<String, FieldShape> fields,
         boolean closed,
-        @Nullable FieldShape element) {
+        @Nullable FieldShape element,
+        boolean readsMaps) {
 
     /** The name of the id of a document, and of a list's element. */
     public static final String ID = "_id";
 
+    /** A schema's bare REGISTER. */
+    public static final FieldShape ANY_VALUE =
+            new FieldShape(ShapeKind.REGISTER, false, null, new LinkedHashMap<>(), false, null, true);
+
+    /** The {@code _id} that the elements of a LIST may have without a definition. */
+    public static final FieldShape IMPLICIT_ID = of(ShapeKind.STRING);
+
     public FieldShape {
         fields = Collections.unmodifiableMap(new LinkedHashMap<>(fields));
+    }
+
+    public FieldShape(
+            ShapeKind kind,
+            boolean required,
+            @Nullable String check,
+            Map<String, FieldShape> fields,
+            boolean closed,
+            @Nullable FieldShape element) {
+        this(kind, required, check, fields, closed, element, false);
     }
 
     /** Returns an optional field about whose contents nothing is declared. */
@@ -65,7 +85,12 @@ public record FieldShape(
 
     /** Returns this shape with other constraints. */
     public FieldShape constrained(boolean isRequired, @Nullable String condition) {
-        return new FieldShape(kind, isRequired, condition, fields, closed, element);
+        return new FieldShape(kind, isRequired, condition, fields, closed, element, readsMaps);
+    }
+
+    /** Returns whether the field shows a value of a CRDT type. */
+    public boolean reads(FieldType type) {
+        return type == kind.storedAs() || (readsMaps && type == FieldType.MAP);
     }
 
     /** Returns whether the value is an object whose keys {@link #child} describes. */
@@ -113,7 +138,8 @@ public record FieldShape(
                 own.check == null ? check : own.check,
                 merged,
                 closed && own.element == null,
-                own.element == null ? element : overridden(element, own.element));
+                own.element == null ? element : overridden(element, own.element),
+                readsMaps);
     }
 
     private static FieldShape overridden(@Nullable FieldShape declared, FieldShape own) {

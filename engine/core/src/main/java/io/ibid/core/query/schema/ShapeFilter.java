@@ -1,5 +1,6 @@
 package io.ibid.core.query.schema;
 
+import io.ibid.core.value.FieldType;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.List;
@@ -136,21 +137,31 @@ public final class ShapeFilter {
      *
      * @param found what the value is, such as "a string"
      */
-    public Value reject(FieldShape shape, String found) {
+    private Value reject(FieldShape shape, String found) {
         ShapeKind kind = shape.kind();
         return report("is declared as " + (kind == ShapeKind.OBJECT ? "an object" : kind) + ", but holds " + found);
     }
 
+    /** Reports a value of another CRDT type, and returns MISSING. */
+    public Value rejectCrdtType(FieldShape shape, Value value, FieldType stored) {
+        misfits.accept(Misfit.ofCrdtType(path(), value, stored, shape.kind()).withConsequence(Misfit.IS_MISSING));
+        return Value.MISSING;
+    }
+
     private Value report(String reason) {
+        misfits.accept(new Misfit(path(), reason));
+        return Value.MISSING;
+    }
+
+    private String path() {
         StringBuilder path = new StringBuilder();
         for (Object step : steps) {
             path.append(step instanceof Integer ? "[" + step + "]" : path.length() == 0 ? step : "." + step);
         }
-        misfits.accept(new Misfit(path.toString(), reason));
-        return Value.MISSING;
+        return path.toString();
     }
 
-    private static String describe(Value value) {
+    static String describe(Value value) {
         return switch (value) {
             case Value.Text text -> "a string";
             case Value.Int number -> "an integer";

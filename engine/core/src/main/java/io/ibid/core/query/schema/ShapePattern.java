@@ -88,6 +88,9 @@ public final class ShapePattern {
             case ATTACHMENT -> List.of(Tag.ATTACHMENT);
         };
         List<Tag> tags = new ArrayList<>(ofKind);
+        if (shape.readsMaps()) {
+            tags.add(Tag.MAP);
+        }
         if (!shape.required()) {
             tags.add(Tag.NULL);
         }

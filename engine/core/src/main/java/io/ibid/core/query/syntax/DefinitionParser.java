@@ -143,7 +143,7 @@ final class DefinitionParser {
         if (acceptWord("OF")) {
             return FieldShape.withElements(contents.inRegister ? ShapeKind.OBJECT : kind, type(contents.element()));
         }
-        return FieldShape.of(kind);
+        return kind == ShapeKind.REGISTER && checks != null ? FieldShape.ANY_VALUE : FieldShape.of(kind);
     }
 
     private FieldShape sequence(ShapeKind kind, Site contents) {
@@ -155,7 +155,7 @@ final class DefinitionParser {
         if (kind == ShapeKind.ARRAY || element.fields().isEmpty()) {
             return FieldShape.withElements(kind, element);
         }
-        FieldShape id = element.fields().getOrDefault(FieldShape.ID, FieldShape.of(ShapeKind.STRING));
+        FieldShape id = element.fields().getOrDefault(FieldShape.ID, FieldShape.IMPLICIT_ID);
         if (id.kind() != ShapeKind.STRING) {
             throw in.errorAt(at, "the _id of an element of " + contents.path + " must be a STRING");
         }

@@ -41,9 +41,10 @@ import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.DocumentRow;
 import io.ibid.core.store.record.Encoded;
 import io.ibid.core.store.record.HiddenParts;
-import io.ibid.core.store.record.ListWarnings;
+import io.ibid.core.store.record.HiddenVariants;
 import io.ibid.core.store.record.Overwrite;
 import io.ibid.core.store.record.Record;
+import io.ibid.core.store.record.RecordFlags;
 import io.ibid.core.store.record.RecordWriter;
 import io.ibid.core.store.record.TypedFields;
 import io.ibid.core.threshold.Ablation;
@@ -193,11 +194,7 @@ public final class Transaction implements Target {
         }
         Record known = pending.record(image);
         Record record = known != null && known.isVisible(hideHusks()) ? known : null;
-        TypedFields fields = new TypedFields(typing, record, null);
         if (record != null) {
-            if (policy == Conflict.UPDATE || policy == Conflict.UPDATE_LOCAL_DIFF) {
-                ListWarnings.check(record, Path.ROOT, document, typing, warnings);
-            }
             switch (policy) {
                 case FAIL ->
                     throw new IbidException(
@@ -207,15 +204,12 @@ public final class Transaction implements Target {
                 case NOTHING -> {
                     return null;
                 }
-                case UPDATE ->
-                    document = HiddenParts.keep(WholeFloats.keep(document, record.row(typing)), record, typing);
-                case UPDATE_LOCAL_DIFF -> {
-                    Value.Struct kept =
-                            HiddenParts.keep(WholeFloats.keep(document, record.row(typing)), record, typing);
-                    return insertDifferences(pending, kept, fields) ? id : null;
+                case UPDATE, UPDATE_LOCAL_DIFF -> {
+                    return upsert(pending, record, document, typing, policy) ? id : null;
                 }
             }
         }
+        TypedFields fields = new TypedFields(typing);
         Document target = pending.document(image);
         Edit edit = edit(pending, target);
         // An updating upsert may hold a copied total, which is no start value.
@@ -233,16 +227,36 @@ public final class Transaction implements Target {
         return id;
     }
 
-    private boolean insertDifferences(Pending pending, Value.Struct document, TypedFields fields) {
+    /** Writes a document over a visible one, and returns whether that has written anything. */
+    private boolean upsert(Pending pending, Record record, Value.Struct given, Typing typing, Conflict policy) {
+        Value.Struct document = (Value.Struct)
+                new HiddenParts(typing).keep(Path.ROOT, WholeFloats.keep(given, record.row(typing)), record);
+        UpsertWarning warning = new UpsertWarning();
+        TypedFields fields = new TypedFields(typing, record, null, warning::note);
         Document target = pending.document(image);
-        Node.Branch seen = target.reading().root();
-        if (!fields.insertDifferences(null, document, seen)) {
+        Node.Branch seen =
+                policy == Conflict.UPDATE_LOCAL_DIFF ? target.reading().root() : null;
+        if (seen != null && !fields.insertDifferences(null, document, seen)) {
             return false;
         }
         Edit edit = edit(pending, target);
         edit.insert(hideHusks());
-        fields.insertDifferences(edit, document, seen);
-        written(pending, target, "Insert");
+        if (seen == null) {
+            fields.insert(edit, document);
+        } else {
+            fields.insertDifferences(edit, document, seen);
+        }
+        Encoded encoded = writer.encode(target, Arrivals.PENDING, hlc);
+        written(pending, target.vv(), encoded, "Insert");
+        warning.addTo(warnings, record);
+        if (RecordFlags.has(encoded.flags(), RecordFlags.HIDDEN)) {
+            List<Path> paths = new ArrayList<>(document.size());
+            for (int i = 0; i < document.size(); i++) {
+                paths.add(Path.of(document.name(i)));
+            }
+            new HiddenVariants(record, typing, edit.dot(), paths, warnings::add)
+                    .report(target.reading().root());
+        }
         return true;
     }
 
@@ -272,15 +286,16 @@ public final class Transaction implements Target {
         for (int i = 0; i < given.size(); i++) {
             if (given.get(i) instanceof Modification.Set set) {
                 WideValue.check(set.value(), typing, settings);
-                ListWarnings.check(record, set.path(), set.value(), typing, warnings);
-                if (set.isArgument() && WholeFloats.mayHaveIntegers(set.value())) {
-                    Value kept =
-                            WholeFloats.keep(set.value(), record.row(typing).field(set.path()));
-                    modifications.set(i, new Modification.Set(set.path(), kept, true));
+                Value value = set.isArgument() && WholeFloats.mayHaveIntegers(set.value())
+                        ? WholeFloats.keep(set.value(), record.row(typing).field(set.path()))
+                        : set.value();
+                try {
+                    modifications.set(i, set.withValue(new HiddenParts(typing).keep(set.path(), value, record)));
+                } catch (IbidException refusal) {
+                    throw refusal.code() == ErrorCode.QUERY_EVALUATION ? new RefusedModification(i, refusal) : refusal;
                 }
             }
         }
-        HiddenParts.keep(modifications, record, typing);
         Overwrite overwrite = Overwrite.of(record, modifications, typing);
         if (overwrite != null && pending.stub().copy() == null && !Ablation.EXISTUPD.isOn()) {
             Dot event = event(pending, overwrite.vv());
@@ -298,16 +313,14 @@ public final class Transaction implements Target {
             } catch (IbidException refusal) {
                 throw new RefusedModification(i, refusal);
             }
-            String hidden = TypedFields.hiddenNumberWarning(modifications.get(i), record);
-            if (hidden != null) {
-                warnings.add(new Warning(id.value(), "Document `_id = " + Json.write(id.value()) + "`: " + hidden));
-            }
         }
-        written(
-                pending,
-                target.vv(),
-                closed == null ? writer.encode(target, Arrivals.PENDING, hlc) : writer.spliced(closed),
-                "Update");
+        Encoded encoded = closed == null ? writer.encode(target, Arrivals.PENDING, hlc) : writer.spliced(closed);
+        written(pending, target.vv(), encoded, "Update");
+        if (RecordFlags.has(encoded.flags(), RecordFlags.HIDDEN)) {
+            List<Path> paths = modifications.stream().map(Modification::path).toList();
+            new HiddenVariants(record, typing, edit.dot(), paths, warnings::add)
+                    .report(target.reading().root());
+        }
         return true;
     }
 

@@ -55,9 +55,7 @@ public class DocumentRow implements Row {
             return new DocumentRow(record, record.view());
         }
         // The requested variant of a field may be hidden behind the one that is stored as its value.
-        return RecordFlags.has(flags, RecordFlags.HIDDEN)
-                ? new DocumentRow(record, VariantChoice.apply(record, typing))
-                : new TypedRow(record, record.view(), typing);
+        return new TypedRow(record, VariantChoice.apply(record, typing), typing);
     }
 
     @Override

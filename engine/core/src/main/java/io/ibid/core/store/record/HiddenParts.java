@@ -1,129 +1,172 @@
 package io.ibid.core.store.record;
 
-import io.ibid.core.query.data.Modification;
 import io.ibid.core.query.data.Typing;
 import io.ibid.core.query.schema.FieldShape;
 import io.ibid.core.query.schema.ShapeFilter;
 import io.ibid.core.query.schema.ShapeKind;
 import io.ibid.core.query.schema.ShapePattern;
+import io.ibid.core.query.schema.UnseenValues;
+import io.ibid.core.query.schema.UnseenValues.FormerElement;
 import io.ibid.core.value.FieldType;
+import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
 import io.ibid.core.value.ValueOrder;
 import io.ibid.core.value.View;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps what a schema hides inside a register, which is written as a whole. Otherwise saving a document that was read
- * would remove the fields that a newer app has added. Stateless.
+ * Keeps what a declaration hides inside a register, which is written as a whole. A field is recognized by its name, and
+ * an element by its unique {@code _id} or by being unchanged. If that does not suffice, the write fails. Immutable.
  */
-public final class HiddenParts {
-    private HiddenParts() {}
+public record HiddenParts(Typing typing) {
+    private static final int NONE = -1;
 
-    /** Returns the document of an upsert, with the hidden parts of the registers that it replaces. */
-    public static Value.Struct keep(Value.Struct given, Record stored, Typing typing) {
+    /** Returns an assigned value with the hidden parts of the registers that it replaces. The root stands for an upsert. */
+    public Value keep(Path path, Value given, Record stored) {
         ShapePattern pattern = typing.pattern();
-        return pattern == null
-                ? given
-                : (Value.Struct)
-                        stored.guarded(() -> inField(given, VariantChoice.apply(stored, typing), pattern, true));
-    }
-
-    /** Adds the hidden parts to the values that an UPDATE sets. */
-    public static void keep(List<Modification> modifications, Record stored, Typing typing) {
-        for (int i = 0; typing.shape() != null && i < modifications.size(); i++) {
-            if (modifications.get(i) instanceof Modification.Set set
-                    && (set.value() instanceof Value.Struct || set.value() instanceof Value.Array)) {
-                modifications.set(i, set.withValue(stored.guarded(() -> inSet(set, stored, typing))));
-            }
-        }
-    }
-
-    private static Value inSet(Modification.Set set, Record stored, Typing typing) {
-        ShapePattern pattern = typing.pattern();
-        for (int i = 0; pattern != null && i < set.path().depth(); i++) {
-            pattern = pattern.child(set.path().key(i));
-        }
-        return inField(set.value(), VariantChoice.apply(stored, typing).at(set.path()), pattern, set.isArgument());
-    }
-
-    /** @param isSaved whether the app supplies the value, so that an unchanged register also keeps its misfits */
-    private static Value inField(Value given, @Nullable View stored, @Nullable ShapePattern pattern, boolean isSaved) {
-        if (stored == null
-                || pattern == null
-                || stored.fieldType() != pattern.shape().kind().storedAs()
-                || pattern.matches(stored)) {
+        if (pattern == null || !isContainer(given) || typing.isList(path)) {
             return given;
         }
-        FieldShape shape = pattern.shape();
+        ShapedRow row = new ShapedRow(stored, typing, pattern);
+        return row.filters() ? stored.guarded(() -> inField(path, given, row)) : given;
+    }
+
+    private Value inField(Path path, Value given, ShapedRow row) {
+        View stored = isContainer(given) || given instanceof Value.Null ? row.view.at(path) : null;
+        if (stored == null) {
+            return given;
+        }
+        if (given instanceof Value.Null) {
+            // A typed object has NULL for each field that it has read as MISSING.
+            return typing.shapeAt(path) != null && row.field(path) instanceof Value.Missing ? Value.MISSING : given;
+        }
+        FieldShape shape = typing.shapeAt(path);
+        if (shape == null || stored.fieldType() != shape.kind().storedAs()) {
+            return given;
+        }
         if (shape.kind() == ShapeKind.MAP && given instanceof Value.Struct fields) {
             Value.Struct.Builder kept = Value.Struct.builder(fields.size());
             for (int i = 0; i < fields.size(); i++) {
-                String name = fields.name(i);
-                kept.put(name, inField(fields.value(i), stored.field(name), pattern.child(name), isSaved));
+                kept.put(fields.name(i), inField(path.child(fields.name(i)), fields.value(i), row));
             }
             return kept.build();
         }
-        if (stored.fieldType() != FieldType.REGISTER) {
-            return given;
-        }
-        Value old = stored.toValue();
-        return isSaved && given.equals(ShapeFilter.silent().value(shape, old))
-                ? old
-                : withUndeclared(given, old, shape);
+        return stored.fieldType() == FieldType.REGISTER
+                ? inRegister(path.toString(), given, stored.toValue(), row.field(path), shape)
+                : given;
     }
 
-    static Value withUndeclared(Value given, Value stored, @Nullable FieldShape shape) {
-        if (shape == null) {
+    /**
+     * Returns the given value with the hidden parts of the stored one.
+     *
+     * @param given MISSING for an omitted field
+     * @param seen what the statement sees of {@code stored}
+     */
+    Value inRegister(String path, Value given, Value stored, Value seen, @Nullable FieldShape shape) {
+        if (seen.equals(stored)) {
             return given;
         }
-        FieldShape element = shape.element();
-        if (element != null
-                && given instanceof Value.Array(List<Value> now)
-                && stored instanceof Value.Array(List<Value> old)) {
-            return withUndeclared(now, old, element);
+        if (given.equals(seen) || (given instanceof Value.Null && seen instanceof Value.Missing)) {
+            return stored;
+        }
+        if (given instanceof Value.Array(List<Value> now) && stored instanceof Value.Array(List<Value> old)) {
+            return inArray(path, now, old, seen instanceof Value.Array, shape == null ? null : shape.element());
         }
         if (!(given instanceof Value.Struct fields) || !(stored instanceof Value.Struct old)) {
             return given;
         }
+        Value.Struct visible = seen instanceof Value.Struct object ? object : Value.Struct.EMPTY;
         Value.Struct.Builder kept = Value.Struct.builder(old.size());
         for (int i = 0; i < old.size(); i++) {
-            if (shape.closed() && shape.child(old.name(i)) == null) {
-                kept.put(old.name(i), old.value(i));
-            }
+            String name = old.name(i);
+            FieldShape field = shape == null ? null : shape.child(name);
+            kept.put(name, inRegister(path + "." + name, fields.get(name), old.value(i), visible.get(name), field));
         }
         for (int i = 0; i < fields.size(); i++) {
-            String name = fields.name(i);
-            kept.put(name, withUndeclared(fields.value(i), old.get(name), shape.child(name)));
+            if (old.indexOf(fields.name(i)) < 0) {
+                kept.put(fields.name(i), fields.value(i));
+            }
         }
         return kept.build();
     }
 
-    /** Recognizes an array's element wherever it stands now, if it is unchanged or no other one had its {@code _id}. */
-    private static Value withUndeclared(List<Value> given, List<Value> stored, FieldShape shape) {
-        Map<Value, List<Value>> bySeen = new TreeMap<>(ValueOrder::compare);
-        Map<Value, Value> byId = new TreeMap<>(ValueOrder::compare);
-        for (int i = stored.size() - 1; i >= 0; i--) {
-            Value id = idOf(stored.get(i));
-            if (!(id instanceof Value.Missing || id instanceof Value.Null)) {
-                byId.put(id, byId.containsKey(id) ? Value.MISSING : stored.get(i));
+    /** @param isSeen false if the array lies in an object that is hidden as a whole */
+    private Value inArray(
+            String path, List<Value> given, List<Value> stored, boolean isSeen, @Nullable FieldShape shape) {
+        List<Value> filtered = new ArrayList<>(stored.size());
+        stored.forEach(
+                old -> filtered.add(shape == null ? old : ShapeFilter.silent().value(shape, old)));
+        List<Value> added = new ArrayList<>();
+        int[] targets = targets(given, stored, filtered, added);
+        List<Value> written = new ArrayList<>(given);
+        List<FormerElement> former = new ArrayList<>(stored.size());
+        // An element that is hidden as a whole follows its nearest surviving predecessor.
+        Map<Integer, List<Value>> followers = new TreeMap<>();
+        int predecessor = NONE;
+        for (int i = 0; i < targets.length; i++) {
+            Value old = stored.get(i);
+            Value seen = isSeen ? filtered.get(i) : Value.MISSING;
+            boolean isMisfit = filtered.get(i) instanceof Value.Missing;
+            if (targets[i] != NONE) {
+                predecessor = targets[i];
+                written.set(targets[i], inRegister(path + "[" + i + "]", given.get(targets[i]), old, seen, shape));
+            } else if (isMisfit) {
+                followers
+                        .computeIfAbsent(predecessor, index -> new ArrayList<>())
+                        .add(old);
             }
-            bySeen.computeIfAbsent(ShapeFilter.silent().value(shape, stored.get(i)), seen -> new ArrayList<>())
-                    .add(stored.get(i));
+            former.add(new FormerElement(() -> old, seen, targets[i] != NONE || isMisfit));
         }
-        List<Value> kept = new ArrayList<>(given.size());
-        for (Value element : given) {
-            List<Value> equal = bySeen.get(element);
-            Value old = equal == null || equal.isEmpty() ? byId.get(idOf(element)) : equal.removeLast();
-            kept.add(old == null ? element : withUndeclared(element, old, shape));
+        if (typing.mayRead()) {
+            UnseenValues.requireCertainRemovals(path, former, added);
+        }
+        List<Value> kept = new ArrayList<>(followers.getOrDefault(NONE, List.of()));
+        for (int i = 0; i < written.size(); i++) {
+            kept.add(written.get(i));
+            kept.addAll(followers.getOrDefault(i, List.of()));
         }
         return new Value.Array(kept);
     }
 
-    private static Value idOf(Value element) {
-        return element instanceof Value.Struct fields ? fields.get(FieldShape.ID) : Value.MISSING;
+    /** Returns the index of each stored element among the given ones, or {@link #NONE}, and collects the other given ones. */
+    private static int[] targets(List<Value> given, List<Value> stored, List<Value> filtered, List<Value> added) {
+        Map<Value, ArrayDeque<Integer>> byValue = new TreeMap<>(ValueOrder.TOTAL);
+        Map<Value, Integer> byId = new TreeMap<>(ValueOrder.TOTAL);
+        for (int i = 0; i < stored.size(); i++) {
+            byValue.computeIfAbsent(filtered.get(i), seen -> new ArrayDeque<>(1))
+                    .add(i);
+            Value id = UnseenValues.idOf(stored.get(i));
+            byId.put(id, id instanceof Value.Missing || byId.containsKey(id) ? NONE : i);
+        }
+        int[] targets = new int[stored.size()];
+        Arrays.fill(targets, NONE);
+        List<Integer> changed = new ArrayList<>();
+        for (int i = 0; i < given.size(); i++) {
+            ArrayDeque<Integer> equal = byValue.get(given.get(i));
+            if (equal == null || equal.isEmpty()) {
+                changed.add(i);
+            } else {
+                targets[equal.remove()] = i;
+            }
+        }
+        for (int i : changed) {
+            int source = byId.getOrDefault(UnseenValues.idOf(given.get(i)), NONE);
+            if (source == NONE || targets[source] != NONE) {
+                added.add(given.get(i));
+            } else {
+                targets[source] = i;
+            }
+        }
+        return targets;
+    }
+
+    private static boolean isContainer(Value value) {
+        return value instanceof Value.Struct || value instanceof Value.Array;
     }
 }

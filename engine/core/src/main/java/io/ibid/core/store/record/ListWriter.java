@@ -14,6 +14,7 @@ import io.ibid.core.query.function.Arithmetic;
 import io.ibid.core.query.schema.FieldShape;
 import io.ibid.core.query.schema.ShapeFilter;
 import io.ibid.core.query.schema.ShapeKind;
+import io.ibid.core.query.schema.UnseenValues;
 import io.ibid.core.threshold.QueryThreshold;
 import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.FieldType;
@@ -23,10 +24,13 @@ import io.ibid.core.value.Value;
 import io.ibid.core.value.ValueOrder;
 import io.ibid.core.value.View;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,16 +43,18 @@ final class ListWriter {
     private final @Nullable ClosedEntries closed;
     private final ShapeReader reader;
     private final ListIntent intent;
+    private final Consumer<String> discards;
 
     /** Null only compares. */
     private final @Nullable FieldWriter out;
 
     private boolean differs;
 
-    ListWriter(Typing typing, @Nullable ClosedEntries closed, ListIntent intent, @Nullable FieldWriter out) {
-        this.typing = typing;
+    ListWriter(TypedFields fields, ListIntent intent, @Nullable FieldWriter out) {
+        this.typing = fields.typing();
         this.reader = new ShapeReader(ShapeFilter.silent(), typing.strict());
-        this.closed = closed;
+        this.closed = fields.closed();
+        this.discards = fields.discards();
         this.intent = intent;
         this.out = out;
     }
@@ -59,12 +65,16 @@ final class ListWriter {
      * @param document null if there is no visible document yet
      */
     boolean assign(Path path, Value value, @Nullable Record document) {
-        View stored = document == null ? null : ((DocumentRow) document.row(typing)).view.at(path);
-        list(path, Objects.requireNonNull(typing.shapeAt(path)), value, asMap(stored), intent.appends());
+        DocumentRow row = document == null ? null : (DocumentRow) document.row(typing);
+        View map = row == null ? null : asMap(row.view.at(path));
+        boolean isSeen =
+                row == null || path.depth() == 1 || intent.appends() || !(row.field(path) instanceof Value.Missing);
+        list(path, Objects.requireNonNull(typing.shapeAt(path)), value, map, intent.appends(), isSeen);
         return differs;
     }
 
-    private void list(Path path, FieldShape shape, Value value, @Nullable View map, boolean appends) {
+    /** @param isSeen false if the list lies in an object that is hidden as a whole */
+    private void list(Path path, FieldShape shape, Value value, @Nullable View map, boolean appends, boolean isSeen) {
         if (!(value instanceof Value.Array(List<Value> elements))) {
             throw TypedFields.expected(value, "an array, because " + path + " is a LIST");
         }
@@ -92,13 +102,26 @@ final class ListWriter {
         }
         after.addAll(elements);
         ListDifference difference = ListDifference.of(
-                path, shown, key -> map != null && map.field(key) != null, after, intent.moved(), origin(map));
+                path,
+                shown,
+                key -> map != null
+                        && map.field(key) != null
+                        && !stored.remains().contains(key),
+                after,
+                intent,
+                origin(map));
+        List<ListDifference.ElementWrite> writes = difference.writes();
+        Set<String> removals = new LinkedHashSet<>(difference.removals());
+        if (!removals.isEmpty()) {
+            requireCertainRemovals(path, shown, removals, writes, isSeen);
+            discards.accept(TypedFields.REMOVED_ELEMENTS + path);
+        }
         if (out instanceof Edit edit) {
             stored.remains().forEach(key -> edit.unset(openEntry(path, key), null));
         }
-        difference.removals().forEach(key -> unset(openEntry(path, key), null));
-        for (ListDifference.ElementWrite write : difference.writes()) {
-            element(openEntry(path, write.key()), shape.element(), write, hidden.get(write.key()));
+        removals.forEach(key -> unset(openEntry(path, key), null));
+        for (ListDifference.ElementWrite write : writes) {
+            element(openEntry(path, write.key()), shape.element(), write, hidden.get(write.key()), isSeen);
         }
         // Without a marker, the list would vanish with its last entry. A map that was copied or imported has none.
         if (map == null) {
@@ -106,6 +129,29 @@ final class ListWriter {
         } else if (out instanceof Edit edit && (differs || !stored.remains().isEmpty())) {
             edit.keepMap(path);
         }
+    }
+
+    private void requireCertainRemovals(
+            Path path,
+            List<ListDifference.Shown> shown,
+            Set<String> removals,
+            List<ListDifference.ElementWrite> writes,
+            boolean isSeen) {
+        if (!typing.mayRead()) {
+            return;
+        }
+        List<UnseenValues.FormerElement> former = new ArrayList<>(shown.size());
+        for (ListDifference.Shown element : shown) {
+            former.add(new UnseenValues.FormerElement(
+                    element.stored().value()::toValue,
+                    isSeen ? element.value() : Value.MISSING,
+                    !removals.contains(element.stored().key())));
+        }
+        List<Value> added = writes.stream()
+                .filter(write -> write.before() == null)
+                .map(ListDifference.ElementWrite::value)
+                .toList();
+        UnseenValues.requireCertainRemovals(path.toString(), former, added);
     }
 
     /** Prepares an entry for writing, and returns its path. */
@@ -129,7 +175,11 @@ final class ListWriter {
 
     /** @param hidden the value of an element with this key that does not fit the declaration */
     private void element(
-            Path entry, @Nullable FieldShape declared, ListDifference.ElementWrite write, @Nullable View hidden) {
+            Path entry,
+            @Nullable FieldShape declared,
+            ListDifference.ElementWrite write,
+            @Nullable View hidden,
+            boolean isSeen) {
         ListDifference.Shown before = write.before();
         if (before == null) {
             unset(hidden == null ? entry : entry.child(StoredList.MOVED), null);
@@ -149,7 +199,7 @@ final class ListWriter {
                 entry.child(StoredList.VALUE),
                 shape,
                 write.value(),
-                before == null ? Value.MISSING : before.value(),
+                before == null || !isSeen ? Value.MISSING : before.value(),
                 before == null ? hidden : before.stored().value());
     }
 
@@ -160,7 +210,8 @@ final class ListWriter {
      * @param seen what the statement sees of {@code stored}
      */
     private void value(Path path, @Nullable FieldShape shape, Value given, Value seen, @Nullable View stored) {
-        if (ValueOrder.compare(given, seen) == 0) {
+        boolean isHidden = stored != null && seen instanceof Value.Missing;
+        if (ValueOrder.compare(given, seen) == 0 || (isHidden && given instanceof Value.Null)) {
             return;
         }
         FieldType type = shape == null || given instanceof Value.Null
@@ -169,13 +220,19 @@ final class ListWriter {
         boolean isRemoved = given instanceof Value.Missing;
         // A value of another type must go too, or it would return when the new one is removed.
         if (stored != null && !(seen instanceof Value.Missing) && (isRemoved || stored.fieldType() != type)) {
-            unset(path, shape == null && !typing.strict() ? null : stored.fieldType());
+            boolean seesAllTypes = shape == null ? !typing.strict() : shape.readsMaps();
+            unset(path, seesAllTypes ? null : stored.fieldType());
+            if (stored.fieldType() == FieldType.MAP
+                    && seen instanceof Value.Array list
+                    && !list.elements().isEmpty()) {
+                discards.accept(TypedFields.REMOVED_ELEMENTS + path);
+            }
         }
         if (isRemoved) {
             return;
         }
         if (type == FieldType.MAP && shape != null && shape.kind() == ShapeKind.LIST) {
-            list(path, shape, given, asMap(stored), false);
+            list(path, shape, given, asMap(stored), false, !isHidden);
         } else if (type == FieldType.MAP && given instanceof Value.Struct fields) {
             View map = asMap(stored);
             fields(
@@ -188,8 +245,8 @@ final class ListWriter {
             write(
                     path,
                     type,
-                    stored != null && stored.fieldType() == type
-                            ? HiddenParts.withUndeclared(given, stored.toValue(), shape)
+                    stored != null && type == FieldType.REGISTER && stored.fieldType() == type
+                            ? new HiddenParts(typing).inRegister(path.toString(), given, stored.toValue(), seen, shape)
                             : given);
         }
     }

@@ -24,12 +24,10 @@ public record ShapeReader(ShapeFilter filter, boolean strict) {
         if (shape == null) {
             return strict && type != FieldType.REGISTER ? Value.MISSING : stored.toValue();
         }
-        if (type != shape.kind().storedAs() && stored.tag() != Tag.NULL) {
-            return filter.reject(
-                    shape.kind() == ShapeKind.OBJECT ? FieldShape.of(ShapeKind.REGISTER) : shape,
-                    (type == FieldType.ATTACHMENT ? "an " : "a ") + type);
+        if (!shape.reads(type) && stored.tag() != Tag.NULL) {
+            return filter.rejectCrdtType(shape, stored.toValue(), type);
         }
-        if (type != FieldType.MAP) {
+        if (type != FieldType.MAP || shape.readsMaps()) {
             return filter.value(shape, stored.toValue());
         }
         return shape.kind() == ShapeKind.LIST ? list(stored, shape) : filter.complete(shape, fields(stored, shape));

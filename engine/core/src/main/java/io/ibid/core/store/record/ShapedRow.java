@@ -16,6 +16,8 @@ import io.ibid.core.value.Value;
 import io.ibid.core.value.View;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -27,11 +29,19 @@ final class ShapedRow extends DocumentRow {
     private final Typing typing;
     private final ShapePattern pattern;
 
+    /** The values that are later than the declared variants; null if each field has one variant. */
+    private final @Nullable Map<Path, Misfit> laterValues;
+
     /** Whether the whole value is known to match. A race tests it twice, which is harmless. */
     private boolean hasMatched;
 
     ShapedRow(Record record, Typing typing, ShapePattern pattern) {
-        super(record, VariantChoice.apply(record, typing));
+        this(record, typing, pattern, RecordFlags.has(record.flags(), RecordFlags.HIDDEN) ? new TreeMap<>() : null);
+    }
+
+    private ShapedRow(Record record, Typing typing, ShapePattern pattern, @Nullable Map<Path, Misfit> laterValues) {
+        super(record, laterValues == null ? record.view() : VariantChoice.apply(record, typing, laterValues::put));
+        this.laterValues = laterValues;
         this.typing = typing;
         this.pattern = pattern;
     }
@@ -43,7 +53,18 @@ final class ShapedRow extends DocumentRow {
 
     @Override
     public Value field(Path path, MisfitListener listener) {
+        reportLaterValues(path, listener);
         return record.guarded(() -> read(path, listener));
+    }
+
+    private void reportLaterValues(Path read, MisfitListener listener) {
+        if (laterValues != null) {
+            laterValues.forEach((path, misfit) -> {
+                if (path.overlaps(read)) {
+                    listener.hidden(this, misfit);
+                }
+            });
+        }
     }
 
     /** Descends through the maps that cannot be MISSING as a whole, and decodes the value below them. */
@@ -82,6 +103,7 @@ final class ShapedRow extends DocumentRow {
 
     @Override
     public int compare(Path path, Value value, MisfitListener listener) {
+        reportLaterValues(path, listener);
         ShapePattern field = path.depth() == 1 ? pattern.named(path.key(0)) : null;
         return record.guarded(() -> {
             View at = field == null ? null : view.field(path.key(0));
@@ -102,6 +124,7 @@ final class ShapedRow extends DocumentRow {
 
     @Override
     public void reportMisfits(MisfitListener listener) {
+        reportLaterValues(Path.ROOT, listener);
         if (filters()) {
             record.guarded(() -> {
                 for (int i = 0; i < view.size(); i++) {

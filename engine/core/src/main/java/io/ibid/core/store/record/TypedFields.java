@@ -20,6 +20,7 @@ import io.ibid.core.value.ValueOrder;
 import io.ibid.core.value.View;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,9 +29,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param stored the visible document before the statement, against whose lists an array is compared; null for none
  * @param closed the entries of a list that the edited document lacks, if any
+ * @param discards receives a phrase for each write that removes elements of a list, or restarts a counter of the schema
  */
 public record TypedFields(
-        Typing typing, @Nullable Record stored, @Nullable ClosedEntries closed) {
+        Typing typing, @Nullable Record stored, @Nullable ClosedEntries closed, Consumer<String> discards) {
+    static final String REMOVED_ELEMENTS = "removed elements of the LIST ";
+
+    public TypedFields(Typing typing, @Nullable Record stored, @Nullable ClosedEntries closed) {
+        this(typing, stored, closed, phrase -> {});
+    }
 
     public TypedFields(Typing typing) {
         this(typing, null, null);
@@ -111,7 +118,7 @@ public record TypedFields(
             return differs;
         }
         if (typing.isList(path)) {
-            return new ListWriter(typing, closed, ListIntent.NONE, out).assign(path, value, stored);
+            return new ListWriter(this, ListIntent.NONE, out).assign(path, value, stored);
         }
         FieldType type = type(path, value);
         if (type == FieldType.MAP && value instanceof Value.Struct fields && !fields.isEmpty()) {
@@ -123,7 +130,7 @@ public record TypedFields(
             return differs;
         }
         if (seen != null
-                && seen.type() == type
+                && (seen.type() == type || readsMaps(path))
                 && (type == FieldType.MAP || ValueOrder.canonicallyEqual(seen.value(), storable(value)))) {
             return false;
         }
@@ -139,12 +146,24 @@ public record TypedFields(
             if (out instanceof Edit edit) {
                 edit.unset(path, declared(path));
             }
+            if (typing.isList(path)
+                    && stored != null
+                    && stored.row(typing).field(path) instanceof Value.Array list
+                    && !list.elements().isEmpty()) {
+                discards.accept(REMOVED_ELEMENTS + path);
+            }
             out.set(path, value);
             return;
         }
         FieldType type = type(path, value);
+        if (type == FieldType.COUNTER && stored != null && typing.hasSchema()) {
+            discards.accept("restarted the COUNTER " + path);
+        }
+        if (out instanceof Edit edit && readsMaps(path) && showsMap(path)) {
+            edit.unset(path, FieldType.MAP);
+        }
         if (type == FieldType.MAP && typing.isList(path)) {
-            new ListWriter(typing, closed, ListIntent.NONE, out).assign(path, value, stored);
+            new ListWriter(this, ListIntent.NONE, out).assign(path, value, stored);
         } else {
             assign(out, path, type, value);
         }
@@ -175,6 +194,16 @@ public record TypedFields(
     /** A schema allows NULL in every optional field, but only a register can store it. That register replaces the other type. */
     private boolean isNullForOtherType(Path path, Value value) {
         return value instanceof Value.Null && typing.hasSchema() && type(path, value) != FieldType.REGISTER;
+    }
+
+    private boolean readsMaps(Path path) {
+        FieldShape shape = typing.shapeAt(path);
+        return shape != null && shape.readsMaps();
+    }
+
+    private boolean showsMap(Path path) {
+        View shown = stored == null ? null : stored.view().at(path);
+        return shown != null && shown.fieldType() == FieldType.MAP;
     }
 
     private void map(FieldWriter out, Path path, Value value) {
@@ -291,7 +320,7 @@ public record TypedFields(
         switch (modification) {
             case Modification.Set set
             when set.value() instanceof Value.Array && typing.isList(path) ->
-                new ListWriter(typing, closed, set.intent(), out).assign(path, set.value(), seen);
+                new ListWriter(this, set.intent(), out).assign(path, set.value(), seen);
             case Modification.Set set -> assign(out, path, set.value());
             case Modification.Unset unset -> unset(out, path, declared);
             case Modification.Increment increment -> {
@@ -315,6 +344,9 @@ public record TypedFields(
         if (isNullForOtherType(path, Value.NULL)) {
             isRemoved |= out.unset(path, FieldType.REGISTER);
         }
+        if (readsMaps(path)) {
+            isRemoved |= out.unset(path, FieldType.MAP);
+        }
         if (isRemoved && typing.hasSchema()) {
             keepRequiredParent(out, path);
         }
@@ -332,32 +364,6 @@ public record TypedFields(
         }
     }
 
-    /**
-     * Returns a warning if the modification is an increment that hides a number of another type, and otherwise null.
-     * As in Ditto, the counter does not start from that number: if it did, two peers would both add it.
-     *
-     * @param seen the document as it was before the statement
-     */
-    public static @Nullable String hiddenNumberWarning(Modification modification, Record seen) {
-        FieldType counter = switch (modification) {
-            case Modification.Increment increment -> FieldType.COUNTER;
-            case Modification.PnIncrement increment -> FieldType.PN_COUNTER;
-            default -> null;
-        };
-        View shown = counter == null ? null : seen.view().at(modification.path());
-        if (shown == null || shown.fieldType() == counter) {
-            return null;
-        }
-        Value hidden = shown.toValue();
-        if (!(hidden instanceof Value.Int(long whole) && whole != 0)
-                && !(hidden instanceof Value.Float(double real) && real != 0)) {
-            return null;
-        }
-        return modification.path() + " held " + Json.write(hidden) + " as a " + shown.fieldType()
-                + ", which the increment hides and does not count. Correct the counter, and declare the field as "
-                + counter + " wherever it is inserted, set or imported";
-    }
-
     private FieldType applied(@Nullable FieldType declared, FieldType inferred) {
         return declared != null ? declared : typing.strict() ? FieldType.REGISTER : inferred;
     }
@@ -370,7 +376,7 @@ public record TypedFields(
             type = isMap ? FieldType.MAP : FieldType.REGISTER;
         }
         switch (type) {
-            case REGISTER -> out.set(path, Value.NULL);
+            case REGISTER -> assign(out, path, Value.NULL);
             case MAP -> {
                 out.unset(path, FieldType.MAP);
                 out.map(path);

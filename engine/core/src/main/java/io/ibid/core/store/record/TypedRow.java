@@ -1,15 +1,18 @@
 package io.ibid.core.store.record;
 
+import io.ibid.core.query.data.MisfitListener;
 import io.ibid.core.query.data.Typing;
+import io.ibid.core.query.schema.Misfit;
+import io.ibid.core.query.schema.ShapeKind;
 import io.ibid.core.value.FieldType;
 import io.ibid.core.value.Path;
+import io.ibid.core.value.Tag;
 import io.ibid.core.value.Value;
 import io.ibid.core.value.View;
 
 /**
  * A document as it is seen by a statement that declares fields or reads in strict mode. A declared field shows only the
- * declared variant, and in strict mode an undeclared field shows only a register. Used for records without hidden
- * variants. Immutable.
+ * declared variant, and in strict mode an undeclared field shows only a register. Immutable.
  */
 final class TypedRow extends DocumentRow {
 
@@ -32,6 +35,44 @@ final class TypedRow extends DocumentRow {
                 }
             }
             return at.fieldType() == FieldType.MAP ? map(at, path) : at.toValue();
+        });
+    }
+
+    @Override
+    public Value field(Path path, MisfitListener listener) {
+        reportOtherTypes(path, listener);
+        return field(path);
+    }
+
+    @Override
+    public int compare(Path path, Value value, MisfitListener listener) {
+        reportOtherTypes(path, listener);
+        return compare(path, value);
+    }
+
+    @Override
+    public void reportMisfits(MisfitListener listener) {
+        reportOtherTypes(Path.ROOT, listener);
+    }
+
+    /** Reports the declared fields on a path or below it whose latest value has another type, and is not NULL. */
+    private void reportOtherTypes(Path read, MisfitListener listener) {
+        typing.declared().forEach((path, type) -> {
+            if (path.overlaps(read)) {
+                record.guarded(() -> {
+                    View latest = record.view();
+                    for (int i = 0; latest != null && i < path.depth(); i++) {
+                        latest = latest.tag() == Tag.MAP ? latest.field(path.key(i)) : null;
+                    }
+                    if (latest != null && latest.fieldType() != type && latest.tag() != Tag.NULL) {
+                        listener.hidden(
+                                this,
+                                Misfit.ofCrdtType(
+                                        path.toString(), latest.toValue(), latest.fieldType(), ShapeKind.of(type)));
+                    }
+                    return this;
+                });
+            }
         });
     }
 

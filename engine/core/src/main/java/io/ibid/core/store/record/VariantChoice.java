@@ -5,6 +5,7 @@ import io.ibid.core.crdt.Node;
 import io.ibid.core.list.StoredList;
 import io.ibid.core.query.data.Typing;
 import io.ibid.core.query.schema.FieldShape;
+import io.ibid.core.query.schema.Misfit;
 import io.ibid.core.query.schema.ShapeKind;
 import io.ibid.core.value.BinaryWriter;
 import io.ibid.core.value.ByteWriter;
@@ -14,6 +15,7 @@ import io.ibid.core.value.Value;
 import io.ibid.core.value.View;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,32 +29,56 @@ final class VariantChoice {
     private final ByteWriter bytes = new ByteWriter(512);
     private final BinaryWriter out = new BinaryWriter(bytes);
 
-    private VariantChoice(Typing typing) {
+    private final BiConsumer<Path, Misfit> laterValues;
+
+    private VariantChoice(Typing typing, BiConsumer<Path, Misfit> laterValues) {
+        this.laterValues = laterValues;
         this.typing = typing;
     }
 
     /** Returns the record's value with the requested variants. That is the stored value, unless it hides some. */
     static View apply(Record record, Typing typing) {
+        return apply(record, typing, (path, misfit) -> {});
+    }
+
+    /** @param laterValues receives each value other than NULL that is later than the variant which a shape requests */
+    static View apply(Record record, Typing typing, BiConsumer<Path, Misfit> laterValues) {
         if (!RecordFlags.has(record.flags(), RecordFlags.HIDDEN)) {
             return record.view();
         }
-        VariantChoice choice = new VariantChoice(typing);
+        VariantChoice choice = new VariantChoice(typing, laterValues);
         Node.Branch root = record.document().reading().root();
         if (typing.shape() == null) {
             choice.branch(root, Path.ROOT);
         } else {
-            choice.shaped(root, typing.shape());
+            choice.shaped(root, typing.shape(), Path.ROOT, typing.strict());
         }
         return new View(choice.bytes.toByteArray());
     }
 
     /** Returns the variant that a statement sees of a field, or null. */
     static @Nullable Node variant(Field field, Path path, Typing typing) {
+        FieldShape shape = typing.shapeAt(path);
+        if (shape != null) {
+            return latestOf(field, shape);
+        }
         FieldType declared = typing.typeAt(path);
         if (declared != null) {
             return field.variant(declared);
         }
         return typing.strict() ? field.variant(FieldType.REGISTER) : field.shown();
+    }
+
+    private static @Nullable Node latestOf(Field field, FieldShape shape) {
+        if (shape.reads(field.shown().type())) {
+            return field.shown();
+        }
+        for (Node node : field.hidden()) {
+            if (shape.reads(node.type())) {
+                return node;
+            }
+        }
+        return null;
     }
 
     private void branch(Node.Branch branch, Path path) {
@@ -77,18 +103,25 @@ final class VariantChoice {
     }
 
     /** A field without the requested variant keeps its shown one, so that {@link ShapeReader} can report it. */
-    private void shaped(Node.Branch branch, @Nullable FieldShape shape) {
+    private void shaped(Node.Branch branch, @Nullable FieldShape shape, Path parent, boolean strict) {
         FieldShape entry = shape != null && shape.kind() == ShapeKind.LIST ? entryOf(shape) : null;
         out.beginMap(branch.size());
         for (int i = 0; i < branch.size(); i++) {
             Field field = branch.field(i);
             FieldShape child = shape == null || entry != null ? entry : shape.child(branch.name(i));
-            Node requested = child != null
-                    ? field.variant(child.kind().storedAs())
-                    : typing.strict() ? field.variant(FieldType.REGISTER) : null;
+            Node requested = child != null ? latestOf(field, child) : strict ? field.variant(FieldType.REGISTER) : null;
+            Path path = parent.child(branch.name(i));
+            Node latest = field.shown();
+            if (child != null
+                    && requested != null
+                    && !child.reads(latest.type())
+                    && !(latest.value() instanceof Value.Null)) {
+                laterValues.accept(
+                        path, Misfit.ofCrdtType(path.toString(), latest.value(), latest.type(), child.kind()));
+            }
             out.key(branch.name(i));
-            switch (requested == null ? field.shown() : requested) {
-                case Node.Branch map -> shaped(map, child);
+            switch (requested == null ? latest : requested) {
+                case Node.Branch map -> shaped(map, child, path, strict && (child == null || !child.readsMaps()));
                 case Node.Leaf leaf -> leaf(out, leaf);
             }
         }
