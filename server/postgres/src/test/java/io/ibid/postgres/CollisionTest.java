@@ -1,6 +1,5 @@
 package io.ibid.postgres;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.value.Value;
@@ -51,7 +50,11 @@ class CollisionTest extends BacklogFixture {
         connectTable("int");
         sql("INSERT INTO t (id, visits) VALUES (1, 80), (2, 80)");
         awaitDocuments("SELECT SUM(visits) AS n FROM t", "{'n':160}");
-        device.execute("ALTER SYSTEM SET schema = 'COLLECTION t (name STRING, phone STRING, visits COUNTER)'", Value.Struct.EMPTY, ExecuteOptions.STANDARD).close();
+        device.execute(
+                        "ALTER SYSTEM SET schema = 'COLLECTION t (name STRING, phone STRING, visits COUNTER)'",
+                        Value.Struct.EMPTY,
+                        ExecuteOptions.STANDARD)
+                .close();
         offline("INSERT INTO t DOCUMENTS ({'_id':1,'visits':100}), ({'_id':2,'visits':100}), ({'_id':3,'visits':100})");
         offline("UPDATE t SET visits = visits - 3 WHERE _id != 2");
         sync();

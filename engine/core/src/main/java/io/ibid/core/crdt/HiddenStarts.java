@@ -1,15 +1,12 @@
 package io.ibid.core.crdt;
 
-import java.util.List;
-
-import org.jspecify.annotations.Nullable;
-
-import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.FieldType;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Lets the counter of an INSERT count although it has met a greater epoch that must not beat it: that of an earlier
@@ -20,6 +17,9 @@ import java.util.function.Predicate;
  * the copy of a later share replaces that of the earlier one. Used once, for one counter.
  */
 public final class HiddenStarts {
+    /** The bits in the first half of a copy's actor that name the epoch of its share. The others name its own epoch. */
+    private static final long SOURCE_BITS = 0xffff_ffffL;
+
     private final Document document;
     private final SlotKey key;
     private final Slot slot;
@@ -38,7 +38,8 @@ public final class HiddenStarts {
      * @param local the document's events before the merge
      * @param mayAmend whether this store may write a document in which that actor has counted
      */
-    public static boolean reveal(Document merged, VersionVector local, VersionVector remote, Predicate<Actor> mayAmend, long commit) {
+    public static boolean reveal(
+            Document merged, VersionVector local, VersionVector remote, Predicate<Actor> mayAmend, long commit) {
         boolean hasChanged = false;
         for (int i = 0; i < merged.slots.size(); i++) {
             if (merged.slots.key(i).type() == FieldType.COUNTER) {
@@ -62,9 +63,17 @@ public final class HiddenStarts {
 
     /** @param sides the events of the versions that were just merged */
     private boolean reveal(Predicate<Actor> mayAmend, List<VersionVector> sides) {
-        Dot from = greatestHiddenEpoch();
+        boolean hasChanged = false;
+        for (Dot from = hiddenEpochBelow(epoch); from != null; from = hiddenEpochBelow(from)) {
+            hasChanged |= reveal(from, mayAmend, sides);
+        }
+        return hasChanged;
+    }
+
+    /** Copies the cells of one hidden epoch, if they are those of an INSERT that must count. */
+    private boolean reveal(Dot from, Predicate<Actor> mayAmend, List<VersionVector> sides) {
         // An INSERT joins only the zero epoch or that of a deletion. The others are RESTARTs, which have lost.
-        if (from == null || !document.exists() || !document.reap.covers(from) || hasRestartValue(from)) {
+        if (!document.exists() || !document.reap.covers(from) || hasRestartValue(from)) {
             return false;
         }
         if (document.vv.get(UndoActors.bridge(key.path(), epoch)) != 0) {
@@ -81,7 +90,10 @@ public final class HiddenStarts {
             return false;
         }
         // A device may seed a document that it may not write. No other peer would then see both counters.
-        return (isDefault || Amendment.cellsOf(slot).keySet().stream().map(Dot::actor).anyMatch(mayAmend))
+        return (isDefault
+                        || Amendment.cellsOf(slot).keySet().stream()
+                                .map(Dot::actor)
+                                .anyMatch(mayAmend))
                 && copy(hidden, isAbsent ? Dot.max(epoch, CounterStarts.latestDeletion(document)) : epoch);
     }
 
@@ -91,11 +103,13 @@ public final class HiddenStarts {
                 || sides.stream().anyMatch(side -> side.covers(epoch) && side.get(cell.actor()) == 0);
     }
 
-    /** Ignores the epochs of INITIAL documents, and returns null if no other one is hidden. */
-    private @Nullable Dot greatestHiddenEpoch() {
+    /** Returns the greatest epoch of the slot below this one, or null. It ignores those of INITIAL documents. */
+    private @Nullable Dot hiddenEpochBelow(Dot bound) {
         Dot greatest = null;
         for (int i = 0; i < slot.size(); i++) {
-            if (slot.cell(i) instanceof Cell.Counter cell && !cell.epoch().equals(epoch) && cell.epoch().hlc() != Edit.INITIAL_HLC) {
+            if (slot.cell(i) instanceof Cell.Counter cell
+                    && cell.epoch().compareTo(bound) < 0
+                    && cell.epoch().hlc() != Edit.INITIAL_HLC) {
                 greatest = greatest == null ? cell.epoch() : Dot.max(greatest, cell.epoch());
             }
         }
@@ -106,7 +120,9 @@ public final class HiddenStarts {
     private SortedMap<Dot, Cell.Counter> cellsOf(Dot wanted) {
         SortedMap<Dot, Cell.Counter> cells = new TreeMap<>();
         for (int i = 0; i < slot.size(); i++) {
-            if (slot.cell(i) instanceof Cell.Counter cell && cell.epoch().equals(wanted) && slot.dot(i).hlc() != Edit.INITIAL_HLC) {
+            if (slot.cell(i) instanceof Cell.Counter cell
+                    && cell.epoch().equals(wanted)
+                    && slot.dot(i).hlc() != Edit.INITIAL_HLC) {
                 cells.put(slot.dot(i), cell);
             }
         }
@@ -120,7 +136,9 @@ public final class HiddenStarts {
 
     /** Whether the epoch that counts is a deletion's. A transaction that deletes and inserts is a RESTART instead. */
     private boolean isEpochOfDeletion() {
-        return document.reap.get(epoch.actor()) == epoch.hlc() && !hasRestartValue(epoch) && !inserts().containsKey(epoch);
+        return document.reap.get(epoch.actor()) == epoch.hlc()
+                && !hasRestartValue(epoch)
+                && !inserts().containsKey(epoch);
     }
 
     /** Whether the cells have a start, or the share of an author with an INSERT, that is later than the epoch. */
@@ -174,16 +192,23 @@ public final class HiddenStarts {
                         new Cell.Counter(epoch, -initial.base(), 0));
     }
 
+    /** The copy of a copy has the same actor as a direct copy of the share, so that the share counts once. */
     private Actor copyActor(Dot share, Dot from, Dot to) {
+        if (CounterStarts.isShared(share)) {
+            return new Actor(
+                    copyPrefix(to) | (share.actor().high() & SOURCE_BITS),
+                    share.actor().low());
+        }
         return new Actor(
                 copyPrefix(from, to), Actor.shared(share.actor().bytes()).low());
     }
 
     /** Returns the first half of the actors of all copies from one epoch to another. */
     private long copyPrefix(Dot from, Dot to) {
-        ByteWriter identity =
-                new ByteWriter().bytes(CounterStarts.actor(key.path(), to).bytes());
-        DotCodec.PLAIN.write(identity, from);
-        return Actor.shared(identity.toByteArray()).high();
+        return copyPrefix(to) | (CounterStarts.actor(key.path(), from).low() & SOURCE_BITS);
+    }
+
+    private long copyPrefix(Dot to) {
+        return CounterStarts.actor(key.path(), to).high() & ~SOURCE_BITS;
     }
 }

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 
 /**
  * Repeats on a stored list the inserts, removals, moves and edits that lead from a read copy to an edited one. A moved or
@@ -18,8 +19,11 @@ public final class ListReplay {
 
     /** The caller's rules for single elements. */
     public interface ElementRules {
-        /** Returns the form in which an element without an id is compared. */
-        Value comparable(Value element);
+        /** Returns the form in which the two copies' elements without an id are compared. */
+        Value betweenCopies(Value element);
+
+        /** Returns the form in which a read element without an id is compared with the stored ones. */
+        Value againstStored(Value element);
 
         /** Returns the element to store, or MISSING for none. A list that lacks the element passes MISSING. */
         Value merge(Value read, Value edited, Value stored);
@@ -50,15 +54,16 @@ public final class ListReplay {
         this.edited = edited;
         this.stored = stored;
         this.rules = rules;
-        List<Value> base = comparable(read, rules);
-        this.readIndexes = ElementMatching.sources(base, comparable(edited, rules));
-        this.storedIndexes = ElementMatching.sources(comparable(stored, rules), base);
+        this.readIndexes = ElementMatching.sources(
+                comparable(read, rules::betweenCopies), comparable(edited, rules::betweenCopies));
+        this.storedIndexes = ElementMatching.sources(
+                comparable(stored, rules::againstStored), comparable(read, rules::againstStored));
         this.inPlace = new ArrayList<>(stored);
     }
 
-    private static List<Value> comparable(List<Value> elements, ElementRules rules) {
+    private static List<Value> comparable(List<Value> elements, UnaryOperator<Value> form) {
         return elements.stream()
-                .map(element -> ElementMatching.idOf(element) == null ? rules.comparable(element) : element)
+                .map(element -> ElementMatching.idOf(element) == null ? form.apply(element) : element)
                 .toList();
     }
 

@@ -95,6 +95,8 @@ class CounterStartTest {
             7 | s declares 7, s deletes, b pulls s, a inserts 0, a adds 1, s pulls a, a adds 2, a pulls b, a adds 4
             92 | s declares 7, s deletes, b pulls s, a inserts 100, a adds -5, b pulls a, b adds -3
             95 | s inserts 1, s deletes, s inserts 2, s deletes, a inserts 100, a adds -5
+            100 | s declares 7, b pulls s, b adds 1, s sets 9, s deletes, s pulls b, a inserts 100
+            95 | s declares 7, s deletes, b declares 8, b deletes, a inserts 100, a adds -5, s pulls a, a pulls b
             # Of two inserts, only one has seen the tombstone.
             92 | s inserts 7, s deletes, a pulls s, a inserts 100, a adds -5, b inserts 100, b adds -3
             8 | s inserts 0, s deletes, b pulls s, a inserts 0, a adds 5, b inserts 0, b adds 3

@@ -40,7 +40,10 @@ class SaveTest {
             COUNTER | MISSING | 0 | MISSING | 0 |
             COUNTER | NULL | 2 | NULL | 2 |
             COUNTER | 10 | MISSING | 15 | 5 |
-            COUNTER | 10 | NULL | 10 | MISSING |
+            COUNTER | 10 | NULL | 10 | 0 |
+            (n COUNTER) | {'n':1} | {} | {'n':1} | {'n':0} |
+            (n COUNTER) | {'n':1} | NULL | {'n':1} | MISSING |
+            MAP OF COUNTER | {'a':1,'b':1} | {} | {'a':1,'b':3} | {'b':2} |
             COUNTER | 10 | MISSING | MISSING | MISSING |
             PN_COUNTER | 1.5 | 2 | 4 | 4.5 |
             MAP | {'a':1,'b':1} | {'a':2} | {'a':1,'b':1,'c':1} | {'a':2,'c':1} |
@@ -72,6 +75,8 @@ class SaveTest {
             LIST | ['x','y'] | ['y','z'] | ['x','y','x'] | ['y','z','x'] |
             LIST | ['x'] | [] | ['x','x'] | ['x'] |
             LIST | [{'x':1,'y':null}] | [] | [{'x':1}] | [] |
+            LIST | [{'n':0,'x':1}] | [] | [{'x':1}] | [] |
+            LIST | [{'x':1}] | [{'n':0,'x':1}] | [{'x':1}] | [{'n':0,'x':1}] |
             LIST | [{'x':1}] | [{'x':2}] | [{'x':3}] | [{'x':2},{'x':3}] | items
             LIST (n COUNTER) | [A{'n':1}] | [A{'n':2}] | [A{'n':2}] | [A{'n':3}] |
             LIST (s LIST) | [A{'s':[]}] | [A{'s':[B]}] | [A{'s':[C]}] | [A{'s':[B,C]}] |
@@ -161,6 +166,7 @@ class SaveTest {
             FROM {'items': [A]} TO {'items': [A{'n':0.5}]} | must be an integer
             FROM {} TO {'note': 'x'} SET note = 'y' | More than one modification specified for the path note
             FROM {} TO {}, CHANGES FROM {} TO {} | only once
+            FROM {'items': [{}]} TO {'items': [{'n':1}]} | have an _id, which the read copy lacks
             FROM {} | expected TO
             """)
     void a_wrong_save_fails(String clause, String message) {

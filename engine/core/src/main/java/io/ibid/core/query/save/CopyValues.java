@@ -1,10 +1,12 @@
 package io.ibid.core.query.save;
 
+import io.ibid.core.query.schema.FieldShape;
 import io.ibid.core.value.Value;
 import io.ibid.core.value.ValueOrder;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /** Compares values that have passed through an app's classes, which tell neither NULL from absent nor 10 from 10.0. */
 final class CopyValues {
@@ -25,29 +27,44 @@ final class CopyValues {
 
     /** Whether the stored value can be the one that was read. Many classes read an absent field as a zero. */
     static boolean isStillStored(Value read, Value stored) {
-        if (read instanceof Value.Struct fields && (stored instanceof Value.Struct || isAbsent(stored))) {
-            Value.Struct now = fieldsOf(stored);
-            return namesOf(fields, now).stream().allMatch(name -> isStillStored(fields.get(name), now.get(name)));
-        }
-        return areEqual(read, stored) || (isAbsent(stored) && ZEROS.stream().anyMatch(zero -> areEqual(read, zero)));
+        Value before = withoutZeros(read);
+        return isAbsent(stored) ? isZero(before) : areEqual(before, withoutZeros(stored));
     }
 
-    /** Removes the NULL fields of all objects in a value. */
+    private static boolean isZero(Value value) {
+        return isAbsent(value) || ZEROS.stream().anyMatch(zero -> ValueOrder.compare(value, zero) == 0);
+    }
+
     static Value withoutNulls(Value value) {
+        return without(value, CopyValues::isAbsent);
+    }
+
+    static Value withoutZeros(Value value) {
+        return without(value, CopyValues::isZero);
+    }
+
+    /** Removes the selected fields of all objects in a value. */
+    private static Value without(Value value, Predicate<Value> isRemoved) {
         if (value instanceof Value.Array(List<Value> elements)) {
-            return new Value.Array(
-                    elements.stream().map(CopyValues::withoutNulls).toList());
+            return new Value.Array(elements.stream()
+                    .map(element -> without(element, isRemoved))
+                    .toList());
         }
         if (!(value instanceof Value.Struct fields)) {
             return value;
         }
-        Value.Struct.Builder present = Value.Struct.builder(fields.size());
+        Value.Struct.Builder kept = Value.Struct.builder(fields.size());
         for (int i = 0; i < fields.size(); i++) {
-            if (!isAbsent(fields.value(i))) {
-                present.put(fields.name(i), withoutNulls(fields.value(i)));
+            Value field = without(fields.value(i), isRemoved);
+            if (!isRemoved.test(field)) {
+                kept.put(fields.name(i), field);
             }
         }
-        return present.build();
+        return kept.build();
+    }
+
+    static boolean hasId(Value element) {
+        return fieldsOf(element).get(FieldShape.ID) instanceof Value.Text;
     }
 
     static Value.Struct fieldsOf(Value value) {

@@ -53,6 +53,11 @@ record SavedField(
                 value);
     }
 
+    /** Whether the keys of this map are data, unlike the fields of a declared object or of an element. */
+    boolean hasArbitraryKeys() {
+        return (shape == null || shape.fields().isEmpty()) && !CopyValues.hasId(stored);
+    }
+
     boolean isDeclared() {
         return shape != null || typing.typeAt(path) != null;
     }

@@ -76,8 +76,8 @@ final class ThreeWayMerge {
         if (isAbsent(edited) && isAbsent(field.stored())) {
             return edited;
         }
-        Value countedSince = difference(kind, read, field.stored());
-        return areEqual(countedSince, ZERO) ? edited : difference(kind, difference(kind, edited, read), field.stored());
+        boolean isExact = !isAbsent(edited) && areEqual(read, field.stored());
+        return isExact ? edited : difference(kind, difference(kind, edited, read), field.stored());
     }
 
     /** Returns {@code to - from} for two values of a counter. An absent one is 0, and a COUNTER wraps at 64 bits. */
@@ -101,13 +101,34 @@ final class ThreeWayMerge {
         boolean isEmpty = true;
         for (String name : namesOf(before, after, fieldsOf(field.stored()))) {
             Value merged = merge(field.child(name), before.get(name), after.get(name));
+            boolean isRemovedKey = !isAbsent(before.get(name))
+                    && isAbsent(after.get(name))
+                    && (isAbsent(edited) || field.hasArbitraryKeys());
+            if (isRemovedKey && areEqual(merged, ZERO)) {
+                merged = Value.MISSING; // a counter to which nobody has added since
+            }
             fields.put(name, merged);
             isEmpty &= isAbsent(merged);
         }
         return isEmpty ? emptied(field, read, edited, fields.build()) : fields.build();
     }
 
+    /** The class of the copies has dropped the ids if all stored elements have one, but none of the read objects. */
+    private static void requireIds(SavedField list, List<Value> read) {
+        List<Value> stored = elementsOf(list.stored());
+        if (!read.isEmpty()
+                && !stored.isEmpty()
+                && read.stream().allMatch(element -> element instanceof Value.Struct && !CopyValues.hasId(element))
+                && stored.stream().allMatch(CopyValues::hasId)) {
+            throw new IbidException(
+                    ErrorCode.QUERY_EVALUATION,
+                    "The elements of " + list.name()
+                            + " have an _id, which the read copy lacks. Give their class that field");
+        }
+    }
+
     private Value list(SavedField field, Value read, Value edited) {
+        requireIds(field, elementsOf(read));
         List<Value> elements =
                 ListReplay.of(elementsOf(read), elementsOf(edited), elementsOf(field.stored()), new Elements(field));
         return elements.isEmpty() ? emptied(field, read, edited, Value.Array.EMPTY) : new Value.Array(elements);
@@ -130,7 +151,12 @@ final class ThreeWayMerge {
         }
 
         @Override
-        public Value comparable(Value element) {
+        public Value againstStored(Value element) {
+            return CopyValues.withoutZeros(element);
+        }
+
+        @Override
+        public Value betweenCopies(Value element) {
             return CopyValues.withoutNulls(element);
         }
 

@@ -492,7 +492,8 @@ public final class Apply {
             document.merge(deletion, commit);
             staleCopies++;
         }
-        isAmended |= outcome.changed() && HiddenStarts.reveal(document, before, delta.vv(), this::settlesEditsOf, commit);
+        isAmended |=
+                outcome.changed() && HiddenStarts.reveal(document, before, delta.vv(), this::settlesEditsOf, commit);
         if (outcome.receiverKnewMore() || deletion != null || isAmended) {
             addRepair(staged.key());
         }
