@@ -20,6 +20,8 @@
     <dependency><groupId>io.ibid</groupId><artifactId>ibid-jvm</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.datatype</groupId><artifactId>jackson-datatype-jdk8</artifactId><version>${jackson}</version></dependency>
+    <!-- Jackson3Support uses this only if the application has it. -->
+    <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-databind</artifactId><version>${jackson3}</version><scope>provided</scope></dependency>
     <!-- Unused here. Ditto's SDK brings these annotations, so applications use them without declaring them. -->
     <dependency><groupId>org.jetbrains</groupId><artifactId>annotations</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
@@ -29,7 +31,6 @@
     <dependency><groupId>io.ibid</groupId><artifactId>ibid-testkit</artifactId><scope>test</scope></dependency>
     <!-- JacksonDifferentialTest compares the stored values with what these libraries write. The last one is Android's org.json. -->
     <dependency><groupId>com.fasterxml.jackson.datatype</groupId><artifactId>jackson-datatype-jsr310</artifactId><version>${jackson}</version><scope>test</scope></dependency>
-    <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-databind</artifactId><version>${jackson3}</version><scope>test</scope></dependency>
     <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><version>${gson}</version><scope>test</scope></dependency>
     <dependency><groupId>com.vaadin.external.google</groupId><artifactId>android-json</artifactId><version>${android-json}</version><scope>test</scope></dependency>
   </dependencies>

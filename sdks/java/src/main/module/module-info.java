@@ -9,6 +9,8 @@ open module ibid.lite {
     requires com.fasterxml.jackson.datatype.jdk8;
     requires ibid.core;
     requires org.slf4j;
+    requires static tools.jackson.core;
+    requires static tools.jackson.databind;
 
     exports io.ibid;
     exports io.ibid.legacy;

@@ -30,8 +30,6 @@ import io.ibid.Ditto;
 import io.ibid.DittoConfig;
 import io.ibid.DittoException;
 import io.ibid.DittoFactory;
-import io.ibid.DittoLogger;
-import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -56,7 +54,6 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -383,15 +380,8 @@ class JacksonDifferentialTest {
     }
 
     @Test
-    void a_serializer_of_jackson_3_is_not_ignored_in_silence() {
-        List<String> lines = new CopyOnWriteArrayList<>();
-        DittoLogger.setCustomLogCallback((level, message) -> lines.add(message));
-        try {
-            storedEverywhere(new Newer(1), "{\"id\":1}");
-            Wait.until(() -> lines.stream().anyMatch(line -> line.contains("Newer") && line.contains("valueToTree")));
-        } finally {
-            DittoLogger.unsetCustomLogCallback();
-        }
+    void a_serializer_of_jackson_3_applies_wherever_the_value_stands() {
+        storedEverywhere(new Newer(1), "{\"id\":\"1\"}");
     }
 
     @Test

@@ -5,7 +5,9 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.util.RawValue;
+import com.fasterxml.jackson.databind.util.TokenBuffer;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -31,6 +33,39 @@ final class JacksonTokens {
             throw path.invalid("the JSON has more than one value");
         }
         return value;
+    }
+
+    /** Returns the fields of the object at a deserializer's parser, which has passed its start if it has read a type id. */
+    static Map<String, TokenBuffer> bufferFields(JsonParser in, DeserializationContext context) throws IOException {
+        Map<String, TokenBuffer> fields = new LinkedHashMap<>();
+        if (in.hasToken(JsonToken.START_OBJECT)) {
+            in.nextToken();
+        }
+        for (; in.hasToken(JsonToken.FIELD_NAME); in.nextToken()) {
+            String name = in.currentName();
+            in.nextToken();
+            fields.put(name, context.bufferAsCopyOfValue(in));
+        }
+        return fields;
+    }
+
+    /** Joins the result of {@link #bufferFields} to an object. */
+    static TokenBuffer object(Map<String, TokenBuffer> fields, JsonParser source, DeserializationContext context)
+            throws IOException {
+        TokenBuffer out = context.bufferForInputBuffering(source);
+        out.writeStartObject();
+        for (Map.Entry<String, TokenBuffer> field : fields.entrySet()) {
+            out.writeFieldName(field.getKey());
+            out.append(field.getValue());
+        }
+        out.writeEndObject();
+        return out;
+    }
+
+    static boolean isAtObject(JsonParser in) {
+        return in.hasToken(JsonToken.START_OBJECT)
+                || in.hasToken(JsonToken.FIELD_NAME)
+                || in.hasToken(JsonToken.END_OBJECT);
     }
 
     private static @Nullable Object value(JsonParser in, @Nullable JsonToken token, FieldPath path) throws IOException {

@@ -18,13 +18,9 @@ import com.fasterxml.jackson.databind.ser.impl.TypeWrappedSerializer;
 import com.fasterxml.jackson.databind.ser.std.IterableSerializer;
 import com.fasterxml.jackson.databind.ser.std.StdKeySerializers;
 import com.fasterxml.jackson.databind.type.TypeFactory;
-import io.ibid.peer.logging.ChangedValues;
 import java.io.IOException;
-import java.lang.reflect.AnnotatedElement;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Future;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps or rejects what Jackson would leave out in silence, since a stored loss syncs and cannot be undone. */
@@ -34,7 +30,6 @@ final class LostContent extends BeanSerializerModifier {
     @Override
     public JsonSerializer<?> modifySerializer(
             SerializationConfig config, BeanDescription bean, JsonSerializer<?> serializer) {
-        warnOfJackson3(bean.getBeanClass());
         if (serializer.getClass() != BeanSerializer.class) {
             return serializer;
         }
@@ -57,19 +52,6 @@ final class LostContent extends BeanSerializerModifier {
                         && properties.get(0).getName().equals("empty")
                         && !properties.get(0).hasField()
                         && bean.findAnyGetter() == null);
-    }
-
-    /** Jackson 3 shares most annotations with this version, but not those that name a serializer or a naming strategy. */
-    private static void warnOfJackson3(Class<?> type) {
-        if (!type.getName().startsWith("java.")
-                && Stream.<AnnotatedElement[]>of(new Class<?>[] {type}, type.getDeclaredFields(), type.getMethods())
-                        .flatMap(Arrays::stream)
-                        .flatMap(element -> Arrays.stream(element.getAnnotations()))
-                        .anyMatch(mark -> mark.annotationType().getName().startsWith("tools.jackson."))) {
-            String warning = "the annotations of tools.jackson in " + type.getName()
-                    + " have no effect. Pass the result of your mapper's valueToTree instead";
-            ChangedValues.warnOnce(warning, warning);
-        }
     }
 
     @Override

@@ -55,7 +55,7 @@ public final class UserObjects {
             if (settings != null) {
                 settings.accept(builder);
             }
-            return builder.build();
+            return Jackson3Support.addTo(builder.build());
         } catch (LinkageError e) {
             LibraryVersions.requireJackson(e, !kotlinSupport().isEmpty());
             throw e;
@@ -120,7 +120,7 @@ public final class UserObjects {
         try (TokenBuffer tokens = new TokenBuffer(current, false)) {
             current.writeValue(tokens, object);
             return JacksonTokens.read(tokens.asParser(), path);
-        } catch (IOException e) {
+        } catch (IOException | IllegalArgumentException e) {
             String problem = "cannot convert an object of " + object.getClass().getName() + " to a value: " + reason(e);
             throw placeOf(e, path).invalid(problem, e);
         } catch (LinkageError e) {
@@ -131,7 +131,7 @@ public final class UserObjects {
         }
     }
 
-    private static FieldPath placeOf(IOException failure, FieldPath root) {
+    private static FieldPath placeOf(Exception failure, FieldPath root) {
         FieldPath place = root;
         if (failure instanceof JsonMappingException mapping) {
             for (JsonMappingException.Reference step : mapping.getPath()) {
@@ -174,7 +174,7 @@ public final class UserObjects {
     }
 
     /** Leaves out Jackson's advice to switch off a check, which would store or read a wrong value. */
-    private static String reason(IOException failure) {
+    private static String reason(Exception failure) {
         String message =
                 failure instanceof JsonProcessingException known ? known.getOriginalMessage() : failure.getMessage();
         return String.valueOf(message)
