@@ -101,6 +101,25 @@ final class TypesCommandTest {
         }
     }
 
+    @Test
+    void symbols_are_spelled_out_where_the_letters_do_not_identify_a_name() throws IOException {
+        Path schema = Files.writeString(folder.resolve("votes.dql"), """
+                COLLECTION votes (`+1` (n INTEGER), `-1` (n INTEGER), `<18` STRING, `18-64` STRING, `65+` STRING, `%` STRING,
+                  `👍` STRING, `C++` STRING, `C#` STRING, `A+` STRING, `A-` STRING, `@type` STRING, `line-1` STRING)""");
+        assertThat(Invocation.of("types", schema, "--java").output())
+                .contains(
+                        "VotesPlus1 plus1",
+                        "VotesMinus1 minus1",
+                        " lessThan18",
+                        " field65Plus",
+                        " percent",
+                        " thumbsUp")
+                .contains(" cPlusPlus", " cHash", " aPlus", " aMinus")
+                .contains("String field1864", "String type", "String line1");
+        assertThat(Invocation.of("types", schema, "--typescript").output())
+                .contains("'+1'?: VotesPlus1", "'-1'?: VotesMinus1");
+    }
+
     private static String wide(String collection, int fields) {
         return IntStream.range(0, fields)
                 .mapToObj(i -> "f" + i + " INTEGER REQUIRED")

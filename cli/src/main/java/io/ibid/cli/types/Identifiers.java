@@ -2,14 +2,24 @@ package io.ibid.cli.types;
 
 import java.text.Normalizer;
 import java.util.Collection;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Hands out the identifiers of one scope. They differ by more than their case, since each may become a file's name. */
 final class Identifiers {
     static final int LENGTH_MAX = 80;
+
+    /** A hyphen is a minus unless it joins two words or two numbers. */
+    private static final Pattern SYMBOL = Pattern.compile("[\\p{S}#%&*@!?]|(?<!\\d)-(?=\\d)|-$");
+
+    /** The symbols whose usual names are shorter than Unicode's. */
+    private static final Map<String, String> SHORT_NAMES =
+            Map.of("-", "minus", "#", "hash", "&", "and", "*", "star", "@", "at");
 
     private final Set<String> taken = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
 
@@ -27,8 +37,29 @@ final class Identifiers {
         return identifier;
     }
 
+    /**
+     * Returns the words of a name in Pascal case. Its symbols count as words if it has no letter, as {@code +1}, or if
+     * only they distinguish it from a sibling. May be empty.
+     */
+    static String words(String name, Set<String> siblings) {
+        String plain = pascalCase(name);
+        boolean needsSymbols = SYMBOL.matcher(name).find()
+                && (name.codePoints().noneMatch(Character::isLetter)
+                        || siblings.stream()
+                                .anyMatch(other ->
+                                        !other.equals(name) && pascalCase(other).equalsIgnoreCase(plain)));
+        return needsSymbols
+                ? pascalCase(SYMBOL.matcher(name).replaceAll(symbol -> " " + nameOf(symbol.group()) + " "))
+                : plain;
+    }
+
+    private static String nameOf(String symbol) {
+        String unicode = Character.getName(symbol.codePointAt(0)).toLowerCase(Locale.ROOT);
+        return SHORT_NAMES.getOrDefault(symbol, unicode.replaceFirst(" sign$", ""));
+    }
+
     /** Joins the ASCII words of a name, so that {@code café_orders} becomes {@code CafeOrders}. May be empty. */
-    static String pascalCase(String name) {
+    private static String pascalCase(String name) {
         String unaccented = Normalizer.normalize(name, Normalizer.Form.NFD).replaceAll("\\p{M}", "");
         return Stream.of(unaccented.split("[^A-Za-z0-9]+"))
                 .filter(word -> !word.isEmpty())

@@ -46,12 +46,13 @@ final class JavaNames {
     static Map<String, String> components(Set<String> fields) {
         Identifiers free = new Identifiers(fields);
         Map<String, String> components = new LinkedHashMap<>();
-        fields.forEach(field -> components.put(field, isComponent(field) ? field : free.claim(camelCase(field))));
+        fields.forEach(
+                field -> components.put(field, isComponent(field) ? field : free.claim(camelCase(field, fields))));
         return components;
     }
 
-    private static String camelCase(String field) {
-        String words = Identifiers.beginningWithLetter(Identifiers.pascalCase(field), "field");
+    private static String camelCase(String field, Set<String> siblings) {
+        String words = Identifiers.beginningWithLetter(Identifiers.words(field, siblings), "field");
         String name = Character.toLowerCase(words.charAt(0)) + words.substring(1);
         return isComponent(name) ? name : name + "_";
     }

@@ -30,7 +30,8 @@ final class NamedTypes {
         // Collections come first, so that a new field never renames the type of a collection.
         collections.forEach((collection, declared) -> {
             FieldShape document = withId(declared);
-            String name = Identifiers.beginningWithLetter(Identifiers.pascalCase(collection), "Collection");
+            String name =
+                    Identifiers.beginningWithLetter(Identifiers.words(collection, collections.keySet()), "Collection");
             documents.put(collection, document);
             names.put(document, identifiers.claim(reserved.contains(name) ? name + "Document" : name));
         });
@@ -48,8 +49,11 @@ final class NamedTypes {
         String name = nameOf(object);
         types.add(new NamedType(name, role + path + ".", object));
         object.fields()
-                .forEach((key, field) ->
-                        visit(field, name + Identifiers.pascalCase(key), "The value of ", path + "." + key));
+                .forEach((key, field) -> visit(
+                        field,
+                        name + Identifiers.words(key, object.fields().keySet()),
+                        "The value of ",
+                        path + "." + key));
     }
 
     private void visit(FieldShape shape, String wantedName, String role, String path) {
