@@ -84,7 +84,7 @@ class ArchitectureTest {
                     ". forward admin undo feed transfer api metrics sync auth audit console filter routing admission database backup http tls threshold",
             "cluster", "archive node feed objects replica control placement .",
             "postgres", ". wal table",
-            "transfer", ". json csv file client message",
+            "transfer", ". date json csv file client message",
             "simulation",
                     ". team failover fault scenario workload oracle kernel machine network population disk contract",
             "cli",

@@ -2,6 +2,7 @@ package io.ibid.transfer;
 
 import io.ibid.transfer.csv.CsvOptions;
 import io.ibid.transfer.csv.DecimalMark;
+import io.ibid.transfer.date.DateOption;
 import io.ibid.transfer.json.JsonOptions;
 import io.ibid.transfer.message.CommandFailure;
 import java.nio.charset.Charset;
@@ -42,6 +43,13 @@ public final class ImportChoice {
             description =
                     "The types of fields, which JSON and CSV do not show, such as \"stock COUNTER, size REGISTER\". A nested field is a path with dots, and * stands for every field of an object. Repeatable.")
     private List<String> declarations = new ArrayList<>();
+
+    @Option(
+            names = "--dates",
+            paramLabel = "COLUMNS",
+            description =
+                    "The columns or fields whose dates become ISO 8601, such as \"ordered, delivered:dmy, seen@Europe/Berlin\". Add :dmy, :mdy or :ymd if the dates do not show their order, :1930 for the first year that two digits stand for, and @ZONE to get instants, which DQL's date functions read. Repeatable.")
+    private List<String> dates = new ArrayList<>();
 
     @Option(
             names = "--dry-run",
@@ -107,6 +115,7 @@ public final class ImportChoice {
                 declarations.stream()
                         .flatMap(text -> Declarations.parse(text).stream())
                         .toList(),
+                dates.stream().flatMap(text -> DateOption.parse(text).stream()).toList(),
                 attachments);
     }
 

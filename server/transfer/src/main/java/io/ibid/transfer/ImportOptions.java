@@ -1,6 +1,7 @@
 package io.ibid.transfer;
 
 import io.ibid.transfer.csv.CsvOptions;
+import io.ibid.transfer.date.DateOption;
 import io.ibid.transfer.json.JsonOptions;
 import java.nio.charset.Charset;
 import java.nio.file.Path;
@@ -24,9 +25,10 @@ public record ImportOptions(
         CsvOptions csv,
         JsonOptions json,
         List<Declarations.Declaration> declarations,
+        List<DateOption> dates,
         @Nullable Path attachments) {
 
-    /** Creates options without field types and attachments. */
+    /** Creates options without field types, dates and attachments. */
     public ImportOptions(
             @Nullable String collection,
             @Nullable String idField,
@@ -34,7 +36,7 @@ public record ImportOptions(
             @Nullable Charset encoding,
             CsvOptions csv,
             JsonOptions json) {
-        this(collection, idField, conflict, encoding, csv, json, List.of(), null);
+        this(collection, idField, conflict, encoding, csv, json, List.of(), List.of(), null);
     }
 
     /** What happens to a document whose id already exists. The command line accepts the names in lower case. */

@@ -8,6 +8,7 @@ import io.ibid.runtime.encryption.DataCipher;
 import io.ibid.transfer.client.DatabaseClient;
 import io.ibid.transfer.csv.CsvOptions;
 import io.ibid.transfer.csv.CsvSource;
+import io.ibid.transfer.date.DatedSource;
 import io.ibid.transfer.file.Entry;
 import io.ibid.transfer.file.EntrySource;
 import io.ibid.transfer.file.FileName;
@@ -184,15 +185,20 @@ public final class Importer {
                 throw CommandFailure.usage("--declare and --attachments are for JSON and CSV; " + file.name()
                         + " is an archive, which keeps its types and attachments");
             }
+            if (!options.dates().isEmpty()) {
+                throw CommandFailure.usage(
+                        "--dates is for JSON and CSV; " + file.name() + " is an archive, which keeps its values");
+            }
             return new ArchiveSource(file, collection, warnings);
         }
         if (collection == null) {
             throw CommandFailure.usage(
                     "missing --collection for " + file.name() + "; only an .ibid file names its own collections");
         }
-        EntrySource source = isJson
+        EntrySource records = isJson
                 ? new JsonSource(file, collection, options.json(), warnings)
                 : new CsvSource(file, collection, options.csv(), idField == null ? "_id" : idField, warnings);
+        EntrySource source = new DatedSource(records, options.dates(), file, warnings);
         return new TypedSource(
                 idField == null ? source : new IdFromField(source, idField, file, warnings), options, file, warnings);
     }

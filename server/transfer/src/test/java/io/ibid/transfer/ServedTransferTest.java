@@ -77,6 +77,20 @@ class ServedTransferTest {
     }
 
     @Test
+    void the_route_converts_dates_once_their_order_is_known() throws Exception {
+        String table = "_id,due,seen\na,02/11/2026,14.03.2026 10:30\n";
+        assertThat(send("import?collection=dated&dry-run", table))
+                .startsWith("200")
+                .contains("--dates due", "--dates seen");
+        assertThat(send("import?collection=dated&dates=due", table))
+                .startsWith("400")
+                .contains("due:dmy", "due:mdy");
+        assertThat(send("import?collection=dated&dates=due:mdy,seen@Europe/Berlin", table))
+                .startsWith("200");
+        assertThat(send("export?collection=dated", "")).contains("\"2026-02-11\"", "2026-03-14T09:30:00.000Z");
+    }
+
+    @Test
     void a_stored_collection_with_a_reserved_name_is_exported_as_what_it_is() throws Exception {
         assertThat(send("import?collection=system:logs", "{\"_id\":1}"))
                 .startsWith("400")

@@ -75,10 +75,12 @@ class ConsoleFilesTest {
         browser.open(site.createDatabase("stock"), "/data");
         browser.press("Import a file");
 
-        chooseFile(Files.writeString(folder.resolve("stock.csv"), "sku,count\na1,2\nb2,3\n"));
+        chooseFile(Files.writeString(folder.resolve("stock.csv"), "sku,count,due\na1,2,02.11.2026\nb2,3,\n"));
         browser.awaitText("so ids will be generated");
         browser.fill("Take each id from the column or field --id", "sku");
         browser.awaitText("ids from sku");
+        browser.fill("Columns of dates --dates", "due:dmy");
+        browser.awaitText("2026-11-02");
         browser.press("Import");
         browser.awaitText("imported 2 documents into stock");
         data.submit("Done");

@@ -116,6 +116,7 @@ paths:
         - {name: name, in: query, description: 'The name of the file, for messages and for its extension.', schema: {type: string}}
         - {name: on-conflict, in: query, schema: {type: string, enum: [fail, nothing, update], default: fail}}
         - {name: declare, in: query, description: 'The types of fields, such as `stock COUNTER, size REGISTER`.', schema: {type: string}}
+        - {name: dates, in: query, description: 'The columns whose dates become ISO 8601, such as `ordered, delivered:dmy, seen@UTC`.', schema: {type: string}}
         - {name: dry-run, in: query, description: 'Report what was detected, and write nothing.', schema: {type: boolean}}
         - {name: encoding, in: query, schema: {type: string}}
         - {name: types, in: query, description: 'CSV: read numbers, booleans and JSON in cells.', schema: {type: boolean}}

@@ -96,6 +96,11 @@ public final class CsvSource implements EntrySource {
     }
 
     @Override
+    public List<String> columnNames() {
+        return header.names();
+    }
+
+    @Override
     public void read(Consumer<Entry> consumer) {
         CsvRow last = forEachRow(row -> {
             if (looksForNumbers) {

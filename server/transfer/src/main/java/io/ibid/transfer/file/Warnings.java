@@ -17,7 +17,9 @@ public final class Warnings {
 
     private static final class Warning {
         final String sentence;
-        long repetitions;
+
+        /** How often the topic has come up in the present read of the file. */
+        long occurrences = 1;
 
         Warning(String sentence) {
             this.sentence = sentence;
@@ -33,7 +35,7 @@ public final class Warnings {
     public void add(String topic, Supplier<String> sentence) {
         Warning first = byTopic.get(topic);
         if (first != null) {
-            first.repetitions++;
+            first.occurrences++;
         } else if (TRANSFER_LISTED_WARNINGS.isReachedBy(byTopic.size())) {
             unlisted++;
         } else {
@@ -41,9 +43,15 @@ public final class Warnings {
         }
     }
 
+    /** Keeps the warnings but resets their counts, because the next read of the file adds them again. */
+    public void beginRereading() {
+        byTopic.values().forEach(warning -> warning.occurrences = 0);
+        unlisted = 0;
+    }
+
     public void reportTo(Consumer<String> user) {
         for (Warning warning : byTopic.values()) {
-            String times = warning.repetitions == 0 ? "" : " (" + Count.of(warning.repetitions + 1, "time") + ")";
+            String times = warning.occurrences <= 1 ? "" : " (" + Count.of(warning.occurrences, "time") + ")";
             user.accept(Printable.line(warning.sentence) + times);
         }
         if (unlisted > 0) {

@@ -46,6 +46,7 @@ function Options({ options, onChange }) {
   return html`
     <${TextField} label=${label('Take each id from the column or field', 'id')} mono placeholder="_id" ...${bind('id')} />
     <${TextField} label=${label('Types of fields', 'declare')} mono placeholder="stock COUNTER, size REGISTER" ...${bind('declare')} />
+    <${TextField} label=${label('Columns of dates', 'dates')} mono placeholder="ordered, delivered:dmy, seen@Europe/Berlin" ...${bind('dates')} />
     <${Select} label=${label('When an id exists', 'on-conflict')} options=${CONFLICT_POLICIES} ...${bind('on-conflict')} />
     <${Checkbox} label=${label('Read numbers, booleans and JSON in CSV cells', 'types')} ...${bind('types')} />
     <details>
