@@ -12,6 +12,29 @@ internal sealed class TransactionTests : Fixture
         Equal("1 2", await Ids());
     }
 
+    public async Task An_unobserved_failure_fails_its_transaction()
+    {
+        await Throws<DittoQueryInvalidException>(() => Store.TransactionAsync(async transaction =>
+        {
+            _ = transaction.ExecuteAsync("SELEKT");
+            await Insert(new { _id = 1 }, transaction);
+        }));
+        Equal("", await Ids());
+    }
+
+    public async Task Observed_failures_let_their_transaction_commit()
+    {
+        await Store.TransactionAsync(async transaction =>
+        {
+            Task Fail() => transaction.ExecuteAsync("SELEKT");
+            await Insert(new { _id = 1 }, transaction);
+            await Throws<DittoQueryInvalidException>(() => Task.WhenAll(Fail(), Fail()));
+            await Throws<AggregateException>(() => Task.Run(() => Fail().Wait()));
+            _ = Fail().ContinueWith(failed => failed.Exception, TaskScheduler.Default);
+        });
+        Equal("1", await Ids());
+    }
+
     public async Task A_cancelled_transaction_frees_the_write_lock_and_writes_nothing()
     {
         using var cancellation = new CancellationTokenSource();

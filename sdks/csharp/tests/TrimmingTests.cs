@@ -26,6 +26,7 @@ internal sealed class TrimmingTests : Fixture
         // Each of these callers has an UnconditionalSuppressMessage with the reason.
         string[] expected =
         [
+            "FailureWatch.Read calls Type.GetField",
             "JsonMapping.DefaultResolver calls DefaultJsonTypeInfoResolver..ctor",
             "LostContent.FieldsOf calls Type.GetFields",
             "NewtonsoftTokens.Get calls Type.GetProperty",

@@ -17,6 +17,7 @@ import 'src/errors.dart';
 import 'src/native.dart';
 import 'src/queue.dart';
 import 'src/settings.dart';
+import 'src/unobserved.dart';
 
 export 'src/errors.dart' show DittoClosedException, DittoErrorCategory, DittoException;
 

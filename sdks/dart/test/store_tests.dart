@@ -188,6 +188,28 @@ final Tests storeTests = {
     await later;
     expect((await ditto.store.execute(allCars)).items.single.value, {'_id': 'a', 'sold': true});
   },
+  'a failure without a listener fails its transaction, and one that is caught does not': () async {
+    final store = (await open()).store;
+    Future<void> run(void Function(Transaction) use, {required bool waits}) => store.transaction((transaction) async {
+      await transaction.execute('INSERT INTO cars DOCUMENTS ({})');
+      use(transaction);
+      if (waits) {
+        await transaction.execute(allCars);
+      }
+    });
+    for (final waits in [false, true]) {
+      for (final drop in <void Function(Transaction)>[
+        (tx) => tx.execute('SELEKT'),
+        (tx) => tx.execute('SELEKT').then((_) => 1).whenComplete(() {}),
+        (tx) => tx.execute(allCars).then((_) => tx.execute('SELEKT')),
+      ]) {
+        await expectFailure('query/invalid', () => run(drop, waits: waits));
+      }
+      await run((tx) => tx.execute('SELEKT').then((_) => 1).catchError((_) => 0), waits: waits);
+      await run((tx) => expectFailure('query/invalid', () => Future.wait([tx.execute('SELEKT')])), waits: waits);
+    }
+    expect((await store.execute(allCars)).items.length, 4);
+  },
   'a stream that begins in a transaction gets the committed result, and outlasts the rollback': () async {
     final ditto = await open();
     late final StreamIterator<QueryResult> results;

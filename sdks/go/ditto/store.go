@@ -36,6 +36,9 @@ func newStatement(query string, args QueryArguments) (request statement, err err
 	if len(args) > 0 {
 		request.Args, err = encodeValue(args, "The arguments", ErrQueryArgumentsInvalid)
 	}
+	if err != nil { // the engine logs the other failures
+		callLog[any]("log.invalidArguments", fields{"query": query})
+	}
 	return request, err
 }
 

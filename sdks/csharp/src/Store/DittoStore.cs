@@ -30,7 +30,7 @@ public sealed partial class DittoStore : IDittoQueryExecuting
     public async Task<DittoQueryResult> ExecuteAsync(string query, Fields? arguments = null, CancellationToken cancellationToken = default)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        var encoded = CborWriter.EncodeArguments(arguments);
+        var encoded = EncodeArguments(query, arguments);
         return new(encoded is { Attachments.Count: > 0 }
             ? await SendWithAttachmentsAsync(query, encoded).WaitAsync(cancellationToken).ConfigureAwait(false)
             : await SendAsync(query, encoded, cancellationToken).ConfigureAwait(false));
@@ -71,6 +71,20 @@ public sealed partial class DittoStore : IDittoQueryExecuting
             var task = scope(transaction);
             await task.ConfigureAwait(false);
             return task is Task<DittoTransactionCompletionAction> decided ? decided.Result : DittoTransactionCompletionAction.Commit;
+        }
+    }
+
+    /// <summary>Reports a failure to the log, since the engine never sees that statement.</summary>
+    internal static EncodedArguments? EncodeArguments(string query, Fields? arguments)
+    {
+        try
+        {
+            return CborWriter.EncodeArguments(arguments);
+        }
+        catch (DittoException)
+        {
+            Callbacks.Guard("Logging a failed statement", () => Client.Process.Call("log.invalidArguments", ("query", query)));
+            throw;
         }
     }
 

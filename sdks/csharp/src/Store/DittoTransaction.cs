@@ -19,12 +19,13 @@ public enum DittoTransactionCompletionAction
 /// <param name="IsReadOnly">Whether it may only read.</param>
 public sealed record DittoTransactionInfo(string Id, string? Hint, bool IsReadOnly);
 
-/// <summary>Runs statements that see each other's writes. One that fails leaves the transaction as it was.</summary>
+/// <summary>Runs statements that see each other's writes. One that fails changes nothing, but an unobserved exception fails the transaction.</summary>
 public sealed class DittoTransaction : IDittoQueryExecuting
 {
     private readonly Client client;
     private readonly long number;
     private readonly Lock gate = new();
+    private readonly FailureWatch watch = new();
     private readonly CancellationToken cancellation;
 
     /// <summary>Keeps the attachments of its writes until it has ended, since the scope may dispose of them before the commit.</summary>
@@ -55,9 +56,16 @@ public sealed class DittoTransaction : IDittoQueryExecuting
     internal ulong? CommitID { get; private set; }
 
     /// <inheritdoc/>
-    public async Task<DittoQueryResult> ExecuteAsync(string query, Fields? arguments = null, CancellationToken cancellationToken = default)
+    public Task<DittoQueryResult> ExecuteAsync(string query, Fields? arguments = null, CancellationToken cancellationToken = default)
     {
-        var encoded = CborWriter.EncodeArguments(arguments);
+        var statement = SendAsync(query, arguments, cancellationToken);
+        watch.Track(statement);
+        return statement;
+    }
+
+    private async Task<DittoQueryResult> SendAsync(string query, Fields? arguments, CancellationToken cancellationToken)
+    {
+        var encoded = DittoStore.EncodeArguments(query, arguments);
         foreach (var attachment in encoded?.Attachments ?? [])
         {
             attachments.Enqueue(attachment.Retain());
@@ -84,6 +92,10 @@ public sealed class DittoTransaction : IDittoQueryExecuting
             {
                 cancellation.ThrowIfCancellationRequested();
                 value = await scope().ConfigureAwait(false);
+                if (value is not DittoTransactionCompletionAction.Rollback)
+                {
+                    await watch.RequireObservedAsync().ConfigureAwait(false);
+                }
             }
             Volatile.Write(ref isInScope, false);
             lock (gate)

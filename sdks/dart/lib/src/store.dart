@@ -90,6 +90,9 @@ final class Store {
     _transactions.add(transaction);
     try {
       final value = await runZoned(() => callback(transaction), zoneValues: {if (!isReadOnly) this: transaction});
+      if (value != TransactionCompletionAction.rollback) {
+        await transaction._watch.requireObserved();
+      }
       _transactions.remove(transaction);
       value == TransactionCompletionAction.rollback ? transaction._rollBack() : await transaction._commit();
       return value;
@@ -99,6 +102,7 @@ final class Store {
       rethrow;
     } finally {
       transaction._pins.release();
+      transaction._watch.close();
     }
   }
 

@@ -21,12 +21,16 @@ final class Transaction {
   final int _number;
   final _Commit _outcome = _Commit(null);
   final _RetainedPins _pins = _RetainedPins();
+  final FailureWatch _watch = FailureWatch();
 
   /// The id and the options.
   final TransactionInfo info;
 
-  /// Runs a statement. One that fails leaves the transaction as it was.
-  Future<QueryResult> execute(String query, {Map<String, dynamic>? arguments}) async {
+  /// Runs a statement. One that fails changes nothing. If its future has no listener, the transaction fails too.
+  Future<QueryResult> execute(String query, {Map<String, dynamic>? arguments}) =>
+      _watch.track(_execute(query, arguments));
+
+  Future<QueryResult> _execute(String query, Map<String, dynamic>? arguments) async {
     final request = {'transaction': _number, 'query': query, 'args': arguments};
     final reply = await _queue.send('transaction.execute', request, _pins.retain);
     return QueryResult._of(reply, _outcome);

@@ -6,6 +6,7 @@ import { checkQuery, type DQLQueryArguments, encodeArguments, type Untyped } fro
 import type { Nesting } from './nesting.ts';
 import type { WriteRequests } from './requests.ts';
 import { type Commit, type Part, type QueryResult, type Reply, ResultReader } from './result.ts';
+import { FailureWatch } from './unobserved.ts';
 
 export type TransactionCompletionAction = 'commit' | 'rollback';
 
@@ -43,6 +44,7 @@ export class Transaction implements QueryExecuting {
   readonly #context: TransactionContext;
   readonly #token: number;
   readonly #commit: Commit = {};
+  readonly #watch = new FailureWatch();
   #hasEnded = false;
 
   private constructor(context: TransactionContext, token: number, info: TransactionInfo) {
@@ -69,20 +71,25 @@ export class Transaction implements QueryExecuting {
     const transaction = new Transaction(context, token, new TransactionInfo(token.toString(16), isReadOnly, hint));
     try {
       const value = await (isReadOnly ? scope(transaction) : nesting.enter(() => scope(transaction)));
+      if (value !== 'rollback') {
+        await transaction.#watch.requireObserved();
+      }
       await (isReadOnly || value === 'rollback' ? transaction.#rollBack() : transaction.#commitWrites());
       return value;
     } catch (thrown) {
       await transaction.#rollBack();
       throw thrown;
+    } finally {
+      transaction.#watch.close();
     }
   }
 
-  /** Runs a statement. One that fails leaves the transaction as it was, so the callback may catch its error and continue. */
+  /** Runs a statement. One that fails changes nothing, so the callback may catch its error and continue. An unhandled error fails the transaction. */
   execute<T = Untyped, U extends DQLQueryArguments = DQLQueryArguments>(
     query: string,
     args?: U,
   ): Promise<QueryResult<T>> {
-    const result = this.#execute<T>(query, args);
+    const result = this.#watch.track(this.#execute<T>(query, args));
     return this.info.isReadOnly || this.#hasEnded ? result : this.#context.nesting.resumeInside(result);
   }
 

@@ -4,16 +4,16 @@ use std::any::Any;
 use std::cell::RefCell;
 use std::future::poll_fn;
 use std::pin::pin;
-use std::sync::Arc;
+use std::sync::{Arc, Mutex};
 
 use serde::Deserialize;
 
 use super::Store;
-use crate::client::Client;
+use crate::client::{Client, Message};
 use crate::codec::Fields;
 use crate::dql::{Commit, IntoQuery, QueryResult, statement};
 use crate::error::{DittoError, Result};
-use crate::executor::oneshot;
+use crate::executor::{Receiver, lock, oneshot};
 
 /// How a transaction should end. A closure that returns any other value commits.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -100,6 +100,7 @@ impl Store {
                 number,
                 info: TransactionInfo { id: number.to_string(), hint, is_read_only },
                 commit: Commit::default(),
+                abandoned: Mutex::default(),
             }));
         });
         begun.await
@@ -112,13 +113,31 @@ pub struct Transaction {
     number: u64,
     info: TransactionInfo,
     commit: Commit,
+    /// The replies to the statements whose futures were dropped before they completed.
+    abandoned: Mutex<Vec<Receiver<Message>>>,
+}
+
+/// Leaves the reply of a statement to the commit, unless the statement's future has returned it.
+struct AwaitedReply<'a>(&'a Transaction, Option<Receiver<Message>>);
+
+impl Drop for AwaitedReply<'_> {
+    fn drop(&mut self) {
+        lock(&self.0.abandoned).extend(self.1.take());
+    }
 }
 
 impl Transaction {
     /// Runs a statement in the transaction. A statement that fails leaves the transaction as it was.
+    ///
+    /// If the future is dropped after a poll, the statement still runs, and its failure fails the transaction.
     pub async fn execute(&self, query: impl IntoQuery) -> Result<QueryResult> {
         let arguments = statement(&query).with("transaction", self.number);
-        QueryResult::of_reply(&self.client.request(c"transaction.execute", arguments).await?, Some(&self.commit))
+        let (mut sender, receiver) = oneshot();
+        self.client.send(c"transaction.execute", arguments, move |reply| sender.send(reply));
+        let mut awaited = AwaitedReply(self, None);
+        let reply = awaited.1.insert(receiver).await;
+        awaited.1 = None;
+        QueryResult::of_reply(&reply?, Some(&self.commit))
     }
 
     /// Describes the transaction.
@@ -132,6 +151,10 @@ impl Transaction {
             commit: Option<u64>,
         }
 
+        let abandoned = std::mem::take(&mut *lock(&self.abandoned));
+        for reply in abandoned {
+            reply.await?;
+        }
         let reply = self.client.request(c"transaction.commit", Fields::new().with("transaction", self.number)).await?;
         if let Some(commit) = reply.decode::<Reply>()?.commit {
             self.commit.get_or_init(|| commit);

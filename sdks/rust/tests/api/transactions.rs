@@ -30,6 +30,19 @@ fn a_write_learns_its_commit_when_the_transaction_commits() {
 }
 
 #[test]
+fn the_failure_of_a_dropped_statement_fails_the_transaction() {
+    let fixture = Fixture::open();
+    let outcome = block_on(fixture.ditto.store().transaction(async |transaction| {
+        transaction.execute(INSERT).await?;
+        // A reply may be there at the first poll, and is then observed.
+        while Box::pin(transaction.execute(INSERT)).as_mut().poll(&mut Context::from_waker(Waker::noop())).is_ready() {}
+        transaction.execute("SELECT * FROM cars").await
+    }));
+    assert!(outcome.is_err_and(|error| error.to_string().contains("Identifier conflict")));
+    assert!(fixture.ids().is_empty());
+}
+
+#[test]
 fn a_panic_rolls_back() {
     let fixture = Fixture::open();
     let transaction = fixture.ditto.store().transaction::<(), DittoError>(async |transaction| {

@@ -49,7 +49,13 @@ func encodeStatement(_ query: String, _ arguments: Fields?, with field: (name: S
     writer.append(text: "query")
     writer.append(text: query)
     writer.append(text: "args")
-    try writer.append(arguments, code: "query/arguments-invalid")
+    do {
+        try writer.append(arguments, code: "query/arguments-invalid")
+    } catch {
+        // A task may drop the error, and the engine logs only the statements that reach it.
+        _ = try? Client.process.call("log.invalidArguments", ["query": query] as Fields)
+        throw error
+    }
     if let field {
         writer.append(text: field.name)
         try writer.append(field.value, code: "internal")

@@ -402,9 +402,10 @@ public final class Ditto implements DittoResource {
         legacyStore.close();
         boolean isDone = !CLOSE_DRAIN_MS.observe(!stages.awaitIdle(CLOSE_DRAIN_MS.value()));
         if (!isDone) {
-            stagedStore.abortTransactions();
+            stagedStore.transactions().abort();
             CLOSE_ABORT_MS.observe(!stages.awaitIdle(CLOSE_ABORT_MS.value()));
         }
+        stagedStore.logDroppedFailures();
         stagedSync.closeAll();
         watches.close();
         DittoLogger.closing(database.directory());

@@ -59,6 +59,57 @@ public final class DittoBlockingStore {
         return store.statements().run(query, arguments);
     }
 
+    /** {@link #transaction(String, boolean, DittoBlockingTransaction.ValueBody)}, read-write and without a hint. */
+    @SuppressWarnings("overloads") // ValueBody is the more specific type
+    public <T extends @Nullable Object, E extends Exception> T transaction(
+            DittoBlockingTransaction.ValueBody<T, E> body) throws E {
+        return transaction(null, false, body);
+    }
+
+    /** {@link #transaction(String, boolean, DittoBlockingTransaction.ValueBody)}, read-write. */
+    @SuppressWarnings("overloads") // ValueBody is the more specific type
+    public <T extends @Nullable Object, E extends Exception> T transaction(
+            @Nullable String hint, DittoBlockingTransaction.ValueBody<T, E> body) throws E {
+        return transaction(hint, false, body);
+    }
+
+    /**
+     * Runs statements atomically, and returns the body's value once the commit is durable and visible. The body runs on
+     * the calling thread, unless that is Android's main thread. An interrupt ends no wait, and stays set.
+     *
+     * @param hint identifies the transaction in the log if it is slow
+     * @param isReadOnly whether to read one snapshot beside the writer, and to reject mutations
+     * @throws E the body's exception, after the rollback
+     * @throws DittoException as {@link DittoStore#transaction(String, boolean, DittoTransactionFunction)} fails
+     */
+    @SuppressWarnings("overloads") // ValueBody is the more specific type
+    public <T extends @Nullable Object, E extends Exception> T transaction(
+            @Nullable String hint, boolean isReadOnly, DittoBlockingTransaction.ValueBody<T, E> body) throws E {
+        Objects.requireNonNull(body, "body");
+        return store.transactions().runBlocking(hint, isReadOnly, body);
+    }
+
+    /** {@link #transaction(DittoBlockingTransaction.ValueBody)} without a value. */
+    public <E extends Exception> void transaction(DittoBlockingTransaction.VoidBody<E> body) throws E {
+        transaction(null, false, body);
+    }
+
+    /** {@link #transaction(String, DittoBlockingTransaction.ValueBody)} without a value. */
+    public <E extends Exception> void transaction(@Nullable String hint, DittoBlockingTransaction.VoidBody<E> body)
+            throws E {
+        transaction(hint, false, body);
+    }
+
+    /** {@link #transaction(String, boolean, DittoBlockingTransaction.ValueBody)} without a value. */
+    public <E extends Exception> void transaction(
+            @Nullable String hint, boolean isReadOnly, DittoBlockingTransaction.VoidBody<E> body) throws E {
+        Objects.requireNonNull(body, "body");
+        store.transactions().runBlocking(hint, isReadOnly, transaction -> {
+            body.run(transaction);
+            return true;
+        });
+    }
+
     /** {@link #registerObserver(String, Map, DittoChangeListener)}. */
     public DittoStoreObserver registerObserver(String query, DittoChangeListener listener) {
         return registerObserver(query, (Map<String, ?>) null, listener);

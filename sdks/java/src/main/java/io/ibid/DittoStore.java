@@ -20,19 +20,21 @@ import org.jspecify.annotations.Nullable;
 /**
  * The asynchronous API of the local store. Statements run in the order in which they were submitted. Their stages
  * complete on SDK threads once the result is durable and visible, or fail with a {@link DittoException}. No call waits
- * for other peers; register an observer to see changes that arrive later.
+ * for other peers; register an observer to see changes that arrive later. A failure that no code handles is logged.
  */
 public final class DittoStore implements DittoQueryExecuting {
     private final StoreObservers observers;
     private final StoreAttachments attachments;
     private final StoreStatements statements;
     private final StoreTransactions transactions;
+    private final DroppedFailures dropped;
 
     DittoStore(OpenDatabase database, Stages stages) {
         this.observers = new StoreObservers(database);
         StatementWarnings warnings = new StatementWarnings();
-        this.statements = new StoreStatements(database, stages, warnings);
-        this.transactions = new StoreTransactions(database, stages, warnings);
+        this.dropped = new DroppedFailures(stages::callback);
+        this.statements = new StoreStatements(database, stages, warnings, dropped);
+        this.transactions = new StoreTransactions(database, stages, warnings, dropped);
         this.attachments = new StoreAttachments(database.attachments());
     }
 
@@ -63,7 +65,7 @@ public final class DittoStore implements DittoQueryExecuting {
      */
     // Kotlin prefers the overload with a nullable Map only if this parameter is nullable too.
     public CompletionStage<Void> execute(String query, @Nullable Object arguments) {
-        return StoreStatements.withArguments(arguments, values -> execute(query, values));
+        return statements.withArguments(query, arguments, values -> execute(query, values));
     }
 
     /** {@link #execute(String, Map, DittoQueryResultHandler)}. */
@@ -120,7 +122,7 @@ public final class DittoStore implements DittoQueryExecuting {
      * @param arguments as for {@link #execute(String, Object)}
      */
     public CompletionStage<DittoQueryResult> executeRaw(String query, @Nullable Object arguments) {
-        return StoreStatements.withArguments(arguments, values -> executeRaw(query, values));
+        return statements.withArguments(query, arguments, values -> executeRaw(query, values));
     }
 
     /** {@link #transaction(String, boolean, DittoTransactionFunction)}, read-write and without a hint. */
@@ -146,7 +148,9 @@ public final class DittoStore implements DittoQueryExecuting {
      * @param isReadOnly whether to reject mutations, with {@code store/transaction-read-only}
      * @param function executes the statements and decides whether to {@link DittoTransaction.Result#commit commit}
      * @return a stage of the function's decision. If it fails, nothing has changed. It fails with the exception of the
-     *     function or of its stage; with {@code store/transaction-timeout} if a read-write transaction executes nothing
+     *     function or of its stage;
+     *     with the failure of a statement that no code has observed;
+     *     with {@code store/transaction-timeout} if a read-write transaction executes nothing
      *     for {@code transaction_idle_timeout_seconds}; and with {@code query/execution} for a read-write transaction
      *     nested in another, or for a mutation submitted to the store instead of the transaction
      */
@@ -167,8 +171,12 @@ public final class DittoStore implements DittoQueryExecuting {
         return statements.siblings(collection, documentId, path.clone());
     }
 
-    void abortTransactions() {
-        transactions.abort();
+    StoreTransactions transactions() {
+        return transactions;
+    }
+
+    void logDroppedFailures() {
+        dropped.close();
     }
 
     /** {@link #registerObserver(String, Map, DittoChangeListener)}. */

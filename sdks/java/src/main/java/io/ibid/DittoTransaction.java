@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Executes the statements of a transaction function. They run one at a time, in call order, and see each other's
  * writes. The writes are invisible outside the transaction until it commits. A failed statement changes nothing, and
- * the function may continue the transaction.
+ * the function may handle its failure and continue. A failure that no code observes fails the transaction.
  */
 public final class DittoTransaction implements DittoQueryExecuting {
     private final DittoTransactionInfo info;

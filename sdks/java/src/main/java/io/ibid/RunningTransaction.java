@@ -7,6 +7,7 @@ import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.sdk.Stages;
 import io.ibid.runtime.statement.ExecuteOptions;
+import io.ibid.runtime.statement.StatementFailures;
 import io.ibid.runtime.statement.StatementWarnings;
 import io.ibid.runtime.statement.TransactionScope;
 import java.util.Map;
@@ -16,6 +17,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -27,25 +29,40 @@ import org.jspecify.annotations.Nullable;
 final class RunningTransaction<T> {
     private static final long POLL_MS = 1_000;
 
+    /** Nothing signals that {@code allOf} has begun to wait for a withheld failure, so the thread checks this often. */
+    private static final long WITHHELD_POLL_MS = 1;
+
+    /** After the function's end, a callback has this long for its next statement. It may be waiting for the commit. */
+    private static final long CALLBACK_PATIENCE_NS = TimeUnit.SECONDS.toNanos(3);
+
     private final OpenDatabase database;
     private final Stages stages;
     private final StatementWarnings warnings;
+    private final DroppedFailures dropped;
     private final boolean marks;
     private final LinkedBlockingQueue<Statement<?>> statements = new LinkedBlockingQueue<>();
     private final AtomicReference<@Nullable Long> commitId = new AtomicReference<>();
+    private final WithheldFailures withheld = new WithheldFailures(this::callback);
+    private final AtomicInteger runningCallbacks = new AtomicInteger();
     private final Statement<?> wake = new Statement<>("", Value.Struct.EMPTY, result -> result);
     private final CompletableFuture<DittoTransaction.Result<T>> outcome = new CompletableFuture<>();
     private boolean over;
 
-    RunningTransaction(OpenDatabase database, Stages stages, StatementWarnings warnings, boolean readOnly) {
+    RunningTransaction(
+            OpenDatabase database,
+            Stages stages,
+            StatementWarnings warnings,
+            DroppedFailures dropped,
+            boolean readOnly) {
         this.database = database;
         this.stages = stages;
         this.warnings = warnings;
+        this.dropped = dropped;
         this.marks = !readOnly;
     }
 
     /** Carries a failure of the application's function, or of its stage, out of the transaction. */
-    private static final class FunctionFailure extends RuntimeException {
+    static final class FunctionFailure extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
         FunctionFailure(Throwable cause) {
@@ -66,22 +83,47 @@ final class RunningTransaction<T> {
         if (!outcome.isDone()) {
             callback(() -> call(function, transaction));
         }
-        outcome.whenComplete((result, failure) -> statements.add(wake));
+        outcome.whenComplete((result, failure) -> wakeUp());
         try {
-            // Every statement that the function has submitted belongs to the transaction, even if the function does not
-            // wait for it.
-            for (Statement<?> next = next(scope); next != wake; next = next(scope)) {
-                if (next != null && outcome.isCompletedExceptionally()) {
-                    next.refuse();
-                } else if (next != null) {
-                    next.run(scope);
-                }
+            runStatements(scope);
+            DittoTransaction.Result<T> decision = outcome.join();
+            Throwable unobserved = end();
+            if (unobserved == null || decision instanceof DittoTransaction.Result.Rollback) {
+                return decision;
             }
-            return outcome.join();
+            throw new FunctionFailure(
+                    unobserved instanceof DittoException known
+                            ? DittoException.of(
+                                    known.getCode(), StatementFailures.unobserved(known.getMessage()), known)
+                            : unobserved);
         } catch (CompletionException e) {
             throw new FunctionFailure(Objects.requireNonNull(e.getCause()));
         } finally {
             end();
+        }
+    }
+
+    /**
+     * Runs the statements of the function, and of the callbacks on their stages. They all belong to the transaction,
+     * even if the function does not wait for them.
+     */
+    private void runStatements(TransactionScope scope) {
+        long activeNs = System.nanoTime();
+        while (!outcome.isCompletedExceptionally()) {
+            if (outcome.isDone() && statements.isEmpty()) {
+                withheld.releaseObserved();
+                boolean isQuiet = runningCallbacks.get() == 0 || System.nanoTime() - activeNs >= CALLBACK_PATIENCE_NS;
+                if (isQuiet && statements.isEmpty()) {
+                    return;
+                }
+            }
+            Statement<?> next = next(scope);
+            if (next != null && next != wake) {
+                next.run(scope);
+            }
+            if (next != null) {
+                activeNs = System.nanoTime();
+            }
         }
     }
 
@@ -115,9 +157,10 @@ final class RunningTransaction<T> {
 
     private @Nullable Statement<?> next(TransactionScope scope) {
         try {
-            Statement<?> next = statements.poll(POLL_MS, TimeUnit.MILLISECONDS);
+            Statement<?> next = statements.poll(withheld.isEmpty() ? POLL_MS : WITHHELD_POLL_MS, TimeUnit.MILLISECONDS);
             if (next == null) {
                 scope.requireInTime();
+                withheld.releaseObserved();
             }
             return next;
         } catch (InterruptedException e) {
@@ -139,8 +182,8 @@ final class RunningTransaction<T> {
         try {
             statement = new Statement<>(query, Values.arguments(arguments), then);
         } catch (RuntimeException e) {
-            CompletableFuture<R> stage = new CompletableFuture<>();
-            callback(() -> stage.completeExceptionally(e));
+            TrackedStage<R> stage = new TrackedStage<>(withheld::onInspection);
+            fail(stage, query, null, e);
             return stage;
         }
         synchronized (statements) {
@@ -153,17 +196,46 @@ final class RunningTransaction<T> {
         return statement.stage;
     }
 
-    private void end() {
+    private void fail(TrackedStage<?> stage, String query, Value.@Nullable Struct arguments, Throwable failure) {
+        withheld.add(stage, failure);
+        wakeUp();
+        dropped.add(stage, query, arguments, failure);
+    }
+
+    /** Rejects further statements, and returns the first failure that no code has observed. Idempotent. */
+    private @Nullable Throwable end() {
         synchronized (statements) {
             over = true;
-            statements.remove(wake);
+            statements.removeIf(wake::equals);
             statements.forEach(Statement::refuse);
             statements.clear();
         }
+        return withheld.end();
     }
 
     private void callback(Runnable part) {
-        stages.callback(marks ? () -> marked(part) : part);
+        runningCallbacks.incrementAndGet();
+        stages.callback(() -> {
+            try {
+                if (marks) {
+                    marked(part);
+                } else {
+                    part.run();
+                }
+            } finally {
+                if (runningCallbacks.decrementAndGet() == 0 && outcome.isDone()) {
+                    wakeUp();
+                }
+            }
+        });
+    }
+
+    private void wakeUp() {
+        synchronized (statements) {
+            if (!over) {
+                statements.add(wake);
+            }
+        }
     }
 
     private void marked(Runnable part) {
@@ -175,7 +247,7 @@ final class RunningTransaction<T> {
     }
 
     private final class Statement<R> {
-        private final CompletableFuture<R> stage = new CompletableFuture<>();
+        private final TrackedStage<R> stage = new TrackedStage<>(withheld::onInspection);
         private final String query;
         private final Value.Struct arguments;
         private final Stages.Continuation<DittoQueryResult, R> then;
@@ -195,9 +267,9 @@ final class RunningTransaction<T> {
                 }
                 callback(() -> complete(result));
             } catch (IbidException e) {
-                callback(() -> stage.completeExceptionally(DittoException.of(e)));
+                fail(stage, query, arguments, DittoException.of(e));
             } catch (Throwable e) { // the failure completes the stage
-                callback(() -> stage.completeExceptionally(e));
+                fail(stage, query, arguments, e);
             }
         }
 
@@ -205,13 +277,17 @@ final class RunningTransaction<T> {
             try {
                 stage.complete(then.apply(result));
             } catch (Throwable e) { // the failure completes the stage
-                stage.completeExceptionally(e);
+                fail(stage, query, arguments, e);
             }
         }
 
         void refuse() {
-            stages.callback(() -> stage.completeExceptionally(
-                    DittoException.of(ErrorCode.QUERY_EXECUTION.text(), "The transaction has ended", null)));
+            DittoException ended =
+                    DittoException.of(ErrorCode.QUERY_EXECUTION.text(), "The transaction has ended", null);
+            stages.callback(() -> {
+                dropped.add(stage, query, arguments, ended);
+                stage.completeExceptionally(ended);
+            });
         }
     }
 }

@@ -27,9 +27,7 @@ import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -42,12 +40,14 @@ final class StoreStatements {
     private final Stages stages;
     private final StatementQueue queue;
     private final StatementWarnings warnings;
+    private final DroppedFailures dropped;
 
-    StoreStatements(OpenDatabase database, Stages stages, StatementWarnings warnings) {
+    StoreStatements(OpenDatabase database, Stages stages, StatementWarnings warnings, DroppedFailures dropped) {
         this.database = database;
         this.stages = stages;
         this.queue = stages.statements();
         this.warnings = warnings;
+        this.dropped = dropped;
     }
 
     <R> CompletableFuture<R> submit(
@@ -57,7 +57,7 @@ final class StoreStatements {
         try {
             values = Values.arguments(arguments);
         } catch (RuntimeException e) {
-            return stages.<DittoQueryResult, R>submit(outcome -> outcome.accept(null, e), then);
+            return start(query, null, outcome -> outcome.accept(null, e), then);
         }
         return enqueue(query, values, then);
     }
@@ -68,7 +68,8 @@ final class StoreStatements {
         if (database.isPartOfTransaction()) {
             // The transaction may block the statement queue, so this statement bypasses it. A statement that would wait
             // for the transaction's end is rejected.
-            return stages.submit(Work.on(stages::callback, () -> database.asPartOfTransaction(statement)), then);
+            return start(
+                    query, arguments, Work.on(stages::callback, () -> database.asPartOfTransaction(statement)), then);
         }
         StatementKind kind;
         try {
@@ -78,14 +79,16 @@ final class StoreStatements {
                     .kind();
         } catch (IbidException invalid) {
             // The run fails in the same way, and is recorded in the history of requests.
-            return stages.submit(queue.inTurn(Access.READ, Work.blocking(statement)), then);
+            return start(query, arguments, queue.inTurn(Access.READ, Work.blocking(statement)), then);
         }
         return switch (kind.needs()) {
             // Parameters must take effect before the call returns, so that they apply to every later call.
-            case SETTINGS -> stages.submit(Work.blocking(statement), then);
+            case SETTINGS -> start(query, arguments, Work.blocking(statement), then);
             // A function may run for seconds. It starts in order, but later statements do not wait for its end.
             case PROCEDURES ->
-                stages.submit(
+                start(
+                        query,
+                        arguments,
                         queue.inTurnUntil(
                                 Access.READ,
                                 endTurn -> Work.on(stages::callback, () -> {
@@ -95,24 +98,34 @@ final class StoreStatements {
                         then);
             case SOURCE -> submitSelect(query, arguments, then);
             case TARGET ->
-                stages.<Execution, R>submit(
+                this.<Execution, R>start(
+                        query,
+                        arguments,
                         queue.inTurn(Access.WRITE, ended -> begin(query, arguments, ended)),
                         execution -> then.apply(closed(query, execution)));
             case SCHEMA, ADVISED_SCHEMA ->
-                stages.submit(queue.inTurn(Access.EXCLUSIVE, Work.blocking(statement)), then);
+                start(query, arguments, queue.inTurn(Access.EXCLUSIVE, Work.blocking(statement)), then);
         };
+    }
+
+    private <T, R> CompletableFuture<R> start(
+            String query, Value.@Nullable Struct arguments, Work<T> work, Stages.Continuation<T, R> then) {
+        TrackedStage<R> stage = new TrackedStage<>();
+        return stages.submit(work, then, stage, failure -> dropped.add(stage, query, arguments, failure));
     }
 
     /** Cancelling the future stops the query, so that it does not delay the statements behind it. */
     private <R> CompletableFuture<R> submitSelect(
             String query, Value.Struct arguments, Stages.Continuation<DittoQueryResult, R> then) {
-        AtomicReference<BooleanSupplier> isCancelled = new AtomicReference<>(() -> false);
-        ExecuteOptions options = new ExecuteOptions(
-                null, 0, () -> Objects.requireNonNull(isCancelled.get()).getAsBoolean(), Caller.SDK);
-        CompletableFuture<R> stage =
-                stages.submit(queue.inTurn(Access.READ, Work.blocking(() -> runHere(query, arguments, options))), then);
-        isCancelled.set(stage::isCancelled);
-        return stage;
+        TrackedStage<R> stage = new TrackedStage<>();
+        ExecuteOptions options = new ExecuteOptions(null, 0, stage::isCancelled, Caller.SDK);
+        Work<DittoQueryResult> read =
+                queue.inTurn(Access.READ, Work.blocking(() -> runHere(query, arguments, options)));
+        return stages.submit(read, then, stage, failure -> {
+            if (!stage.isCancelled()) {
+                dropped.add(stage, query, arguments, failure);
+            }
+        });
     }
 
     /** Runs long work on a separate thread, which joins the calling thread's transaction if there is one. */
@@ -201,8 +214,8 @@ final class StoreStatements {
     }
 
     /** Runs the statement with the properties of a record or bean as its arguments. */
-    static <R> CompletionStage<R> withArguments(
-            @Nullable Object arguments, Function<Map<String, ?>, CompletionStage<R>> statement) {
+    <R> CompletionStage<R> withArguments(
+            String query, @Nullable Object arguments, Function<Map<String, ?>, CompletionStage<R>> statement) {
         if (arguments == null) {
             return statement.apply(Map.of());
         }
@@ -210,14 +223,24 @@ final class StoreStatements {
             if (DittoCborSerializable.from(arguments) instanceof DittoCborSerializable.Dictionary values) {
                 return statement.apply(values);
             }
-            return CompletableFuture.failedFuture(DittoException.of(
-                    ErrorCode.QUERY_ARGUMENTS_INVALID.text(),
-                    "Invalid arguments: expected a map or an object, not "
-                            + arguments.getClass().getName(),
-                    null));
+            return rejected(
+                    query,
+                    DittoException.of(
+                            ErrorCode.QUERY_ARGUMENTS_INVALID.text(),
+                            "Invalid arguments: expected a map or an object, not "
+                                    + arguments.getClass().getName(),
+                            null));
         } catch (IllegalArgumentException e) {
-            return CompletableFuture.failedFuture(
+            return rejected(
+                    query,
                     DittoException.of(ErrorCode.QUERY_ARGUMENTS_INVALID.text(), String.valueOf(e.getMessage()), e));
         }
+    }
+
+    private <R> CompletionStage<R> rejected(String query, DittoException failure) {
+        TrackedStage<R> stage = new TrackedStage<>();
+        dropped.add(stage, query, null, failure);
+        stage.completeExceptionally(failure);
+        return stage;
     }
 }

@@ -1,6 +1,7 @@
 package io.ibid;
 
 import io.ibid.core.error.IbidException;
+import io.ibid.peer.platform.MainThread;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.statement.Committed;
 import io.ibid.peer.sdk.Stages;
@@ -11,9 +12,12 @@ import io.ibid.runtime.statement.TransactionOptions;
 import io.ibid.runtime.statement.TransactionScope;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The transactions of one store. Thread-safe. */
@@ -23,15 +27,16 @@ final class StoreTransactions {
     private final OpenDatabase database;
     private final Stages stages;
     private final StatementWarnings warnings;
+    private final DroppedFailures dropped;
     private final Set<Thread> holders = ConcurrentHashMap.newKeySet();
 
-    StoreTransactions(OpenDatabase database, Stages stages, StatementWarnings warnings) {
+    StoreTransactions(OpenDatabase database, Stages stages, StatementWarnings warnings, DroppedFailures dropped) {
         this.database = database;
         this.stages = stages;
         this.warnings = warnings;
+        this.dropped = dropped;
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // the returned stage gets the result and the failure
     <T> CompletionStage<DittoTransaction.Result<T>> run(
             @Nullable String hint, boolean readOnly, DittoTransactionFunction<T> function) {
         Objects.requireNonNull(function, "function");
@@ -50,8 +55,11 @@ final class StoreTransactions {
                 return Work.on(stages::callback, () -> run(hint, readOnly, function, stage, endTurn));
             });
         }
-        stages.submit(transaction, stage::complete).exceptionally(stage::completeExceptionally);
-        return stage;
+        return stages.submit(transaction, ended -> ended, stage, failure -> {
+            if (!(failure instanceof CancellationException)) {
+                dropped.add(stage, hint == null ? "a transaction" : "the transaction " + hint, null, failure);
+            }
+        });
     }
 
     private <T> DittoTransaction.Result<T> run(
@@ -61,9 +69,8 @@ final class StoreTransactions {
             TransactionStage<T> stage,
             Runnable begun)
             throws Exception {
-        RunningTransaction<T> running = new RunningTransaction<>(database, stages, warnings, readOnly);
-        DittoTransaction transaction =
-                new DittoTransaction(new DittoTransactionInfo("t" + IDS.incrementAndGet(), hint, readOnly), running);
+        RunningTransaction<T> running = new RunningTransaction<>(database, stages, warnings, dropped, readOnly);
+        DittoTransaction transaction = new DittoTransaction(newInfo(hint, readOnly), running);
         stage.onCancel(running::cancel);
         holders.add(Thread.currentThread());
         try {
@@ -95,7 +102,46 @@ final class StoreTransactions {
         }
     }
 
-    /** Rolls back the transactions that are still running. */
+    private static DittoTransactionInfo newInfo(@Nullable String hint, boolean readOnly) {
+        return new DittoTransactionInfo("t" + IDS.incrementAndGet(), hint, readOnly);
+    }
+
+    /** Runs a transaction on the calling thread, unless that is Android's main thread. */
+    @SuppressWarnings({"unchecked", "NullAway"}) // the body has thrown the exception, or has returned the value
+    <T extends @Nullable Object, E extends Exception> T runBlocking(
+            @Nullable String hint, boolean readOnly, DittoBlockingTransaction.ValueBody<T, E> body) throws E {
+        AtomicReference<T> value = new AtomicReference<>();
+        AtomicReference<@Nullable Long> commitId = new AtomicReference<>();
+        Function<TransactionScope, Object> callback = scope -> {
+            DittoBlockingTransaction transaction =
+                    new DittoBlockingTransaction(newInfo(hint, readOnly), scope, warnings, commitId);
+            try {
+                value.set(body.call(transaction));
+                return value.get() instanceof DittoTransaction.Result.Rollback ? TransactionScope.ROLLBACK : value;
+            } catch (Throwable e) { // the engine must not mistake the application's failure for its own
+                throw new RunningTransaction.FunctionFailure(e);
+            } finally {
+                transaction.end();
+            }
+        };
+        try {
+            Committed<Object> committed =
+                    MainThread.callOff(() -> database.transaction(new TransactionOptions(readOnly, hint), callback));
+            if (!readOnly && committed.value() != TransactionScope.ROLLBACK) {
+                commitId.set(committed.commitId());
+            }
+            return value.get();
+        } catch (IbidException e) {
+            throw DittoException.of(e);
+        } catch (RunningTransaction.FunctionFailure e) {
+            if (e.getCause() instanceof Error error) {
+                throw error;
+            }
+            throw (E) RunningTransaction.unwrapped(e);
+        }
+    }
+
+    /** Rolls back the asynchronous transactions that are still running. */
     void abort() {
         holders.forEach(Thread::interrupt);
     }

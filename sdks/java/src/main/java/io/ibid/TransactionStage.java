@@ -4,7 +4,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 
 /** The future of a transaction. Its cancellation and the commit exclude each other: the first one wins. Thread-safe. */
-final class TransactionStage<T> extends CompletableFuture<DittoTransaction.Result<T>> {
+final class TransactionStage<T> extends TrackedStage<DittoTransaction.Result<T>> {
     private enum Winner {
         CANCELLATION,
         COMMIT

@@ -7,6 +7,8 @@ import io.ibid.core.value.Value;
 import io.ibid.peer.platform.Threads;
 import io.ibid.runtime.calls.Calls;
 import io.ibid.runtime.calls.OpenOptions;
+import io.ibid.runtime.statement.StatementFailures;
+import io.ibid.runtime.statement.StatementFailures.FailureLine;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
@@ -48,6 +50,8 @@ final class CallQueue {
     /** The same calls by their {@linkplain OpenCall#ticket tickets}. */
     private final Map<Long, OpenCall> callsByTicket = new HashMap<>();
 
+    private final UnreceivedOutcomes unreceived = new UnreceivedOutcomes();
+    private final StatementFailures rejections = new StatementFailures();
     private Phase phase = new Detached(false);
 
     /** The id and ticket of the last blocking call. These ids count down, so that they differ from the client's ids. */
@@ -91,7 +95,12 @@ final class CallQueue {
 
     /** Returns the message for the caller, or throws the failure of a call that has not started. */
     byte[] request(Mode mode, long id, String method, byte[] bytes, Encoding encoding) {
-        checkAdmission(mode, id, method, 0);
+        try {
+            checkAdmission(mode, id, method, 0);
+        } catch (IbidException e) {
+            logRejection(method, e);
+            throw e;
+        }
         try (Budget.Charge charge = library.transit().newCharge()) {
             return start(mode, id, method, bytes, encoding, charge.forParsing("one call"));
         }
@@ -101,7 +110,7 @@ final class CallQueue {
         Request request;
         OpenCall call;
         try {
-            request = Request.decode(method, bytes, encoding, budget);
+            request = decode(method, bytes, encoding, budget);
             byte[] answer = tryOnThisThread(mode, id, request);
             if (answer != null) {
                 return answer;
@@ -122,6 +131,22 @@ final class CallQueue {
             call.fail(e);
         }
         return call.awaitReturn();
+    }
+
+    private Request decode(String method, byte[] bytes, Encoding encoding, ParseBudget budget) {
+        try {
+            return Request.decode(method, bytes, encoding, budget);
+        } catch (IbidException e) {
+            logRejection(method, e);
+            throw e;
+        }
+    }
+
+    /** Logs the failure of a statement of which the engine does not know. Other calls are ignored. */
+    void logRejection(String method, Throwable cause) {
+        if (method.equals(Methods.EXECUTE) || method.equals(Methods.EXECUTE_IN_TRANSACTION)) {
+            rejections.log(FailureLine.of("a call of " + method, null, cause));
+        }
     }
 
     /**
@@ -182,7 +207,7 @@ final class CallQueue {
      */
     byte @Nullable [] tryRead(Mode mode, long id, byte[] bytes, Encoding encoding) {
         checkAdmission(mode, id, Methods.EXECUTE, 0);
-        Request request = Request.decode(Methods.EXECUTE, bytes, encoding, ParseBudget.unlimited());
+        Request request = decode(Methods.EXECUTE, bytes, encoding, ParseBudget.unlimited());
         return request.access() == Request.Access.READ ? tryRead(id, request, true) : null;
     }
 
@@ -224,6 +249,11 @@ final class CallQueue {
     private synchronized void register(OpenCall call, String method) {
         checkAdmission(call.mode, call.id, method, call.queuedBytes);
         callsByTicket.put(call.ticket, call);
+        if (method.equals(Methods.EXECUTE_IN_TRANSACTION)) {
+            unreceived.onSent(call);
+        } else if (method.equals(Methods.COMMIT)) {
+            call.commitsBefore(unreceived.of(call.transaction));
+        }
         calls.put(call.id, call);
         count(call, 1);
     }
@@ -239,6 +269,7 @@ final class CallQueue {
         callsByTicket.remove(call.ticket);
         count(call, -1);
         retireIfDone();
+        unreceived.onEnded(call);
     }
 
     private void retireIfDone() {

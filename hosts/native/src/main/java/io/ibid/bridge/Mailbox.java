@@ -17,6 +17,12 @@ final class Mailbox {
         private byte @Nullable [] message;
 
         private @Nullable Slot next;
+        private volatile boolean wasTaken;
+
+        /** Returns whether the client has taken a message from this slot. */
+        boolean wasTaken() {
+            return wasTaken;
+        }
     }
 
     private @Nullable Slot first;
@@ -66,7 +72,11 @@ final class Mailbox {
         } catch (InterruptedException e) { // only the application's own Java code can interrupt its thread
             return Message.PENDING;
         }
-        return first == null ? Message.CLOSED : remove(first);
+        if (first == null) {
+            return Message.CLOSED;
+        }
+        first.wasTaken = true;
+        return remove(first);
     }
 
     private byte[] remove(Slot slot) {

@@ -1,9 +1,11 @@
 package io.ibid.bridge;
 
 import io.ibid.bridge.calls.CallLoop;
+import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Cbor;
 import io.ibid.core.value.Value;
 import io.ibid.runtime.calls.Calls;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongConsumer;
@@ -24,6 +26,10 @@ final class OpenCall {
     /** The memory of a watch in the engine, without its query and its arguments. */
     private static final int WATCH_BYTES = 2_048;
 
+    /** Exists in advance, since the failure may be a full heap. */
+    private static final Value.Struct INTERNAL_ERROR =
+            Value.Struct.EMPTY.with("message", Value.of("The library could not finish the statement"));
+
     /** The call's id, which is negative if the client has chosen none. */
     final long id;
 
@@ -42,6 +48,9 @@ final class OpenCall {
      */
     final boolean outlivesClosing;
 
+    /** The number of the transaction that the call names, if any. */
+    final Value transaction;
+
     private final CallQueue queue;
     private final String method;
     private final Encoding encoding;
@@ -52,7 +61,10 @@ final class OpenCall {
 
     private final Budget.Charge charge;
 
-    /** Whether the call runs even if it is cancelled. A write does, so later reads must still wait for it. */
+    /**
+     * Whether the call runs even if it is cancelled. A write does, so later reads must still wait for it. So does a
+     * statement of a transaction, whose failure then fails the commit.
+     */
     private final boolean outlivesCancel;
 
     /**
@@ -73,6 +85,12 @@ final class OpenCall {
     private volatile Runnable onEnded = () -> {};
     private int droppedLines;
 
+    /** The code and message of the call's failure. */
+    private volatile Value.@Nullable Struct error;
+
+    /** For a commit, the statements whose responses the client had not taken when it sent the commit. */
+    private volatile List<OpenCall> unreceived = List.of();
+
     OpenCall(CallQueue queue, Mode mode, long id, long ticket, Request request) {
         this.queue = queue;
         this.mode = mode;
@@ -81,7 +99,9 @@ final class OpenCall {
         this.method = request.method();
         this.encoding = request.encoding();
         this.access = request.access();
-        this.outlivesCancel = access == Request.Access.WRITE && !request.flag("isAwaited");
+        this.outlivesCancel = (access == Request.Access.WRITE && !request.flag("isAwaited"))
+                || method.equals(Methods.EXECUTE_IN_TRANSACTION);
+        this.transaction = request.arguments().get("transaction") instanceof Value.Int number ? number : Value.MISSING;
         this.outlivesClosing = access == Request.Access.WRITE || method.equals(Methods.EXECUTE_IN_TRANSACTION);
         boolean isWatch = Methods.isWatch(method);
         this.queuedBytes = isWatch || mode == Mode.CALL ? 0 : CALL_BYTES + request.heldBytes();
@@ -114,6 +134,30 @@ final class OpenCall {
         return loop;
     }
 
+    Value.@Nullable Struct error() {
+        return error;
+    }
+
+    /** Returns whether the client has the last message, from the mailbox or from the function that it has called. */
+    boolean isReceived() {
+        return lastMessage.wasTaken() || returned.getNow(Message.PENDING) != Message.PENDING;
+    }
+
+    void commitsBefore(List<OpenCall> unreceivedStatements) {
+        unreceived = unreceivedStatements;
+    }
+
+    /** Adds the first failure that the client has not observed. The engine knows of those that are still to come. */
+    private Value.Struct withUnobserved(Value.Struct arguments) {
+        for (OpenCall statement : unreceived) {
+            Value.Struct failure = statement.error;
+            if (failure != null) {
+                return arguments.with("unobserved", failure);
+            }
+        }
+        return arguments;
+    }
+
     boolean awaitsResponse() {
         return !hasEnded.get() && (!Methods.isWatch(method) || !returned.isDone());
     }
@@ -125,7 +169,7 @@ final class OpenCall {
                 // The joiner charges the parts of a SELECT, so the engine need not collect its rows to bound them.
                 Value.Struct arguments = method.equals(Methods.EXECUTE)
                         ? request.arguments().with("isStreamed", Value.of(request.isSelect()))
-                        : request.arguments();
+                        : withUnobserved(request.arguments());
                 calls.start(queue.name(), id, ticket, method, () -> arguments);
             }
         } catch (RuntimeException | Error e) {
@@ -145,7 +189,11 @@ final class OpenCall {
     void receive(Calls.Kind kind, byte[] cbor) {
         try {
             switch (kind) {
-                case ERROR -> end(Errors.message(encoding, id, (Value.Struct) Cbor.decode(cbor)), Ending.FAILED);
+                case ERROR -> {
+                    Value.Struct failure = (Value.Struct) Cbor.decode(cbor);
+                    error = failure;
+                    end(Errors.message(encoding, id, failure), Ending.FAILED);
+                }
                 case REPLY -> convert(Status.REPLY, cbor);
                 case EVENT -> convert(Status.EVENT, cbor);
             }
@@ -224,9 +272,15 @@ final class OpenCall {
 
     /** Ends the call with an error, and stops it in the engine. */
     void fail(Throwable cause) {
+        if (hasEnded.get()) {
+            return;
+        }
         byte[] message;
+        error = INTERNAL_ERROR;
         try {
             message = Errors.message(encoding, id, cause);
+            error = cause instanceof IbidException ? Calls.describe(cause) : INTERNAL_ERROR;
+            queue.logRejection(method, cause);
         } catch (OutOfMemoryError e) {
             message = heapFull;
         }

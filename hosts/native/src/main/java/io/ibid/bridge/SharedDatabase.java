@@ -16,6 +16,8 @@ import io.ibid.peer.runtime.thread.WorkerPool;
 import io.ibid.runtime.statement.Caller;
 import io.ibid.runtime.statement.ExecuteOptions;
 import io.ibid.runtime.statement.Execution;
+import io.ibid.runtime.statement.StatementFailures;
+import io.ibid.runtime.statement.StatementFailures.FailureLine;
 import io.ibid.runtime.statement.StatementWarnings;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -44,6 +46,7 @@ final class SharedDatabase {
     private final Runnable onClosed;
     private final List<CallQueue> queues = new CopyOnWriteArrayList<>();
     private final StatementWarnings warnings = new StatementWarnings();
+    private final StatementFailures failures = new StatementFailures();
     private final ExecuteOptions stoppedByClosing = new ExecuteOptions(null, 0, this::isClosing, Caller.SDK);
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
@@ -122,6 +125,9 @@ final class SharedDatabase {
             if (database.engine().salvageRetry().appliesTo(e)) {
                 return null;
             }
+            Value.Struct arguments =
+                    request.arguments().get("args") instanceof Value.Struct given ? given : Value.Struct.EMPTY;
+            failures.log(FailureLine.of(query, arguments, e));
             throw e;
         }
     }

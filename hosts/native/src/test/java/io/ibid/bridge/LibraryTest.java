@@ -13,6 +13,7 @@ import io.ibid.core.value.Value;
 import io.ibid.runtime.calls.Call;
 import io.ibid.runtime.calls.Calls;
 import io.ibid.testkit.Checkout;
+import io.ibid.testkit.LogLines;
 import io.ibid.testkit.Wait;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -87,6 +88,56 @@ class LibraryTest {
     }
 
     // ---- results
+
+    @Test
+    void aCommitFailsUnlessTheClientHasTakenTheErrorOfEachStatement() {
+        long id = 0;
+        for (String fate : List.of("in flight", "in the mailbox", "cancelled", "taken")) {
+            String transaction = begin(till);
+            till.call("transaction.execute", transaction + ", 'query': '" + INSERT + "'}")
+                    .reply();
+            till.send(++id, "transaction.execute", transaction + ", 'query': '" + INSERT + "'}");
+            if (fate.equals("cancelled")) {
+                till.cancel(id);
+            }
+            if (!fate.equals("in flight")) {
+                till.call("transaction.execute", transaction + ", 'query': 'SELEKT'}")
+                        .error();
+            }
+            if (fate.equals("taken")) {
+                long last = id;
+                Wait.until(() -> till.next().id() == last);
+                till.call("transaction.commit", transaction + "}").reply();
+            } else {
+                assertThat(till.call("transaction.commit", transaction + "}").error())
+                        .contains("query/evaluation", "no code has observed", "Identifier conflict");
+            }
+        }
+        assertThat(till.execute(COUNT)).isEqualTo(ONE_COUNTED);
+
+        String reader = "{'transaction': "
+                + till.call("transaction.begin", "{'isReadOnly': true}").reply();
+        till.send(++id, "transaction.execute", reader + ", 'query': '" + INSERT + "'}");
+        assertThat(till.call("transaction.commit", reader + "}").error()).contains("store/transaction-read-only");
+    }
+
+    @Test
+    void failedStatementsAreLoggedWithoutTheirArguments() {
+        String request = "{'query': 'INSERT INTO cars DOCUMENTS (:car)', 'args': {'car': {'_id': 'secret'}}}";
+        till.call(EXECUTE, request).reply();
+        try (LogLines log = new LogLines("io.ibid.statements")) {
+            till.call(EXECUTE, request).error();
+            till.send(1, EXECUTE, request.replace("INSERT", "insert"));
+            till.cancel(1);
+            till.send(2, EXECUTE, "{'query': ");
+            till.call("log.invalidArguments", "{'query': 'SELECT :x'}").reply();
+
+            log.await("Identifier conflict on document ...", 2);
+            log.await("in: a call of store.execute", 1);
+            log.await("in: SELECT :x", 1);
+            assertThat(log.lines()).noneMatch(line -> line.contains("secret"));
+        }
+    }
 
     @Test
     void aSingleRowInCborIsTheSameReplyAsFromTheLoop() {

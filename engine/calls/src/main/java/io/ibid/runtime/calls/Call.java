@@ -3,6 +3,7 @@ package io.ibid.runtime.calls;
 import io.ibid.core.value.Value;
 import io.ibid.runtime.sync.SetterOrder;
 import io.ibid.runtime.watch.Watched;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -63,6 +64,9 @@ public interface Call extends Fields {
      * action runs at once if that has already happened.
      */
     void onCancel(Runnable action);
+
+    /** Sets the listener that gets the call's failure, even if the call is cancelled. */
+    void onFailure(Consumer<Throwable> listener);
 
     /** Returns the arguments of a statement: the field {@code args}, which is an object or the CBOR of one. */
     default Value.Struct queryArguments() {

@@ -198,6 +198,7 @@ public final class Calls {
         private final long ticket;
         private final List<Runnable> cancelActions = new ArrayList<>(0);
         private Value.Struct arguments = Value.Struct.EMPTY;
+        private Consumer<Throwable> onFailure = cause -> {};
         private volatile Phase phase = Phase.OPEN;
 
         OpenCall(Key key, long ticket) {
@@ -227,7 +228,18 @@ public final class Calls {
 
         @Override
         public void fail(Throwable cause) {
-            send(Kind.ERROR, describe(cause));
+            try {
+                if (phase != Phase.ANSWERED) {
+                    onFailure.accept(cause);
+                }
+            } finally {
+                send(Kind.ERROR, describe(cause));
+            }
+        }
+
+        @Override
+        public void onFailure(Consumer<Throwable> listener) {
+            onFailure = listener;
         }
 
         @Override

@@ -118,7 +118,7 @@ public final class Replies {
         }
     }
 
-    private static @Nullable Throwable failureOf(Value.Struct reply) {
+    static @Nullable Throwable failureOf(Value.Struct reply) {
         if (!(reply.get("message") instanceof Value.Text message)) {
             return null;
         }

@@ -16,6 +16,8 @@ import io.ibid.runtime.statement.Caller;
 import io.ibid.runtime.statement.ExecuteOptions;
 import io.ibid.runtime.statement.Execution;
 import io.ibid.runtime.statement.IndexChanges;
+import io.ibid.runtime.statement.StatementFailures;
+import io.ibid.runtime.statement.StatementFailures.FailureLine;
 import io.ibid.runtime.statement.StatementOrder.Access;
 import io.ibid.runtime.statement.StatementRun;
 import io.ibid.runtime.statement.StatementWarnings;
@@ -39,6 +41,7 @@ final class StoreCalls {
     private final Failover failover;
     private final Runnable onParametersChanged;
     private final StatementWarnings warnings = new StatementWarnings();
+    private final StatementFailures failures = new StatementFailures();
     private final CallOrder order;
     private final Writes writes;
     private final TransactionCalls transactions;
@@ -63,7 +66,10 @@ final class StoreCalls {
         calls.register("store.observe", observers::observe);
         calls.register("store.next", observers::next);
         calls.register("transaction.begin", transactions::begin);
-        calls.register("transaction.execute", transactions::execute);
+        calls.register("transaction.execute", call -> {
+            call.onFailure(failure -> log(call, failure));
+            transactions.execute(call);
+        });
         calls.register("transaction.commit", transactions::commit);
         calls.register("transaction.rollback", transactions::rollBack);
         calls.onDisconnect(client -> {
@@ -82,6 +88,11 @@ final class StoreCalls {
     private void execute(Call call) {
         // A cancellation stops a read and an awaited write. Other writes need one outcome, which a retry may ask for.
         AtomicBoolean isCancelled = new AtomicBoolean();
+        call.onFailure(failure -> {
+            if (!isCancelled.get()) {
+                log(call, failure);
+            }
+        });
         ExecuteOptions how = new ExecuteOptions(null, 0, isCancelled::get, Caller.SDK);
         Supplier<StatementRun> begin = () -> engine.runner().begin(call.text("query"), call.queryArguments(), how);
         boolean isNested = call.flag("isNested"); // an invalid value must fail before the run begins
@@ -122,6 +133,17 @@ final class StoreCalls {
                         reply -> Replies.send(call, reply),
                         failure -> fail(call, run, failure));
         }
+    }
+
+    /** Logs every failure, because most languages cannot tell whether the application has dropped an error. */
+    private void log(Call call, Throwable failure) {
+        FailureLine line;
+        try {
+            line = FailureLine.of(call.text("query"), call.queryArguments(), failure);
+        } catch (IbidException malformed) {
+            line = FailureLine.of("a malformed call", null, failure);
+        }
+        failures.log(line);
     }
 
     private static void fail(Call call, StatementRun run, Throwable failure) {

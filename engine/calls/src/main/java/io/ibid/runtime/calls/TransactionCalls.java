@@ -182,11 +182,11 @@ final class TransactionCalls {
     void execute(Call call) {
         Phase phase = open.get(Key.of(call));
         if (phase instanceof Reading reading) {
-            reading.steps().add(ended -> execute(call, reading.scope(), ended));
+            reading.steps().add(ended -> execute(call, reading.scope(), reading.steps(), ended));
         } else if (phase instanceof Writing writing) {
             writing.lock()
                     .steps
-                    .add(ended -> execute(call, writing.scope(), () -> {
+                    .add(ended -> execute(call, writing.scope(), writing.lock().steps, () -> {
                         writing.lock().onActivity();
                         ended.run();
                     }));
@@ -195,7 +195,7 @@ final class TransactionCalls {
         }
     }
 
-    private void execute(Call call, TransactionScope scope, Runnable ended) {
+    private void execute(Call call, TransactionScope scope, TransactionSteps steps, Runnable ended) {
         Supplier<Value.Struct> statement = () -> {
             try (Result result = scope.execute(call.text("query"), call.queryArguments(), ExecuteOptions.STANDARD)) {
                 Value.Struct reply = Replies.of(result);
@@ -211,25 +211,34 @@ final class TransactionCalls {
                     ended.run();
                 },
                 failure -> {
+                    if (!open.containsKey(Key.of(call))) {
+                        steps.onUnobserved(failure);
+                    }
                     call.fail(failure);
                     ended.run();
                 });
     }
 
-    /** Commits a read-write transaction. A transaction that is not open may have committed in an earlier engine. */
+    /**
+     * Commits a transaction, unless a statement fails of whose failure the client cannot know yet. A transaction that is
+     * not open may have committed in an earlier engine.
+     */
     void commit(Call call) {
         Key key = Key.of(call);
         Phase phase = open.get(key);
+        Throwable unobserved = Replies.failureOf(call.struct("unobserved"));
         if (phase instanceof Writing writing) {
             open.remove(key);
-            writing.lock()
-                    .end(writes.writeOf(
-                            call,
-                            head -> new Writes.Prepared(writing.transaction().seal(), Value.Struct.EMPTY),
-                            Writes.Outcome.IGNORED));
-        } else if (phase instanceof Reading) {
+            writing.lock().steps.onUnobserved(unobserved);
+            writing.lock().end(writes.writeOf(call, head -> seal(writing), Writes.Outcome.IGNORED));
+        } else if (phase instanceof Reading reading) {
+            reading.steps().onUnobserved(unobserved);
+            reading.steps().add(ended -> {
+                IbidException failure = reading.steps().commitFailure();
+                Replies.send(call, failure == null ? Value.Struct.EMPTY : Replies.of(failure));
+                ended.run();
+            });
             rollBack(key);
-            call.reply(Value.Struct.EMPTY);
         } else {
             rollBack(key);
             writes.submit(
@@ -239,6 +248,14 @@ final class TransactionCalls {
                     },
                     Writes.Outcome.IGNORED);
         }
+    }
+
+    private static Writes.Prepared seal(Writing writing) {
+        IbidException failure = writing.lock().steps.commitFailure();
+        if (failure != null) {
+            throw failure;
+        }
+        return new Writes.Prepared(writing.transaction().seal(), Value.Struct.EMPTY);
     }
 
     private IbidException notOpen(@Nullable Phase phase) {

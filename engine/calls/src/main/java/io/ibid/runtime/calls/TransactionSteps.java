@@ -1,7 +1,11 @@
 package io.ibid.runtime.calls;
 
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+import io.ibid.runtime.statement.StatementFailures;
 import java.util.ArrayDeque;
 import java.util.Queue;
+import org.jspecify.annotations.Nullable;
 
 /** Runs the steps of one open transaction one after another, although some of them leave the loop. Loop only. */
 final class TransactionSteps {
@@ -15,6 +19,9 @@ final class TransactionSteps {
     private final Queue<Step> waiting = new ArrayDeque<>();
     private boolean isBusy;
 
+    /** The first failure of which the client did not know when it asked for the commit. */
+    private @Nullable Throwable unobserved;
+
     void add(Step step) {
         waiting.add(step);
         if (!isBusy) {
@@ -25,6 +32,22 @@ final class TransactionSteps {
     /** Returns whether a step is running, or has ended the transaction. */
     boolean isBusy() {
         return isBusy;
+    }
+
+    void onUnobserved(@Nullable Throwable failure) {
+        if (unobserved == null) {
+            unobserved = failure;
+        }
+    }
+
+    /** Returns the error with which the commit must fail, or null. The last step may call this off the loop. */
+    @Nullable
+    IbidException commitFailure() {
+        if (unobserved == null) {
+            return null;
+        }
+        ErrorCode code = unobserved instanceof IbidException known ? known.code() : ErrorCode.QUERY_EXECUTION;
+        return new IbidException(code, StatementFailures.unobserved(unobserved.getMessage()));
     }
 
     private void startNext() {

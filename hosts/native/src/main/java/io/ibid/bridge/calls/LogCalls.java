@@ -2,12 +2,15 @@ package io.ibid.bridge.calls;
 
 import io.ibid.core.env.Logs;
 import io.ibid.core.env.Offload;
+import io.ibid.core.error.ErrorCode;
 import io.ibid.core.value.Value;
 import io.ibid.peer.logging.LogRouter;
 import io.ibid.runtime.Offloaded;
 import io.ibid.runtime.calls.Call;
 import io.ibid.runtime.calls.Calls;
 import io.ibid.runtime.calls.LogEvents;
+import io.ibid.runtime.statement.StatementFailures;
+import io.ibid.runtime.statement.StatementFailures.FailureLine;
 import java.nio.file.Path;
 import org.slf4j.event.Level;
 
@@ -24,6 +27,12 @@ final class LogCalls {
         calls.register("log.set", LogCalls::set);
         LogEvents.register(calls, (isVerbose, listener) -> LogRouter.INSTANCE.watch(listener));
         calls.register("log.write", LogCalls::write);
+        StatementFailures failures = new StatementFailures();
+        calls.register("log.invalidArguments", request -> {
+            String code = ErrorCode.QUERY_ARGUMENTS_INVALID.text();
+            failures.log(FailureLine.of(request.text("query"), null, code, "An argument cannot be stored"));
+            request.reply(Value.NULL);
+        });
         calls.register("log.export", request -> {
             Path file = Arguments.path(request, "path");
             Offloaded.<Value>run(

@@ -13,6 +13,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -61,17 +62,38 @@ public final class Stages implements AutoCloseable {
 
     /** Begins the work on the calling thread, and passes its result to the continuation on a callback thread. */
     public <T, R> CompletableFuture<R> submit(Work<T> work, Continuation<? super T, ? extends R> then) {
-        CompletableFuture<R> stage = new CompletableFuture<>();
+        return submit(work, then, new CompletableFuture<>(), failure -> {});
+    }
+
+    /**
+     * As {@link #submit(Work, Continuation)}, and completes the given stage.
+     *
+     * @param onFailure gets each failure before the stage does. It must not block, because it may run on the loop
+     */
+    public <T, R> CompletableFuture<R> submit(
+            Work<T> work,
+            Continuation<? super T, ? extends R> then,
+            CompletableFuture<R> stage,
+            Consumer<Throwable> onFailure) {
         if (!Headroom.admitsWork()) {
-            stage.completeExceptionally(publicError.apply(Headroom.rejection()));
+            Exception rejection = publicError.apply(Headroom.rejection());
+            onFailure.accept(rejection);
+            stage.completeExceptionally(rejection);
             return stage;
         }
         BiConsumer<@Nullable T, @Nullable Throwable> outcome = (result, failure) -> {
-            completeSoon(result, failure, then, stage);
+            if (failure != null) {
+                report(failure, onFailure);
+            }
+            completeSoon(result, failure, then, stage, onFailure);
             exit();
         };
-        if (enter(stage)) {
+        if (enter()) {
             Work.start(work, outcome);
+        } else {
+            Exception closed = closedError.get();
+            onFailure.accept(closed);
+            callbacks.execute(() -> stage.completeExceptionally(closed));
         }
         return stage;
     }
@@ -81,11 +103,12 @@ public final class Stages implements AutoCloseable {
             @Nullable T result,
             @Nullable Throwable failure,
             Continuation<? super T, ? extends R> then,
-            CompletableFuture<R> stage) {
+            CompletableFuture<R> stage,
+            Consumer<Throwable> onFailure) {
         completions.add(
                 failure != null
                         ? () -> fail(stage, failure)
-                        : () -> complete(Objects.requireNonNull(result), then, stage));
+                        : () -> complete(Objects.requireNonNull(result), then, stage, onFailure));
     }
 
     /** Runs the application's code on a callback thread. */
@@ -107,10 +130,14 @@ public final class Stages implements AutoCloseable {
     }
 
     private static <T, R> void complete(
-            T result, Continuation<? super T, ? extends R> then, CompletableFuture<R> stage) {
+            T result,
+            Continuation<? super T, ? extends R> then,
+            CompletableFuture<R> stage,
+            Consumer<Throwable> onFailure) {
         try {
             stage.complete(then.apply(result));
         } catch (Throwable e) { // the failure completes the stage
+            report(e, onFailure);
             fail(stage, e);
         }
     }
@@ -120,9 +147,13 @@ public final class Stages implements AutoCloseable {
         stage.completeExceptionally(failure);
     }
 
-    private synchronized boolean enter(CompletableFuture<?> stage) {
+    @RetriedOnFullHeap
+    private static void report(Throwable failure, Consumer<Throwable> onFailure) {
+        onFailure.accept(failure);
+    }
+
+    private synchronized boolean enter() {
         if (closing) {
-            callbacks.execute(() -> stage.completeExceptionally(closedError.get()));
             return false;
         }
         pending++;
