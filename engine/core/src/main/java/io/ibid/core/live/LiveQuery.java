@@ -312,9 +312,13 @@ public final class LiveQuery {
         } else if (mode == Mode.LOADING) {
             bufferChange(id, removed, added);
         } else {
+            boolean hadWarning = result instanceof Window earlier && earlier.warnsOf(id);
             updateResult(id, removed, added);
             if (result instanceof Window window) {
                 window.warn(misfits);
+                if (added != null && !hadWarning && window.warnsOf(id)) {
+                    markAffected(); // a hidden write changes no row, and only a delivery reports it
+                }
             }
         }
     }

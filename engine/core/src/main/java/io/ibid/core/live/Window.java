@@ -127,6 +127,11 @@ final class Window implements KeptResult {
         return changed;
     }
 
+    boolean warnsOf(DocumentId id) {
+        return !misfits.isEmpty()
+                && misfits.stream().anyMatch(warning -> id.value().equals(warning.id()));
+    }
+
     /** Adds those warnings that concern a document to the following results. */
     void warn(List<Warning> warnings) {
         for (Warning warning : warnings) {

@@ -57,7 +57,6 @@ class ObservedSchemaTest {
             run.settle();
             run.commit(tx -> tx.update(
                     "c", LiveRun.id(1), List.of(new Modification.Increment(Path.of("n"), 5)), Typing.FLEXIBLE));
-            run.upsert("{\"_id\":2,\"r\":\"a\"}");
             run.settle();
             assertThat(watcher.warnings).singleElement().asString().contains("n holds 5 as COUNTER");
         }

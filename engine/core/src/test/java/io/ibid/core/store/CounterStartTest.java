@@ -121,6 +121,13 @@ class CounterStartTest {
     }
 
     @Test
+    void an_upsert_warns_of_its_restart_even_if_it_creates_the_document() {
+        play("a inserts 0, b upserts 0");
+        assertThat(peer("a").warnings).isEmpty();
+        assertThat(peer("b").warnings).singleElement().asString().contains("restarted the COUNTER items", "DO NOTHING");
+    }
+
+    @Test
     void a_device_that_only_reads_sees_the_inserted_count_in_place_of_its_default() {
         play("a seeds 100, s inserts 50, a pulls s, s adds -5, a pulls s");
         assertThat(peer("a").items()).isEqualTo("45");

@@ -160,7 +160,7 @@ class ListTest {
     void an_upsert_warns_if_it_removes_an_element_or_restarts_a_counter(String policy, String value, String warning) {
         declare("MAP (n COUNTER, l LIST)");
         String upsert = "INSERT INTO c DOCUMENTS ({'_id': 1, 'items': %s}) ON ID CONFLICT DO " + policy;
-        one.run(upsert.formatted("{'n': 10, 'l': [1, 2]}"), upsert.formatted(value));
+        one.insert("{'n': 10, 'l': [1, 2]}").run(upsert.formatted(value));
         assertThat(one.warnings)
                 .hasSize(warning == null ? 0 : 1)
                 .allSatisfy(text -> assertThat(text).contains(warning + ",", "APPLY CHANGES FROM :read TO :edited"));

@@ -20,6 +20,7 @@ final class SchemaMistakesTest {
             LIST          | null          | array_move(items, 'a', NULL)
             COUNTER       | 30            | items + 15
             INTEGER       | 2.5           | items * 2
+            INTEGER       | 2.5           | items
             ARRAY         | 'a,b'         | array_append(items, 'c')
             """)
     void a_computation_leaves_a_value_that_it_could_not_read(String type, String stored, String expression) {
@@ -99,7 +100,7 @@ final class SchemaMistakesTest {
     void a_count_with_a_forgotten_alias_deletes_nothing() {
         ListPeer peer = new ListPeer(1, "LIST").insert("[]");
         assertThatThrownBy(() -> peer.run("DELETE FROM c WHERE (SELECT COUNT(*) FROM jobs j WHERE j._id = note) = 0"))
-                .hasMessageContaining("begin each with the alias");
+                .hasMessageContaining("no document of jobs has the field note");
         assertThat(peer.items()).isEqualTo("[]");
     }
 

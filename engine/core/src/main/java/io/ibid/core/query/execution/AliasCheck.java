@@ -87,7 +87,7 @@ public final class AliasCheck {
                                 + ", or " + qualified(name.own().getFirst(), name) + " for the subquery's own field",
                         true);
             }
-            return hasRows ? ofUnknownField(name) : null;
+            return hasRows || isLink ? ofUnknownField(name) : null;
         }
     }
 

@@ -111,9 +111,9 @@ final class UpdateRun {
             Modification modification;
             if (operand == null
                     || change.kind() != Program.ChangeKind.SET
-                    || !ListAssignments.isComputed(operand.expression())) {
+                    || operand.expression() instanceof Expression.Literal) {
                 modification = modification(change, path, operand == null ? Value.MISSING : operand.evaluate(scope));
-            } else if (update.typing().isList(path)) {
+            } else if (update.typing().isList(path) && ListAssignments.isComputed(operand.expression())) {
                 modification = computedList(path, operand, row);
             } else {
                 Value value = operand.evaluate(scope);

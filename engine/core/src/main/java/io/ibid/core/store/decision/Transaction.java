@@ -209,11 +209,13 @@ public final class Transaction implements Target {
                 }
             }
         }
-        TypedFields fields = new TypedFields(typing);
+        UpsertWarning warning = new UpsertWarning();
+        TypedFields fields = new TypedFields(typing, null, null, warning::note);
         Document target = pending.document(image);
         Edit edit = edit(pending, target);
         // An updating upsert may hold a copied total, which is no start value.
-        if (typing.hasSchema() && (policy == Conflict.FAIL || policy == Conflict.NOTHING)) {
+        boolean isUpsert = policy == Conflict.UPDATE || policy == Conflict.UPDATE_LOCAL_DIFF;
+        if (typing.hasSchema() && !isUpsert) {
             edit.create(hideHusks(), typing::declaresByName);
         } else {
             edit.insert(hideHusks());
@@ -224,6 +226,9 @@ public final class Transaction implements Target {
         }
         fields.insert(edit, document);
         written(pending, target, "Insert");
+        if (isUpsert && !(given instanceof Value.Missing)) {
+            warning.addTo(warnings, Objects.requireNonNull(pending.record(image)));
+        }
         return id;
     }
 

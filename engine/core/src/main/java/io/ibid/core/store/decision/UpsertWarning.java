@@ -23,7 +23,7 @@ final class UpsertWarning {
             warnings.add(Warning.about(
                     document.row(),
                     "the upsert " + String.join(" and ", phrases) + ", which may discard the changes of others."
-                            + " Save an edited copy with UPDATE "
+                            + " Create a document with DO NOTHING, and save an edited copy with UPDATE "
                             + document.key().collection() + " APPLY CHANGES FROM :read TO :edited WHERE _id = :id"));
         }
     }

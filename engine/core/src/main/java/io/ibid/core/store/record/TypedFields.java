@@ -156,7 +156,7 @@ public record TypedFields(
             return;
         }
         FieldType type = type(path, value);
-        if (type == FieldType.COUNTER && stored != null && typing.hasSchema()) {
+        if (type == FieldType.COUNTER && typing.hasSchema()) {
             discards.accept("restarted the COUNTER " + path);
         }
         if (out instanceof Edit edit && readsMaps(path) && showsMap(path)) {
