@@ -5,6 +5,8 @@
 data: /var/lib/ibid
 database: shops
 device-name: north-back-office
+# The same schema as the server's, for the statements that arrive over HTTP.
+schema: schema.dql
 
 # The file holds PROVIDER:TOKEN. Without a server, use shared-key: group.pem instead.
 connect:

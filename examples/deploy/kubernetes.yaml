@@ -1,5 +1,6 @@
-# One server, from the image of the Containerfile. First create its secret:
+# One server, from the image of the Containerfile. First create its secret, and the schema of your app:
 #   kubectl create secret generic ibid --from-file=operator-key --from-file=metrics-key
+#   kubectl create configmap ibid-schema --from-file=schema.dql
 apiVersion: v1
 kind: Service
 metadata:
@@ -31,6 +32,7 @@ spec:
             - serve
             - --data=/var/lib/ibid
             - --http=0.0.0.0:4080
+            - --schema=/etc/ibid-schema/schema.dql
             - --log-format=json
             - --api-key-file=/etc/ibid/operator-key
             - --metrics-key-file=/etc/ibid/metrics-key
@@ -55,9 +57,12 @@ spec:
           volumeMounts:
             - {name: data, mountPath: /var/lib/ibid}
             - {name: keys, mountPath: /etc/ibid, readOnly: true}
+            - {name: schema, mountPath: /etc/ibid-schema, readOnly: true}
       volumes:
         - name: keys
           secret: {secretName: ibid, defaultMode: 0440}
+        - name: schema
+          configMap: {name: ibid-schema}
   volumeClaimTemplates:
     - metadata: {name: data}
       spec:

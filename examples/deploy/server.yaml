@@ -3,6 +3,8 @@
 
 data: /var/lib/ibid
 database: shops
+# The schema of your app. Without it, the app does not see the counters and lists that are written here.
+schema: schema.dql
 
 # The continuous backup. It belongs on another disk than the data, or in a bucket (s3://…).
 archive: /var/archive/ibid

@@ -1,5 +1,8 @@
 package io.ibid.cli;
 
+import io.ibid.cli.config.SchemaFile;
+import org.junit.jupiter.params.provider.ValueSource;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.cli.config.SubscriptionQuery;
@@ -269,7 +272,24 @@ class ConfigurationTest {
             String text = Files.readString(Path.of("../examples/deploy", sample.getValue()));
             CommandSpec command = parse(sample.getKey(), "--config", write(sample.getValue(), text));
             assertThat(text(command, "--data")).isEqualTo("/var/lib/ibid");
+            assertThat(text(command, "--schema")).isEqualTo(folder.resolve("schema.dql").toString());
         }
+        assertThat(SchemaFile.read(Path.of("../examples/deploy/schema.dql")).collections()).containsKeys("orders", "menu");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"serve", "peer"})
+    void a_schema_that_cannot_be_used_stops_the_start_before_a_folder_is_created(String command) throws IOException {
+        environment.put("IBID_CONFIG", write("a.yaml", "data: d\nschema: app.dql\n"));
+        assertThat(rejection(command)).contains("cannot read the schema app.dql");
+        write("app.dql", "-- nothing yet");
+        assertThat(rejection(command)).contains("app.dql declares no collection");
+        write("app.dql", "COLLECTION work (\n  likes COUNTR)");
+        assertThat(rejection(command)).contains("app.dql: ", "COUNTR", "line 2");
+        write("app.dql", "COLLECTION work (likes COUNTER)");
+        assertThat(rejection(command, "--parameter", "SCHEMA=COLLECTION work (likes INTEGER)"))
+                .contains("--schema cannot be combined with --parameter schema");
+        assertThat(folder.resolve("d")).doesNotExist();
     }
 
     @Test

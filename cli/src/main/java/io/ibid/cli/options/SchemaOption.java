@@ -34,7 +34,7 @@ public final class SchemaOption {
         }
         if (database.folder() == null) {
             throw CommandFailure.usage(
-                    "--schema can only be used with --data; a server gets its schema from: schema set FILE");
+                    "--schema can only be used with --data; a server gets its schema from serve --schema, or from: schema set FILE");
         }
         return Value.Struct.of(
                 Map.of(Catalogue.SCHEMA.name(), Value.of(SchemaFile.read(file).text())));

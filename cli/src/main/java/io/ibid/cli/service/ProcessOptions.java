@@ -1,5 +1,11 @@
 package io.ibid.cli.service;
 
+import java.nio.file.Path;
+import java.util.ArrayList;
+import io.ibid.cli.config.SchemaFile;
+import io.ibid.core.settings.Catalogue;
+import io.ibid.transfer.message.CommandFailure;
+
 import io.ibid.cli.config.SystemParameter;
 import io.ibid.cli.logging.LogOptions;
 import io.ibid.cli.terminal.Console;
@@ -22,7 +28,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 
 /**
- * The options with which {@code serve} and {@code peer} run as a service: name, system parameters, log and shutdown.
+ * The options with which {@code serve} and {@code peer} run as a service: name, system parameters, schema, log and shutdown.
  */
 final class ProcessOptions {
     @Option(
@@ -37,6 +43,13 @@ final class ProcessOptions {
             converter = SystemParameter.Converter.class,
             description = "The value of a system parameter at the start, as JSON or plain text. Repeatable.")
     private List<SystemParameter> parameters = List.of();
+
+    @Option(
+            names = "--schema",
+            paramLabel = "FILE",
+            description = "The file with the app's schema. It applies to each database in which the command schema set"
+                    + " has stored none. Default: no schema.")
+    private @Nullable Path schema;
 
     @Mixin
     private LogOptions log = new LogOptions();
@@ -73,10 +86,23 @@ final class ProcessOptions {
 
     /** Configures the log and the database, and opens nothing. */
     ServiceLifecycle lifecycle(DatabaseOptions database, CommandLine command) {
+        Value.Struct values = SystemParameter.toStruct(parametersWithSchema());
         log.apply(command);
-        Value.Struct values = SystemParameter.toStruct(parameters);
         Parameters.warnings(values).forEach(warning -> Console.warning(command.getErr(), warning));
         return new ServiceLifecycle(database.withParameters(values), this, command.getOut(), command.getErr());
+    }
+
+    private List<SystemParameter> parametersWithSchema() {
+        if (schema == null) {
+            return parameters;
+        }
+        String name = Catalogue.SCHEMA.name();
+        if (parameters.stream().anyMatch(parameter -> parameter.name().equals(name))) {
+            throw CommandFailure.usage("--schema cannot be combined with --parameter schema; remove one of them");
+        }
+        List<SystemParameter> all = new ArrayList<>(parameters);
+        all.add(new SystemParameter(name, Value.of(SchemaFile.read(schema).text())));
+        return all;
     }
 
     String deviceName() {

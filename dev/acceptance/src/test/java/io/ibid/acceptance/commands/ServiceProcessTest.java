@@ -1,5 +1,7 @@
 package io.ibid.acceptance.commands;
 
+import java.io.IOException;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.acceptance.Launched;
@@ -39,15 +41,31 @@ class ServiceProcessTest {
         return printed.toString();
     }
 
+    private void assertSchemaOfEachDatabase(String url) throws IOException {
+        run(url, "dql", "INSERT INTO c DOCUMENTS ({'likes': 100})");
+        assertThat(run(url, "dql", "--format=json", "SELECT field_types(c) FROM c")).contains("COUNTER");
+
+        run(url, "databases", "create", "shop");
+        String shop = url + "/shop";
+        Path own = Files.writeString(folder.resolve("shop.dql"), "COLLECTION c (lines LIST)");
+        run(shop, "schema", "set", own.toString());
+        assertThat(run(shop, "schema", "show")).contains("lines LIST");
+        assertThat(run(url, "schema", "show")).contains("likes COUNTER");
+        run(shop, "schema", "reset");
+        assertThat(run(shop, "schema", "show")).contains("likes COUNTER");
+    }
+
     @Test
     void it_follows_its_file_logs_only_json_and_drains_before_it_exits() throws Exception {
         Files.writeString(folder.resolve("key"), KEY + "\n");
+        Files.writeString(folder.resolve("app.dql"), "COLLECTION c (a STRING, likes COUNTER)");
         Path config = Files.writeString(folder.resolve("server.yaml"), """
                 data: data
                 http: 127.0.0.1:0
                 peer: 127.0.0.1:0
                 api-key-file: key
                 log-level: debug
+                schema: app.dql
                 parameter: {tombstone_ttl_hours: 99}
                 """);
         List<String> command = Launched.ibid("-Xmx256m", "-XX:+UseSerialGC");
@@ -61,6 +79,7 @@ class ServiceProcessTest {
             assertThat(run(url, "dql", "SHOW tombstone_ttl_hours")).contains("99");
             run(url, "dql", "CREATE INDEX i ON c (a)");
             assertThat(run(url, "audit")).contains("  ok  operator  127.0.0.1  demo  statement.create_index  {");
+            assertSchemaOfEachDatabase(url);
 
             server.toHandle().destroy(); // SIGTERM
             assertThat(server.waitFor()).isZero();

@@ -1,5 +1,7 @@
 package io.ibid.peer.runtime;
 
+import io.ibid.testkit.LogLines;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -60,6 +62,20 @@ class StoredSettingsTest {
             assertThat(run(database, "SHOW dql_strict_mode")).endsWith(":true}");
             run(database, "ALTER SYSTEM RESET ALL");
             assertThat(database.localState().list("settings")).isEmpty();
+        }
+    }
+
+    @Test
+    void a_stored_schema_overrides_the_configured_one_with_a_short_warning() {
+        DatabaseOptions options = DatabaseOptions.server(folder, "t")
+                .withParameters(Value.Struct.of(Map.of("schema", Value.of("COLLECTION configured (a STRING)"))));
+        try (OpenDatabase database = OpenDatabase.open(options)) {
+            run(database, "ALTER SYSTEM SET schema = 'COLLECTION stored (a STRING)" + " ".repeat(10_000) + "'");
+        }
+        try (LogLines log = new LogLines(StoredSettings.class.getName()); OpenDatabase database = OpenDatabase.open(options)) {
+            assertThat(log.lines()).singleElement().asString().contains("RESET schema").hasSizeLessThan(1000);
+            assertThat(run(database, "SHOW schema")).contains("stored");
+            assertThat(run(database, "ALTER SYSTEM RESET schema")).contains("configured");
         }
     }
 

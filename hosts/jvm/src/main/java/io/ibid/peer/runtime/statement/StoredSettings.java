@@ -26,6 +26,8 @@ public final class StoredSettings implements Settings {
     /** The namespace in the local state, which has each value under its parameter's name. */
     public static final String NAMESPACE = "settings";
 
+    private static final int LOGGED_CHARACTERS_MAX = 200;
+
     private final Parameters parameters;
     private final BlockingLocalState state;
 
@@ -69,11 +71,19 @@ public final class StoredSettings implements Settings {
             LOG.warn(
                     "{} is {} in the database {}, as ALTER SYSTEM has set it, and not the configured {}. ALTER SYSTEM RESET {} returns to that",
                     name,
-                    Json.write(stored.value()),
+                    describe(stored.value()),
                     databaseId,
-                    Json.write(configured),
+                    describe(configured),
                     name);
         }
+    }
+
+    /** Returns the beginning of a value for the log, since a schema may have 256 KiB. */
+    private static String describe(Value value) {
+        String json = Json.write(value);
+        return json.codePointCount(0, json.length()) <= LOGGED_CHARACTERS_MAX
+                ? json
+                : json.substring(0, json.offsetByCodePoints(0, LOGGED_CHARACTERS_MAX)) + "…";
     }
 
     /** Rejects a schema while the condition holds, which says that a replica would ignore it. */
