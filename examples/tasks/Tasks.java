@@ -25,14 +25,14 @@ import org.jline.terminal.TerminalBuilder;
  * off at the same time.
  */
 public final class Tasks {
-    private static final String HELP = "add TEXT · done N · undo N · remove N · list · quit";
+    private static final String HELP = "add TEXT · edit N · done N · undo N · remove N · list · quit";
 
     private final Ditto ditto;
     private final LineReader reader;
     /** The tasks as they are numbered on the screen. */
     private List<Task> shown = List.of();
 
-    private record Task(String id, String title, boolean done) {}
+    private record Task(String _id, String title, boolean done) {}
 
     private Tasks(Ditto ditto, LineReader reader) {
         this.ditto = ditto;
@@ -49,7 +49,7 @@ public final class Tasks {
                 Ditto ditto = open(options)) {
             LineReader reader = LineReaderBuilder.builder()
                     .terminal(terminal)
-                    .completer(new StringsCompleter("add", "done", "undo", "remove", "list", "quit"))
+                    .completer(new StringsCompleter("add", "edit", "done", "undo", "remove", "list", "quit"))
                     .build();
             new Tasks(ditto, reader).run();
         }
@@ -151,6 +151,7 @@ public final class Tasks {
         String rest = words.length == 1 ? "" : words[1];
         switch (words[0]) {
             case "add" -> add(rest);
+            case "edit" -> edit(task(rest));
             case "done" -> change(rest, "done", true);
             case "undo" -> change(rest, "done", false);
             case "remove" -> change(rest, "deleted", true);
@@ -180,10 +181,29 @@ public final class Tasks {
                                 System.currentTimeMillis())));
     }
 
+    /**
+     * Shows a form, and saves only what the user has changed in it, so a tick that arrives meanwhile stays. A repeated
+     * save counts twice: a form that stays open must continue with {@code edited} as its {@code read}.
+     */
+    private void edit(Task read) {
+        String title = ask("Title", read.title());
+        boolean done = ask("Done", read.done() ? "yes" : "no").matches("(?i)y(es)?");
+        Task edited = new Task(read._id(), title, done);
+        ditto.store.execute(
+                "UPDATE tasks APPLY CHANGES FROM :read TO :edited WHERE _id = :id",
+                Map.of("read", read, "edited", edited, "id", read._id()));
+    }
+
+    private String ask(String field, String value) {
+        reader.printAbove(field + "? Enter keeps: " + value);
+        String answer = reader.readLine("? ").strip();
+        return answer.isEmpty() ? value : answer;
+    }
+
     private void change(String number, String field, boolean value) {
         Task task = task(number);
         ditto.store.execute(
-                "UPDATE tasks SET " + field + " = :value WHERE _id = :id", Map.of("value", value, "id", task.id()));
+                "UPDATE tasks SET " + field + " = :value WHERE _id = :id", Map.of("value", value, "id", task._id()));
     }
 
     private synchronized Task task(String number) {

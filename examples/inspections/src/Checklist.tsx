@@ -1,4 +1,5 @@
 import { useDitto, useQuery } from '@ibid/sdk/react';
+import { ChecklistEditor } from './ChecklistEditor';
 import type { JobId } from './database';
 import { Field, Form } from './Form';
 import type { Checklists } from './schema.generated';
@@ -43,6 +44,7 @@ export function Checklist({ job }: { job: JobId }) {
           <Field name="text" label="What to check" />
         </Form>
       )}
+      {checklist?.mayEdit && <ChecklistEditor checklist={{ _id: job, items }} />}
     </>
   );
 }

@@ -41,8 +41,6 @@ export function Form({ label, onSubmit, children }: Props) {
   );
 }
 
-export function Field({ name, label, list }: { name: string; label: string; list?: string }) {
-  return (
-    <input name={name} aria-label={label} placeholder={label} list={list} dir="auto" autoComplete="off" required />
-  );
+export function Field({ label, ...input }: { name: string; label: string; list?: string; defaultValue?: string }) {
+  return <input {...input} aria-label={label} placeholder={label} dir="auto" autoComplete="off" required />;
 }

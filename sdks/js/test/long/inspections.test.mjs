@@ -45,6 +45,8 @@ test('examples/inspections follows its README in two browsers', { skip: browsers
   const root = copyExample('inspections');
   const read = (name) => readFileSync(join(root, name), 'utf8');
   const server = await startServer(t, { database: 'notes', permissions: JSON.parse(read('permissions.json')) });
+  const [, schema] = /^ibid serve .* --schema (\S+)/m.exec(read('README.md'));
+  await server.execute('ALTER SYSTEM SET schema = :text', { text: read(schema) });
   const [, command, script] = /^ibid (\w+) --url .* < (\S+)$/m.exec(read('README.md'));
   await server.runCommand(command, read(script));
   runTool(root, ['vite', 'build', '--base', './'], { VITE_SERVER: server.url });
@@ -83,6 +85,22 @@ test('examples/inspections follows its README in two browsers', { skip: browsers
     await toggleSync(tablet);
     for (const tab of [office, tablet]) {
       await awaitItems(tab, '✓ pipe', 'valve', 'pump', 'flue', 'meter');
+    }
+  });
+
+  await t.test('a save keeps what has arrived while its form was open', async () => {
+    await fill(office, 'Edit items');
+    const valve = await office.page.waitForSelector('input[aria-label="Item 2"]');
+    await pressAtItem(tablet, 2, 'Tick');
+    await fill(tablet, 'Add item', 'seal');
+    await awaitItems(office, '✓ pipe', '✓ valve', 'pump', 'flue', 'meter', 'seal');
+
+    await valve.evaluate((input) => {
+      input.value = 'gas valve';
+    });
+    await fill(office, 'Save items');
+    for (const tab of [office, tablet]) {
+      await awaitItems(tab, '✓ pipe', '✓ gas valve', 'pump', 'flue', 'meter', 'seal');
     }
   });
 

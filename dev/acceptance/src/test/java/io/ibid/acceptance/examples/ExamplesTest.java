@@ -90,6 +90,17 @@ class ExamplesTest {
         ann.says("1 [x] eggs");
         Example again = start(commands("tasks").get(1));
         again.says("1 [x] eggs");
+        ann.type("add tea");
+        ann.says("2 [ ] tea");
+        again.says("2 [ ] tea");
+        ann.type("edit 2");
+        ann.says("Title? Enter keeps: tea");
+        again.type("done 2");
+        ann.says("2 [x] tea");
+        ann.type("green tea");
+        ann.says("Done? Enter keeps: no");
+        ann.type("");
+        again.says("2 [x] green tea");
         ann.endInput();
         assertThat(ann.ended()).isZero();
     }
