@@ -7,5 +7,6 @@
 
 #include "callbacks_test.cpp"
 #include "device_test.cpp"
+#include "saving_test.cpp"
 #include "store_test.cpp"
 #include "values_test.cpp"

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
-import { test } from 'node:test';
+import { before, test } from 'node:test';
 import { project, sources } from './support/project.mjs';
 import { runIbid } from './support/server.mjs';
 
@@ -12,10 +12,17 @@ function run(program, ...args) {
   assert.equal(status, 0, stdout + stderr);
 }
 
-test('the types of `ibid types` compile, and describe what the SDK writes and reads', async () => {
+before(async () => {
   await runIbid(['types', SCHEMA, '--typescript', '--out', join(project(), 'schema.ts')]);
   const strict = ['--strict', '--exactOptionalPropertyTypes', '--module', 'nodenext', '--lib', 'es2022'];
   const nodeTypes = ['--types', 'node', '--typeRoots', join(sources, 'node_modules/@types'), '--skipLibCheck'];
-  run(join(sources, 'node_modules/.bin/tsc'), ...strict, ...nodeTypes, 'typed-app.ts');
+  run(join(sources, 'node_modules/.bin/tsc'), ...strict, ...nodeTypes, 'typed-app.ts', 'typed-save.ts');
+});
+
+test('the types of `ibid types` compile, and describe what the SDK writes and reads', () => {
   run(process.execPath, 'typed-app.js', SCHEMA);
+});
+
+test('a save writes only what differs between two typed objects', () => {
+  run(process.execPath, 'typed-save.js');
 });

@@ -4,6 +4,7 @@ mod callbacks;
 mod device;
 mod differential;
 mod json;
+mod saving;
 mod transactions;
 mod values;
 

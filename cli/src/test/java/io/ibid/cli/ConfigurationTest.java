@@ -1,10 +1,8 @@
 package io.ibid.cli;
 
-import io.ibid.cli.config.SchemaFile;
-import org.junit.jupiter.params.provider.ValueSource;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.cli.config.SchemaFile;
 import io.ibid.cli.config.SubscriptionQuery;
 import io.ibid.cli.config.SystemParameter;
 import io.ibid.core.value.Json;
@@ -25,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 
@@ -272,9 +271,11 @@ class ConfigurationTest {
             String text = Files.readString(Path.of("../examples/deploy", sample.getValue()));
             CommandSpec command = parse(sample.getKey(), "--config", write(sample.getValue(), text));
             assertThat(text(command, "--data")).isEqualTo("/var/lib/ibid");
-            assertThat(text(command, "--schema")).isEqualTo(folder.resolve("schema.dql").toString());
+            assertThat(text(command, "--schema"))
+                    .isEqualTo(folder.resolve("schema.dql").toString());
         }
-        assertThat(SchemaFile.read(Path.of("../examples/deploy/schema.dql")).collections()).containsKeys("orders", "menu");
+        assertThat(SchemaFile.read(Path.of("../examples/deploy/schema.dql")).collections())
+                .containsKeys("orders", "menu");
     }
 
     @ParameterizedTest

@@ -1,5 +1,6 @@
 package io.ibid;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.AttachmentToken;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The value that a document holds in place of an attachment's content: its id, its length and the application's
- * metadata. A token can be passed as an argument of a statement. Immutable.
+ * metadata. A token can be passed as an argument of a statement, and be a property of a class that rows are read into. Immutable.
  */
 public final class DittoAttachmentToken {
     static {
@@ -45,6 +46,7 @@ public final class DittoAttachmentToken {
      *
      * @throws DittoException {@code store/attachment-token-invalid} for any other map
      */
+    @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
     public static DittoAttachmentToken of(Map<String, ?> token) throws DittoException {
         try {
             Token parsed = Token.parse(PlainValues.unmapped(token, FieldPath.ROOT));

@@ -1,15 +1,11 @@
 package io.ibid.cli.service;
 
-import java.nio.file.Path;
-import java.util.ArrayList;
 import io.ibid.cli.config.SchemaFile;
-import io.ibid.core.settings.Catalogue;
-import io.ibid.transfer.message.CommandFailure;
-
 import io.ibid.cli.config.SystemParameter;
 import io.ibid.cli.logging.LogOptions;
 import io.ibid.cli.terminal.Console;
 import io.ibid.cluster.archive.ArchiveSettings;
+import io.ibid.core.settings.Catalogue;
 import io.ibid.core.settings.Parameters;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.JvmMachine;
@@ -17,7 +13,10 @@ import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.folder.ReplicaFolder;
 import io.ibid.runtime.device.DeviceName;
 import io.ibid.server.Server;
+import io.ibid.transfer.message.CommandFailure;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

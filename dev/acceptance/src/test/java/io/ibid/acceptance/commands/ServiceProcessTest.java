@@ -1,7 +1,5 @@
 package io.ibid.acceptance.commands;
 
-import java.io.IOException;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.acceptance.Launched;
@@ -9,6 +7,7 @@ import io.ibid.cli.Main;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.testkit.Command;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
@@ -43,7 +42,8 @@ class ServiceProcessTest {
 
     private void assertSchemaOfEachDatabase(String url) throws IOException {
         run(url, "dql", "INSERT INTO c DOCUMENTS ({'likes': 100})");
-        assertThat(run(url, "dql", "--format=json", "SELECT field_types(c) FROM c")).contains("COUNTER");
+        assertThat(run(url, "dql", "--format=json", "SELECT field_types(c) FROM c"))
+                .contains("COUNTER");
 
         run(url, "databases", "create", "shop");
         String shop = url + "/shop";

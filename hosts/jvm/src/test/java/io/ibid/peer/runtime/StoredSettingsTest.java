@@ -1,7 +1,5 @@
 package io.ibid.peer.runtime;
 
-import io.ibid.testkit.LogLines;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,8 +7,10 @@ import io.ibid.core.query.syntax.SchemaParser;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
+import io.ibid.peer.runtime.statement.StoredSettings;
 import io.ibid.runtime.statement.ExecuteOptions;
 import io.ibid.runtime.statement.Execution;
+import io.ibid.testkit.LogLines;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -72,8 +72,13 @@ class StoredSettingsTest {
         try (OpenDatabase database = OpenDatabase.open(options)) {
             run(database, "ALTER SYSTEM SET schema = 'COLLECTION stored (a STRING)" + " ".repeat(10_000) + "'");
         }
-        try (LogLines log = new LogLines(StoredSettings.class.getName()); OpenDatabase database = OpenDatabase.open(options)) {
-            assertThat(log.lines()).singleElement().asString().contains("RESET schema").hasSizeLessThan(1000);
+        try (LogLines log = new LogLines(StoredSettings.class.getName());
+                OpenDatabase database = OpenDatabase.open(options)) {
+            assertThat(log.lines())
+                    .singleElement()
+                    .asString()
+                    .contains("RESET schema")
+                    .hasSizeLessThan(1000);
             assertThat(run(database, "SHOW schema")).contains("stored");
             assertThat(run(database, "ALTER SYSTEM RESET schema")).contains("configured");
         }
