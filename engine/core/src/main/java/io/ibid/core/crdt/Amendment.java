@@ -97,7 +97,7 @@ final class Amendment {
 
     /**
      * Gives each share that an undone RESTART hides a stand-in in the present epoch. A RESTART that was concurrent with
-     * the undone one replaces the shares before it, as it would have without the mistake.
+     * the undone one replaces the shares before it, as it would have without the mistake. A default does not.
      */
     void foldHiddenShares(SlotKey key) {
         Dot epoch = epochOf(document, key);
@@ -108,7 +108,8 @@ final class Amendment {
                         || !(cell.getValue() instanceof Cell.Counter share)
                         || share.epoch().equals(epoch));
         for (Cell share : hidden.values()) {
-            if (Long.compareUnsigned(epochOf(share).hlc(), document.vv.get(bridge)) >= 0) {
+            long restartHlc = epochOf(share).hlc();
+            if (restartHlc != Edit.INITIAL_HLC && Long.compareUnsigned(restartHlc, document.vv.get(bridge)) >= 0) {
                 remove(key, (dot, cell) -> UndoActors.isStandIn(dot.actor()));
                 bridge(key, epochOf(share));
             }

@@ -20,6 +20,9 @@ public final class HiddenStarts {
     /** The bits in the first half of a copy's actor that name the epoch of its share. The others name its own epoch. */
     private static final long SOURCE_BITS = 0xffff_ffffL;
 
+    /** An epoch between those of all INITIAL documents and those of all real writes. */
+    private static final Dot ABOVE_DEFAULTS = new Dot(Edit.INITIAL_HLC + 1, new Actor(Long.MIN_VALUE, 0));
+
     private final Document document;
     private final SlotKey key;
     private final Slot slot;
@@ -63,38 +66,68 @@ public final class HiddenStarts {
 
     /** @param sides the events of the versions that were just merged */
     private boolean reveal(Predicate<Actor> mayAmend, List<VersionVector> sides) {
+        if (epochBelow(epoch) == null || !document.exists()) {
+            return false;
+        }
+        if (epoch.compareTo(ABOVE_DEFAULTS) <= 0 && document.epoch(key.path()).compareTo(epoch) < 0) {
+            return outrankDefaults();
+        }
         boolean hasChanged = false;
-        for (Dot from = hiddenEpochBelow(epoch); from != null; from = hiddenEpochBelow(from)) {
-            hasChanged |= reveal(from, mayAmend, sides);
+        for (Dot from = epochBelow(epoch); from != null; from = epochBelow(from)) {
+            hasChanged |= outrankRemoval(from, mayAmend, sides);
         }
         return hasChanged;
     }
 
-    /** Copies the cells of one hidden epoch, if they are those of an INSERT that must count. */
-    private boolean reveal(Dot from, Predicate<Actor> mayAmend, List<VersionVector> sides) {
+    /**
+     * Moves the counts of real writes above the INITIAL documents. Every peer does that, because a device may seed a
+     * document that it may not write. No other peer would then see both counters.
+     */
+    private boolean outrankDefaults() {
+        boolean isInserted = !inserts().tailMap(ABOVE_DEFAULTS).isEmpty()
+                && !cellsOf(Dot.ZERO).isEmpty();
+        if (!isInserted && !epoch.equals(ABOVE_DEFAULTS)) {
+            return false;
+        }
+        boolean hasChanged = false;
+        for (Dot from = epochBelow(ABOVE_DEFAULTS); from != null; from = epochBelow(from)) {
+            hasChanged |= copy(cellsOf(from), ABOVE_DEFAULTS);
+        }
+        if (hasChanged) {
+            document.vv = document.vv.with(ABOVE_DEFAULTS);
+        }
+        return hasChanged;
+    }
+
+    /** Copies the cells of one hidden epoch, if they are those of an INSERT that has not seen an earlier removal. */
+    private boolean outrankRemoval(Dot from, Predicate<Actor> mayAmend, List<VersionVector> sides) {
         // An INSERT joins only the zero epoch or that of a deletion. The others are RESTARTs, which have lost.
-        if (!document.exists() || !document.reap.covers(from) || hasRestartValue(from)) {
+        if (!(document.reap.covers(from) || from.equals(ABOVE_DEFAULTS)) || hasRestartValue(from)) {
             return false;
         }
         if (document.vv.get(UndoActors.bridge(key.path(), epoch)) != 0) {
             return false; // an undo has taken the epoch back, and gives the hidden shares stand-ins itself
         }
-        boolean isDefault = epoch.hlc() == Edit.INITIAL_HLC;
-        boolean isAbsent = !Variants.isPresent(slot, epoch);
         SortedMap<Dot, Cell.Counter> hidden = cellsOf(from);
-        if (!isDefault && from.equals(document.epoch(key.path()))) {
+        if (from.equals(document.epoch(key.path()))) {
             // The deleted counter had this epoch too, and a late share of it includes what was deleted.
             hidden.keySet().removeIf(dot -> !isUnknownToDeletion(dot, from, sides));
         }
-        if (!hasCopiesOf(from) && !((isDefault || isAbsent || isEpochOfDeletion()) && areOfLaterInsert(hidden))) {
-            return false;
-        }
-        // A device may seed a document that it may not write. No other peer would then see both counters.
-        return (isDefault
-                        || Amendment.cellsOf(slot).keySet().stream()
-                                .map(Dot::actor)
-                                .anyMatch(mayAmend))
+        boolean isAbsent = !Variants.isPresent(slot, epoch);
+        boolean mustCount = hasCopiesOf(from)
+                || ((isAbsent || isEpochOfDeletion()) && areOfLaterInsert(hidden))
+                || (isAbsent && sides.stream().anyMatch(side -> areOfInsertUnknownTo(side, hidden)));
+        return mustCount
+                && Amendment.cellsOf(slot).keySet().stream().map(Dot::actor).anyMatch(mayAmend)
                 && copy(hidden, isAbsent ? Dot.max(epoch, CounterStarts.latestDeletion(document)) : epoch);
+    }
+
+    /** Recognizes a later INSERT even if another peer's upsert has replaced its cell in EXIST. */
+    private boolean areOfInsertUnknownTo(VersionVector side, SortedMap<Dot, Cell.Counter> cells) {
+        return side.covers(epoch)
+                && inserts().keySet().stream().noneMatch(side::covers)
+                && !inserts().tailMap(epoch).isEmpty()
+                && cells.keySet().stream().allMatch(dot -> side.get(dot.actor()) == 0);
     }
 
     private boolean isUnknownToDeletion(Dot cell, Dot from, List<VersionVector> sides) {
@@ -103,13 +136,11 @@ public final class HiddenStarts {
                 || sides.stream().anyMatch(side -> side.covers(epoch) && side.get(cell.actor()) == 0);
     }
 
-    /** Returns the greatest epoch of the slot below this one, or null. It ignores those of INITIAL documents. */
-    private @Nullable Dot hiddenEpochBelow(Dot bound) {
+    /** Returns the greatest epoch of the slot below this one, or null. */
+    private @Nullable Dot epochBelow(Dot bound) {
         Dot greatest = null;
         for (int i = 0; i < slot.size(); i++) {
-            if (slot.cell(i) instanceof Cell.Counter cell
-                    && cell.epoch().compareTo(bound) < 0
-                    && cell.epoch().hlc() != Edit.INITIAL_HLC) {
+            if (slot.cell(i) instanceof Cell.Counter cell && cell.epoch().compareTo(bound) < 0) {
                 greatest = greatest == null ? cell.epoch() : Dot.max(greatest, cell.epoch());
             }
         }
@@ -130,8 +161,9 @@ public final class HiddenStarts {
     }
 
     private boolean hasRestartValue(Dot wanted) {
-        return cellsOf(wanted).entrySet().stream()
-                .anyMatch(cell -> cell.getValue().base() != 0 && !CounterStarts.isShared(cell.getKey()));
+        return !wanted.equals(Dot.ZERO)
+                && cellsOf(wanted).entrySet().stream()
+                        .anyMatch(cell -> cell.getValue().base() != 0 && !CounterStarts.isShared(cell.getKey()));
     }
 
     /** Whether the epoch that counts is a deletion's. A transaction that deletes and inserts is a RESTART instead. */
@@ -170,26 +202,12 @@ public final class HiddenStarts {
         for (Map.Entry<Dot, Cell.Counter> entry : cells.entrySet()) {
             Dot dot = entry.getKey();
             Cell.Counter cell = entry.getValue();
-            boolean isStart = CounterStarts.isStart(dot, cell);
+            boolean isStart = cell.base() != 0; // the stand-in of an undo counts too
             Actor actor = isStart ? CounterStarts.actor(key.path(), target) : copyActor(dot, cell.epoch(), target);
             hasChanged |= CounterStarts.add(
                     document, key, new Dot(dot.hlc(), actor), new Cell.Counter(target, cell.base(), cell.increment()));
-            if (isStart || (cell.increment() == 0 && inserts().containsKey(dot))) {
-                hasChanged |= cancelDefault();
-            }
         }
         return hasChanged;
-    }
-
-    /** An inserted start replaces that of an INITIAL document, so a further cell takes the latter off. */
-    private boolean cancelDefault() {
-        return epoch.hlc() == Edit.INITIAL_HLC
-                && slot.cell(epoch) instanceof Cell.Counter initial
-                && CounterStarts.add(
-                        document,
-                        key,
-                        new Dot(Edit.INITIAL_HLC + 1, copyActor(epoch, epoch, epoch)),
-                        new Cell.Counter(epoch, -initial.base(), 0));
     }
 
     /** The copy of a copy has the same actor as a direct copy of the share, so that the share counts once. */

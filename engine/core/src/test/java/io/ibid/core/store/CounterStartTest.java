@@ -48,6 +48,7 @@ class CounterStartTest {
             case "renews" -> peer.run("DELETE FROM c", "INSERT INTO c" + document);
             case "adds" -> peer.run("UPDATE c APPLY items INCREMENT BY " + operand);
             case "sets" -> peer.run("UPDATE c SET items = " + operand);
+            case "notes" -> peer.run("INSERT INTO c DOCUMENTS ({'_id': 1, 'note': 'x'}) ON ID CONFLICT DO UPDATE");
             case "unsets" -> peer.run("UPDATE c UNSET items");
             case "deletes" -> peer.run("DELETE FROM c");
             case "evicts" -> peer.run("EVICT FROM c");
@@ -87,6 +88,9 @@ class CounterStartTest {
             15 | a inserts 10, b pulls a, a adds 5, b sets coalesce(items,0)
             7 | a inserts 10, b pulls a, a adds 5, b sets coalesce(7,items)
             10 | a inserts 10, b pulls a, a adds 5, b sets 10
+            0 | a inserts 99, b pulls a, a adds 5, b sets CASE WHEN items + 1 > 99 THEN 0 ELSE items + 1 END
+            5 | a inserts 1, b pulls a, a adds 5, b sets CASE WHEN items > 0 THEN items - 1 ELSE 0 END
+            5 | a inserts 0, b pulls a, a adds 5, b sets CASE WHEN items > 0 THEN items - 1 ELSE 0 END
             # A tombstone that the insert has not seen hides nothing.
             95 | s inserts 7, s deletes, a inserts 100, a adds -5
             95 | s declares 7, s deletes, a inserts 100, a adds -5
@@ -97,6 +101,7 @@ class CounterStartTest {
             95 | s inserts 1, s deletes, s inserts 2, s deletes, a inserts 100, a adds -5
             100 | s declares 7, b pulls s, b adds 1, s sets 9, s deletes, s pulls b, a inserts 100
             95 | s declares 7, s deletes, b declares 8, b deletes, a inserts 100, a adds -5, s pulls a, a pulls b
+            5 | a declares 7, a deletes, b inserts 0, b adds 5, s pulls b, s notes, b pulls s
             # Of two inserts, only one has seen the tombstone.
             92 | s inserts 7, s deletes, a pulls s, a inserts 100, a adds -5, b inserts 100, b adds -3
             8 | s inserts 0, s deletes, b pulls s, a inserts 0, a adds 5, b inserts 0, b adds 3
@@ -105,6 +110,14 @@ class CounterStartTest {
             # An insert replaces a default.
             42 | s inserts 50, s adds -5, a seeds 100, a adds -3
             0 | s inserts 0, a seeds 100
+            5 | s inserts 0, s adds 5, a seeds 100
+            5 | b inserts 0, b adds 5, s pulls b, s notes, b pulls s, a seeds 100
+            45 | s inserts 50, a seeds 100, s pulls a, s adds -5, b seeds 200
+            44 | s inserts 50, a seeds 200, s pulls a, s adds -5, b seeds 100, b adds -1
+            45 | s inserts 50, s adds -5, s deletes, s regrets, s undoes, a seeds 100
+            45 | s inserts 50, s adds -5, s sets 1, s regrets, s undoes, a seeds 100
+            45 | s seeds 100, s deletes, a inserts 50, a adds -5
+            97 | s seeds 100, s notes, a seeds 100, a adds -3
             47 | s inserts 50, a seeds 0, a adds -3
             # An undo counts a start once.
             92 | a inserts 100, a adds -5, s pulls a, s deletes, s regrets, a adds -3, s undoes
@@ -136,6 +149,7 @@ class CounterStartTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             (n COUNTER) | {'n':10} | items = {'n': items.n + 1} | {'n':12}
+            (m COUNTER, n COUNTER) | {'m':0,'n':9} | items = {'m': items.m + items.n, 'n': 0} | {'m':18,'n':0}
             MAP OF COUNTER | {'n':0} | items.n = items.n + 1 | {'n':2}
             MAP OF COUNTER | {'m':0,'n':0} | items.n = items.m + 1 | {'m':0,'n':1}
             LIST (n COUNTER) | [{'_id':'a','n':0}] | items = array_update(items, 'a', {'n': 1}) | [{'_id':'a','n':2}]
@@ -187,6 +201,8 @@ class CounterStartTest {
                 "adds 2",
                 "sets 20",
                 "unsets",
+                "notes",
+                "seeds 40",
                 "deletes",
                 "deletes",
                 "evicts",

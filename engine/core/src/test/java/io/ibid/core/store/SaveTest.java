@@ -57,6 +57,8 @@ class SaveTest {
             MAP OF COUNTER | {} | {'a':1} | {'a':1} | {'a':2} |
             (a INTEGER REQUIRED, b INTEGER) | {'a':1} | MISSING | {'a':1,'b':1} | MISSING | items
             (a INTEGER REQUIRED, b INTEGER) | {'a':1} | {'a':1,'b':2} | MISSING | {'a':1,'b':2} | items
+            MAP OF (n COUNTER) | {'x':{'n':2}} | {'x':{'n':1}} | {} | {'x':{'n':1}} | items.x
+            MAP OF (n COUNTER) | {'x':{'n':2}} | {} | {'x':{'n':1}} | {} | items.x
             LIST | [A,B] | [A,B,C] | [A,B,D] | [A,B,C,D] |
             LIST | [A,B] | [B] | [D,A,B] | [D,B] |
             LIST | [A,B,C] | [C,A,B] | [A,D,B,C] | [C,A,D,B] |
@@ -132,6 +134,20 @@ class SaveTest {
         ListPeer list = new ListPeer(1, "LIST").insert("['a', 7]");
         new ListPeer(list.store, "LIST OF STRING").run(save("['a']", "MISSING"));
         assertThat(list.items()).isEqualTo("[7]");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            MAP OF (s STRING) | {'x':{'h':2,'s':'tea'}} | {'x':{'s':'tea'}} | {} | {}
+            (s STRING REQUIRED) | {'h':2,'s':'tea'} | {'s':'tea'} | NULL | MISSING
+            ARRAY (u STRING) | [{'h':2}] | [{'u':null}] | [{'u':null},{'u':'box'}] | [{'h':2,'u':null},{'u':'box'}]
+            """)
+    void an_older_app_saves_beside_the_fields_of_a_newer_one(
+            String type, String stored, String read, String edited, String result) {
+        ListPeer peer = new ListPeer(1, type);
+        peer.raw("INSERT INTO c DOCUMENTS ({'_id': 1, 'items': " + stored + "})");
+        peer.run(save(read, edited));
+        assertThat(peer.raw("SELECT items FROM c")).isEqualTo(result);
     }
 
     @Test

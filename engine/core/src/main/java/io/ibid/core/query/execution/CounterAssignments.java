@@ -3,7 +3,10 @@ package io.ibid.core.query.execution;
 import io.ibid.core.query.data.Modification;
 import io.ibid.core.query.data.Row;
 import io.ibid.core.query.data.Typing;
+import io.ibid.core.query.expression.Scope;
 import io.ibid.core.query.function.Arithmetic;
+import io.ibid.core.query.preparation.Program;
+import io.ibid.core.query.preparation.ValueOrigins;
 import io.ibid.core.query.syntax.Expression;
 import io.ibid.core.query.syntax.Trees;
 import io.ibid.core.value.FieldType;
@@ -11,16 +14,18 @@ import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Under a schema, a SET that calculates with a counter's own value increments the counter by the difference. So does
  * one that reads the counter and leaves it as it is. Any other SET restarts it. Confined to one UPDATE.
  */
-record CounterAssignments(Typing typing, Value.Struct arguments) {
+record CounterAssignments(Typing typing, Value.Struct arguments, Scope scope) {
 
     /** Returns the modifications that an evaluated SET means. An object is split, because it may hold counters. */
-    List<Modification> of(Modification.Set set, Expression operand, Row row) {
+    List<Modification> of(Modification.Set set, Program.Change change, Row row) {
+        Expression operand = Objects.requireNonNull(change.operand()).expression();
         Path path = set.path();
         FieldType type = typing.hasSchema() ? typing.typeAt(path) : null;
         if ((type != FieldType.COUNTER && type != FieldType.MAP) || !reads(operand, path)) {
@@ -29,23 +34,33 @@ record CounterAssignments(Typing typing, Value.Struct arguments) {
         if (type == FieldType.COUNTER && Arithmetic.wholeAsInteger(set.value()) instanceof Value.Int(long assigned)) {
             long amount = assigned - (row.field(path) instanceof Value.Int(long count) ? count : 0);
             return List.of(
-                    amount == 0 || calculatesWith(operand, path) ? new Modification.Increment(path, amount) : set);
+                    amount == 0 || calculatesWith(originOf(path, change, operand), path)
+                            ? new Modification.Increment(path, amount)
+                            : set);
         }
         List<Modification> members = new ArrayList<>();
         if (type == FieldType.MAP && !typing.isList(path) && set.value() instanceof Value.Struct fields) {
             for (int i = 0; i < fields.size(); i++) {
-                members.addAll(of(new Modification.Set(path.child(fields.name(i)), fields.value(i)), operand, row));
+                members.addAll(of(new Modification.Set(path.child(fields.name(i)), fields.value(i)), change, row));
             }
         }
         return members.stream().anyMatch(member -> member instanceof Modification.Increment) ? members : List.of(set);
     }
 
-    private boolean calculatesWith(Expression operand, Path counter) {
-        return Trees.any(
-                operand,
-                node -> node instanceof Expression.Operation operation
-                        && !operation.operator().isComparison()
-                        && reads(operation, counter));
+    private @Nullable Expression originOf(Path counter, Program.Change change, Expression operand) {
+        ValueOrigins origins = change.origins();
+        int assignedDepth =
+                change.path().prefix().depth() + change.path().rest().size();
+        return origins == null ? operand : origins.find(counter.keys().subList(assignedDepth, counter.depth()), scope);
+    }
+
+    private boolean calculatesWith(@Nullable Expression operand, Path counter) {
+        return operand != null
+                && Trees.any(
+                        operand,
+                        node -> node instanceof Expression.Operation operation
+                                && !operation.operator().isComparison()
+                                && reads(operation, counter));
     }
 
     /** Whether an expression reads the field at a path, a part of it, or the whole of a map that holds it. */

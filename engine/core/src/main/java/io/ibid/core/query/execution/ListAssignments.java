@@ -26,6 +26,7 @@ import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -103,7 +104,7 @@ record ListAssignments(Program.Update update, Source source, Scope scope) {
         if (check != null) {
             check.modification(
                     append,
-                    List.of(append),
+                    new TreeSet<>(List.of(path)),
                     WriteCheck.Former.NONE,
                     scope.limits,
                     (field, message) -> violations.add(message));

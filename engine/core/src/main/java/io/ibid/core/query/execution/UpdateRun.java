@@ -25,7 +25,9 @@ import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Objects;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** One execution of an UPDATE. */
@@ -47,7 +49,7 @@ final class UpdateRun {
         this.outcome = new MutationOutcome(execution, update, update.returning(), target);
         this.source = target.source();
         this.lists = new ListAssignments(update, source, scope);
-        this.counters = new CounterAssignments(update.typing(), execution.arguments);
+        this.counters = new CounterAssignments(update.typing(), execution.arguments, scope);
     }
 
     /** The modifications of one document, and the position in the statement that has caused each. */
@@ -126,8 +128,8 @@ final class UpdateRun {
                 }
                 modification = modification(change, path, value);
             }
-            if (modification instanceof Modification.Set set && operand != null) {
-                counters.of(set, operand.expression(), row).forEach(meant -> document.add(meant, change.at()));
+            if (modification instanceof Modification.Set set) {
+                counters.of(set, change, row).forEach(meant -> document.add(meant, change.at()));
             } else if (modification != null) {
                 document.add(modification, change.at());
             }
@@ -240,9 +242,15 @@ final class UpdateRun {
         }
         WriteCheck.Former former = new FormerDocument(target, update.target(), document.id.value());
         List<Modification> all = document.modifications;
+        NavigableSet<Path> written = new TreeSet<>();
+        for (Modification modification : all) {
+            if (!(modification instanceof Modification.Unset)) {
+                written.add(modification.path());
+            }
+        }
         for (int i = 0; i < all.size(); i++) {
             int at = document.causes.get(i);
-            all.set(i, check.modification(all.get(i), all, former, scope.limits, (path, message) -> {
+            all.set(i, check.modification(all.get(i), written, former, scope.limits, (path, message) -> {
                 throw execution.error(message, at);
             }));
         }

@@ -186,7 +186,9 @@ final class MutationPlanner {
                 switch (assignment) {
                     case Assignment.Set set -> {
                         warnAboutEmptyObject(set, path, writeTyping(target));
-                        yield change(at, ChangeKind.SET, path, set.value(), binder, "SET");
+                        Expression value = binder.bind(set.value(), "SET");
+                        ValueOrigins origins = target.typing().hasSchema() ? ValueOrigins.of(value, preparation) : null;
+                        yield new Program.Change(at, ChangeKind.SET, path, preparation.compiled(value), origins);
                     }
                     case Assignment.Increment increment ->
                         change(at, ChangeKind.INCREMENT, path, increment.amount(), binder, "INCREMENT BY");

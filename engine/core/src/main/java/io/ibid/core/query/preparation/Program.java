@@ -80,12 +80,22 @@ public sealed interface Program {
     /** The operands of APPLY CHANGES. */
     record Copies(int at, Compiled read, Compiled edited) {}
 
-    /** One assignment; the operand is null where the kind has none. */
+    /**
+     * One assignment.
+     *
+     * @param operand null where the kind has none
+     * @param origins null unless a SET under a schema has an operand of several parts
+     */
     record Change(
             int at,
             ChangeKind kind,
             PathTemplate path,
-            @Nullable Compiled operand) {}
+            @Nullable Compiled operand,
+            @Nullable ValueOrigins origins) {
+        Change(int at, ChangeKind kind, PathTemplate path, @Nullable Compiled operand) {
+            this(at, kind, path, operand, null);
+        }
+    }
 
     enum ChangeKind {
         SET,

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -78,9 +79,9 @@ public final class WriteCheck {
         return new Pass(limits, violations, onlyChanges).object(document, written, new WritePlace(former));
     }
 
-    /** @param all the statement's modifications of the document, which may create a map together */
+    /** @param all the paths to which the statement gives values, which may create a map together */
     public Modification modification(
-            Modification written, List<Modification> all, Former former, Limits limits, Violations violations) {
+            Modification written, NavigableSet<Path> all, Former former, Limits limits, Violations violations) {
         return new Pass(limits, violations, false).modification(written, all, former);
     }
 
@@ -95,7 +96,7 @@ public final class WriteCheck {
             this.onlyChanges = onlyChanges;
         }
 
-        Modification modification(Modification written, List<Modification> all, Former former) {
+        Modification modification(Modification written, NavigableSet<Path> all, Former former) {
             Path path = written.path();
             Rule rule = document;
             WritePlace place = new WritePlace(former);
@@ -132,12 +133,11 @@ public final class WriteCheck {
             }
         }
 
-        private void requireInNewMap(Rule map, WritePlace place, List<String> keys, List<Modification> all) {
+        private void requireInNewMap(Rule map, WritePlace place, List<String> keys, NavigableSet<Path> all) {
             for (String name : map.required) {
                 Path field = new Path(keys).child(name);
-                boolean isWritten = all.stream()
-                        .anyMatch(other -> !(other instanceof Modification.Unset)
-                                && other.path().startsWith(field));
+                Path next = all.ceiling(field);
+                boolean isWritten = next != null && next.startsWith(field);
                 if (!isWritten && !place.holdsObject()) {
                     report(place.field(name), "is REQUIRED, but missing");
                 }

@@ -9,7 +9,7 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /** Compares values that have passed through an app's classes, which tell neither NULL from absent nor 10 from 10.0. */
-final class CopyValues {
+public final class CopyValues {
     private static final List<Value> ZEROS =
             List.of(Value.of(0), Value.FALSE, Value.of(""), Value.Array.EMPTY, Value.Struct.EMPTY);
 
@@ -35,7 +35,8 @@ final class CopyValues {
         return isAbsent(value) || ZEROS.stream().anyMatch(zero -> ValueOrder.compare(value, zero) == 0);
     }
 
-    static Value withoutNulls(Value value) {
+    /** Removes the NULL fields of all objects in a value. */
+    public static Value withoutNulls(Value value) {
         return without(value, CopyValues::isAbsent);
     }
 

@@ -142,7 +142,7 @@ public final class SavedChanges {
 
     /** @param absent NULL or MISSING. Only a register can hold NULL */
     private void remove(SavedField field, ShapeKind kind, Value absent) {
-        if (kind.storedAs() == FieldType.MAP && field.hasHiddenEntries()) {
+        if (kind.storedAs() == FieldType.MAP && !field.isIndivisible() && field.hasHiddenEntries()) {
             write(field, kind == ShapeKind.LIST ? Value.Array.EMPTY : Value.Struct.EMPTY);
         } else if (absent instanceof Value.Null && kind.storedAs() == FieldType.REGISTER) {
             modifications.add(new Modification.Set(field.path(), absent));

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param name the path for messages, such as {@code lines["a"].dish}
  * @param shape null if no schema or typed definition declares the field
  * @param stored the value that the statement sees
+ * @param isEntry whether the field is a value of a {@code MAP OF}
  */
 record SavedField(
         Row row,
@@ -26,10 +27,11 @@ record SavedField(
         Path path,
         String name,
         @Nullable FieldShape shape,
-        Value stored) {
+        Value stored,
+        boolean isEntry) {
 
     static SavedField root(Row row, Typing typing) {
-        return new SavedField(row, typing, Path.ROOT, "", typing.shape(), row.document());
+        return new SavedField(row, typing, Path.ROOT, "", typing.shape(), row.document(), false);
     }
 
     SavedField child(String key) {
@@ -39,7 +41,8 @@ record SavedField(
                 path.child(key),
                 name.isEmpty() ? key : name + "." + key,
                 shape == null ? null : shape.child(key),
-                CopyValues.fieldsOf(stored).get(key));
+                CopyValues.fieldsOf(stored).get(key),
+                shape != null && shape.element() != null);
     }
 
     SavedField element(String id, Value value) {
@@ -50,12 +53,18 @@ record SavedField(
                 path.child(id).child(StoredList.VALUE),
                 name + "[" + Json.write(Value.of(id)) + "]",
                 element == null ? FieldShape.of(ShapeKind.MAP) : element,
-                value);
+                value,
+                false);
     }
 
     /** Whether the keys of this map are data, unlike the fields of a declared object or of an element. */
     boolean hasArbitraryKeys() {
         return (shape == null || shape.fields().isEmpty()) && !CopyValues.hasId(stored);
+    }
+
+    /** Whether a part of this map would make no sense: it has REQUIRED fields, or is a declared object in a MAP OF. */
+    boolean isIndivisible() {
+        return shape != null && shape.fields().values().stream().anyMatch(field -> isEntry || field.required());
     }
 
     boolean isDeclared() {

@@ -90,10 +90,8 @@ final class ThreeWayMerge {
     }
 
     private Value map(SavedField field, Value read, Value edited) {
-        FieldShape shape = field.shape();
-        boolean hasRequired = shape != null && shape.fields().values().stream().anyMatch(FieldShape::required);
-        if (hasRequired && (isAbsent(edited) || isAbsent(field.stored()))) {
-            return replace(field, read, edited); // a part of this map would not be valid
+        if (field.isIndivisible() && (isAbsent(edited) || isAbsent(field.stored()))) {
+            return replace(field, read, edited);
         }
         Value.Struct before = fieldsOf(read);
         Value.Struct after = fieldsOf(edited);

@@ -18,6 +18,7 @@ import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.data.Modification;
 import io.ibid.core.query.data.RefusedModification;
+import io.ibid.core.query.data.Row;
 import io.ibid.core.query.data.Source;
 import io.ibid.core.query.data.SystemTarget;
 import io.ibid.core.query.data.Target;
@@ -234,8 +235,9 @@ public final class Transaction implements Target {
 
     /** Writes a document over a visible one, and returns whether that has written anything. */
     private boolean upsert(Pending pending, Record record, Value.Struct given, Typing typing, Conflict policy) {
-        Value.Struct document = (Value.Struct)
-                new HiddenParts(typing).keep(Path.ROOT, WholeFloats.keep(given, record.row(typing)), record);
+        Row row = record.row(typing);
+        Value.Struct document =
+                (Value.Struct) new HiddenParts(typing).keep(Path.ROOT, WholeFloats.keep(given, row), row);
         UpsertWarning warning = new UpsertWarning();
         TypedFields fields = new TypedFields(typing, record, null, warning::note);
         Document target = pending.document(image);
@@ -287,15 +289,16 @@ public final class Transaction implements Target {
         if (record == null || !record.isVisible(hideHusks())) {
             return false;
         }
+        Row row = record.row(typing);
         List<Modification> modifications = new ArrayList<>(given);
         for (int i = 0; i < given.size(); i++) {
             if (given.get(i) instanceof Modification.Set set) {
                 WideValue.check(set.value(), typing, settings);
                 Value value = set.isArgument() && WholeFloats.mayHaveIntegers(set.value())
-                        ? WholeFloats.keep(set.value(), record.row(typing).field(set.path()))
+                        ? WholeFloats.keep(set.value(), row.field(set.path()))
                         : set.value();
                 try {
-                    modifications.set(i, set.withValue(new HiddenParts(typing).keep(set.path(), value, record)));
+                    modifications.set(i, set.withValue(new HiddenParts(typing).keep(set.path(), value, row)));
                 } catch (IbidException refusal) {
                     throw refusal.code() == ErrorCode.QUERY_EVALUATION ? new RefusedModification(i, refusal) : refusal;
                 }

@@ -1,10 +1,11 @@
 package io.ibid.core.store.record;
 
+import io.ibid.core.query.data.Row;
 import io.ibid.core.query.data.Typing;
+import io.ibid.core.query.save.CopyValues;
 import io.ibid.core.query.schema.FieldShape;
 import io.ibid.core.query.schema.ShapeFilter;
 import io.ibid.core.query.schema.ShapeKind;
-import io.ibid.core.query.schema.ShapePattern;
 import io.ibid.core.query.schema.UnseenValues;
 import io.ibid.core.query.schema.UnseenValues.FormerElement;
 import io.ibid.core.value.FieldType;
@@ -28,13 +29,11 @@ public record HiddenParts(Typing typing) {
     private static final int NONE = -1;
 
     /** Returns an assigned value with the hidden parts of the registers that it replaces. The root stands for an upsert. */
-    public Value keep(Path path, Value given, Record stored) {
-        ShapePattern pattern = typing.pattern();
-        if (pattern == null || !isContainer(given) || typing.isList(path)) {
-            return given;
+    public Value keep(Path path, Value given, Row stored) {
+        if (stored instanceof ShapedRow row && isContainer(given) && !typing.isList(path) && row.filters()) {
+            return row.record.guarded(() -> inField(path, given, row));
         }
-        ShapedRow row = new ShapedRow(stored, typing, pattern);
-        return row.filters() ? stored.guarded(() -> inField(path, given, row)) : given;
+        return given;
     }
 
     private Value inField(Path path, Value given, ShapedRow row) {
@@ -139,7 +138,7 @@ public record HiddenParts(Typing typing) {
         Map<Value, ArrayDeque<Integer>> byValue = new TreeMap<>(ValueOrder.TOTAL);
         Map<Value, Integer> byId = new TreeMap<>(ValueOrder.TOTAL);
         for (int i = 0; i < stored.size(); i++) {
-            byValue.computeIfAbsent(filtered.get(i), seen -> new ArrayDeque<>(1))
+            byValue.computeIfAbsent(CopyValues.withoutNulls(filtered.get(i)), seen -> new ArrayDeque<>(1))
                     .add(i);
             Value id = UnseenValues.idOf(stored.get(i));
             byId.put(id, id instanceof Value.Missing || byId.containsKey(id) ? NONE : i);
@@ -148,7 +147,7 @@ public record HiddenParts(Typing typing) {
         Arrays.fill(targets, NONE);
         List<Integer> changed = new ArrayList<>();
         for (int i = 0; i < given.size(); i++) {
-            ArrayDeque<Integer> equal = byValue.get(given.get(i));
+            ArrayDeque<Integer> equal = byValue.get(CopyValues.withoutNulls(given.get(i)));
             if (equal == null || equal.isEmpty()) {
                 changed.add(i);
             } else {
