@@ -66,7 +66,7 @@
     <android-json>0.0.20131108.vaadin1</android-json>
     <bytebuddy>1.18.17</bytebuddy>
     <dbus-java>5.2.2</dbus-java>
-    <errorprone>2.49.0</errorprone> <!-- 2.54 widens ReferenceEquality and MixedMutabilityReturnType, whose findings need a review first. -->
+    <errorprone>2.49.0</errorprone> <!-- 2.54 rejects the lookahead in ibid.unchecked, and widens ReferenceEquality and MixedMutabilityReturnType. -->
     <fastcsv>4.4.0</fastcsv>
     <snakeyaml>3.2</snakeyaml>
     <micrometer>1.18.1</micrometer>

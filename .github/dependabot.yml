@@ -22,7 +22,7 @@ updates:
       - { dependency-name: "org.jetbrains.kotlinx:kotlinx-serialization-*", versions: ["[1.9,)"] }
       # Version 3 takes the nodes of Jackson 3.
       - { dependency-name: "com.networknt:json-schema-validator", versions: ["[3,)"] }
-      # Its wider checks need a review of the sources.
+      # 2.54 rejects the lookahead with which ./ibid test checks only changed files, and its wider checks need a review of the sources.
       - { dependency-name: "com.google.errorprone:error_prone_core", versions: ["[2.50,)"] }
       # The builder must fit JDK 25.
       - { dependency-name: "org.graalvm.nativeimage:svm", versions: ["[25.1,)"] }

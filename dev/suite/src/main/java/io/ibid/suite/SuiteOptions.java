@@ -54,13 +54,13 @@ record SuiteOptions(Selection selection, Depth depth, boolean isFresh) {
         return """
             Usage: ./ibid test [--changed | PATH | --step STEP] [--quick | --long [PART]] [--fresh]
 
-            Runs everything that continuous integration runs: the formatter's check, Error Prone, and the tests of all modules.
+            Runs the checks of continuous integration: the formatter's check, Error Prone, and the tests of all modules.
             A test or a check that has passed is not run again until something that it depends on changes.
               --changed    compares with the main branch. It checks and tests the changed modules, and runs the tests that read a
                            changed file, the quick tests of dependent modules, and 50 storms for a change to sync or the store.
                            It ends by naming what it left out
               PATH         checks and tests only a module, an SDK, a folder of them or one file, such as sdks/js or engine/core
-              --step STEP  runs only one of these: %s
+              --step STEP  runs only one job of continuous integration: %s
               --fresh      reuses no result and no compiled class
               --quick      runs the fast tests. It skips the formatter's check, Error Prone, the examples, the archives, the module
                            acceptance and the tests tagged slow
@@ -68,7 +68,7 @@ record SuiteOptions(Selection selection, Depth depth, boolean isFresh) {
               --long PART  runs only what --long adds to one of these parts, whose names --parts prints:
             %s
 
-            Example: ./ibid test --quick
+            Example: ./ibid test --changed
 
             It prints the times of the modules and of the slowest classes, the programs for whose lack it skipped tests, and the parts of
             --long that cover your changes.

@@ -150,6 +150,8 @@ class CounterStartTest {
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             (n COUNTER) | {'n':10} | items = {'n': items.n + 1} | {'n':12}
             (m COUNTER, n COUNTER) | {'m':0,'n':9} | items = {'m': items.m + items.n, 'n': 0} | {'m':18,'n':0}
+            MAP OF COUNTER | {} | items.n = items.n + 1 | {'n':2}
+            COUNTER | NULL | items = items + 1 | 2
             MAP OF COUNTER | {'n':0} | items.n = items.n + 1 | {'n':2}
             MAP OF COUNTER | {'m':0,'n':0} | items.n = items.m + 1 | {'m':0,'n':1}
             LIST (n COUNTER) | [{'_id':'a','n':0}] | items = array_update(items, 'a', {'n': 1}) | [{'_id':'a','n':2}]

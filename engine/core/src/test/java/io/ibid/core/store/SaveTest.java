@@ -183,6 +183,7 @@ class SaveTest {
             FROM {} TO {'note': 'x'} SET note = 'y' | More than one modification specified for the path note
             FROM {} TO {}, CHANGES FROM {} TO {} | only once
             FROM {'items': [{}]} TO {'items': [{'n':1}]} | have an _id, which the read copy lacks
+            FROM {'value': {'_id': 1}} TO {'_id': 1} | no field in common
             FROM {} | expected TO
             """)
     void a_wrong_save_fails(String clause, String message) {

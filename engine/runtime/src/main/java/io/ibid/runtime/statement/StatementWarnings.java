@@ -20,7 +20,7 @@ public final class StatementWarnings {
     /** The excerpts of the known statements, each with the hash of the whole statement, which may be megabytes long. */
     private final Set<String> known = ConcurrentHashMap.newKeySet();
 
-    /** Logs the warnings of one run, unless the statement is already known. */
+    /** Logs the incidents of one run, and its other warnings unless the statement is already known. */
     public void log(String text, List<Warning> warnings) {
         if (warnings.isEmpty()) {
             return;
@@ -29,8 +29,11 @@ public final class StatementWarnings {
             known.clear();
         }
         String shown = Excerpt.of(text);
-        if (known.add(text.hashCode() + shown)) {
-            warnings.forEach(warning -> LOG.warn("{}, in: {}", warning.description(), shown));
+        boolean isNew = !warnings.stream().allMatch(Warning::isIncident) && known.add(text.hashCode() + shown);
+        for (Warning warning : warnings) {
+            if (isNew || warning.isIncident()) {
+                LOG.warn("{}, in: {}", warning.description(), shown);
+            }
         }
     }
 }

@@ -1,8 +1,12 @@
 package io.ibid.core.query.execution;
 
+import static io.ibid.core.query.save.CopyValues.isAbsent;
+
 import io.ibid.core.query.data.Modification;
 import io.ibid.core.query.data.Row;
+import io.ibid.core.query.data.StructRow;
 import io.ibid.core.query.data.Typing;
+import io.ibid.core.query.expression.Compiled;
 import io.ibid.core.query.expression.Scope;
 import io.ibid.core.query.function.Arithmetic;
 import io.ibid.core.query.preparation.Program;
@@ -13,8 +17,10 @@ import io.ibid.core.value.FieldType;
 import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +28,29 @@ import org.jspecify.annotations.Nullable;
  * one that reads the counter and leaves it as it is. Any other SET restarts it. Confined to one UPDATE.
  */
 record CounterAssignments(Typing typing, Value.Struct arguments, Scope scope) {
+
+    /** Evaluates the operand of a SET. A calculation sees an absent counter as 0, unless the schema hides a value there. */
+    Value evaluate(Path path, Compiled operand, Supplier<@Nullable Row> document) {
+        Value value = operand.evaluate(scope);
+        boolean mayLackCounter = isAbsent(value)
+                && typing.hasSchema()
+                && typing.typeAt(path) == FieldType.COUNTER
+                && calculatesWith(operand.expression(), path);
+        Row stored = mayLackCounter ? document.get() : null;
+        if (stored == null
+                || !isAbsent(stored.field(path))
+                || !isAbsent(stored.withTyping(Typing.FLEXIBLE).field(path))) {
+            return value;
+        }
+        Row current = scope.rows[0];
+        scope.rows[0] = StructRow.of(
+                Path.setAll(stored.document(), Collections.singletonMap(path, Value.of(0))), Typing.FLEXIBLE);
+        try {
+            return operand.evaluate(scope);
+        } finally {
+            scope.rows[0] = current;
+        }
+    }
 
     /** Returns the modifications that an evaluated SET means. An object is split, because it may hold counters. */
     List<Modification> of(Modification.Set set, Program.Change change, Row row) {

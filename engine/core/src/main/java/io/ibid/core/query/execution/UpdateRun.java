@@ -85,8 +85,12 @@ final class UpdateRun {
         writes.flush();
         if (update.copies() != null && !isFound) {
             scope.warnings()
-                    .add("APPLY CHANGES found no document in " + update.target().collection()
-                            + ", and has saved nothing. The document may have been deleted or evicted");
+                    .add(new Warning(
+                            null,
+                            "APPLY CHANGES found no document in "
+                                    + update.target().collection()
+                                    + ", and has saved nothing. The document may have been deleted or evicted",
+                            true));
         }
         return outcome.result();
     }
@@ -118,7 +122,7 @@ final class UpdateRun {
             } else if (update.typing().isList(path) && ListAssignments.isComputed(operand.expression())) {
                 modification = computedList(path, operand, row);
             } else {
-                Value value = operand.evaluate(scope);
+                Value value = counters.evaluate(path, operand, () -> find(document.id));
                 if (lists.wouldRemoveList(document.id, path, operand.expression(), value)) {
                     return null;
                 }
@@ -147,7 +151,7 @@ final class UpdateRun {
         }
         for (String conflict : changes.conflicts()) {
             scope.warnings()
-                    .add(new Warning(id.value(), "Document `_id = " + Json.write(id.value()) + "`: " + conflict));
+                    .add(new Warning(id.value(), "Document `_id = " + Json.write(id.value()) + "`: " + conflict, true));
         }
         AssignedPaths assigned = assignedPaths();
         DocumentUpdate document = new DocumentUpdate(id, changes.typing());

@@ -15,7 +15,7 @@ public final class CopyValues {
 
     private CopyValues() {}
 
-    static boolean isAbsent(Value value) {
+    public static boolean isAbsent(Value value) {
         return value instanceof Value.Missing || value instanceof Value.Null;
     }
 

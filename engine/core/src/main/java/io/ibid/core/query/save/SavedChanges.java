@@ -22,6 +22,7 @@ import io.ibid.core.value.Value;
 import io.ibid.core.value.ValueOrder;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -44,6 +45,7 @@ public final class SavedChanges {
      * @param row the whole stored document
      */
     public static SavedChanges of(Value.Struct read, Value.Struct edited, Row row, Typing typing) {
+        requireCommonField(read, edited);
         Value.Struct before = withoutId(read, "read", row);
         Value.Struct after = withoutId(edited, "edited", row);
         SavedChanges changes = new SavedChanges(typing);
@@ -72,6 +74,19 @@ public final class SavedChanges {
     /** Returns a sentence for each field that both the user and another write have changed. */
     public List<String> conflicts() {
         return merge.conflicts();
+    }
+
+    /** A document against a wrapper of one, such as a result item, would add its counters again or remove its fields. */
+    private static void requireCommonField(Value.Struct read, Value.Struct edited) {
+        Set<String> names = namesOf(read, edited);
+        if (names.contains(FieldShape.ID)
+                && !read.isEmpty()
+                && !edited.isEmpty()
+                && names.size() == read.size() + edited.size()) {
+            throw new IbidException(
+                    ErrorCode.QUERY_EVALUATION,
+                    "The read and the edited copy have no field in common, and only one has an _id. Pass the document's value for both, and not an object that contains it");
+        }
     }
 
     private static Value.Struct withoutId(Value.Struct copy, String role, Row row) {

@@ -93,7 +93,8 @@ public final class UnseenValues {
     private static IbidException wouldDrop(String what) {
         return new IbidException(
                 ErrorCode.QUERY_EVALUATION,
-                "The write would drop " + what + ", which this statement cannot see. Declare that value, give edited"
-                        + " elements an _id, or read and write with the directive #undeclared");
+                "The write would drop " + what
+                        + ", which this statement cannot see. Declare that value, declare and store"
+                        + " an _id in each element, or read and write with the directive #undeclared");
     }
 }
