@@ -68,7 +68,7 @@ record SuiteOptions(Selection selection, Depth depth, boolean isFresh) {
               --long PART  runs only what --long adds to one of these parts, whose names --parts prints:
             %s
 
-            Example: ./ibid test --changed
+            Example: ./ibid test --quick
 
             It prints the times of the modules and of the slowest classes, the programs for whose lack it skipped tests, and the parts of
             --long that cover your changes.

@@ -88,6 +88,18 @@ final class RefusalsTest {
     }
 
     @Test
+    void each_run_of_a_save_logs_its_conflict() {
+        run("UPDATE jobs SET note = 'other' WHERE _id = 1");
+        String save = "UPDATE jobs APPLY CHANGES FROM {'note': 'old'} TO {'note': 'new'} WHERE _id = 1";
+        run(save);
+        run("DELETE FROM jobs WHERE _id = 1");
+        run(save);
+        Wait.untilAsserted(
+                () -> assertThat(rows(app, "SELECT * FROM system:logs").toString())
+                        .contains("note has changed since it was read", "found no document in jobs"));
+    }
+
+    @Test
     void a_refused_insert_shows_the_start_value_of_its_counter_and_can_be_deleted() {
         run("ALTER SYSTEM SET schema = 'COLLECTION jobs (stock COUNTER)'");
         run("INSERT INTO jobs DOCUMENTS ({'_id': 3, 'stock': 100})");
