@@ -17,9 +17,9 @@
  * <li>{@code scenario}: the plan of a run, random or scripted
  * </ol>
  *
- * <p>Four packages serve other tests. {@code kernel} checks the histories of single documents, {@code contract} checks
- * implementations of storage, {@code failover} simulates the servers of a cluster, and {@code team} an app whose
- * permissions depend on memberships.
+ * <p>Five packages serve other tests. {@code kernel} checks the histories of single documents, {@code contract} checks
+ * implementations of storage, {@code failover} simulates the servers of a cluster, {@code team} an app whose
+ * permissions depend on memberships, and {@code intent} users whose work no statement may lose.
  */
 @NullMarked
 package io.ibid.simulation;

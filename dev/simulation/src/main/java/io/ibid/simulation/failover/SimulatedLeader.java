@@ -200,11 +200,11 @@ final class SimulatedLeader implements SimulatedNetwork.Port {
     }
 
     @Override
-    public Grant authenticate(boolean claimsServer, byte[] credential) {
+    public byte[] authenticate(boolean claimsServer, byte[] credential) {
         if (credential.length == 0 && credential().length > 0) {
             throw new IbidException(ErrorCode.PERMISSION_DENIED, "both peers need a login");
         }
-        return credential.length == 0 ? Grant.unrestricted(claimsServer) : Grant.decode(credential);
+        return credential.length == 0 ? Grant.unrestricted(claimsServer).encode() : credential;
     }
 
     /** A paused process accepts connections, and reads from them when it resumes. */

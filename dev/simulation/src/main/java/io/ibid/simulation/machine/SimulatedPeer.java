@@ -585,15 +585,16 @@ public final class SimulatedPeer {
         }
 
         @Override
-        public Grant authenticate(boolean claimsServer, byte[] credential) {
+        public byte[] authenticate(boolean claimsServer, byte[] credential) {
             if (requiresLogins && (credential.length == 0 || grant == null)) {
                 throw new IbidException(ErrorCode.PERMISSION_DENIED, "both peers need a login");
             }
             if (credential.length == 0) {
-                return weakened(Grant.unrestricted(claimsServer && believesServers), withoutLogin);
+                return weakened(Grant.unrestricted(claimsServer && believesServers), withoutLogin)
+                        .encode();
             }
             Grant shown = Grant.decode(credential);
-            return weakened(shown, shown.permissions());
+            return weakened(shown, shown.permissions()).encode();
         }
 
         /**

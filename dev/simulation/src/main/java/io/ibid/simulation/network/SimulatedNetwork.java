@@ -91,9 +91,9 @@ public final class SimulatedNetwork {
 
         default void credentialOutdated(byte[] shown) {}
 
-        /** Returns the grant of a remote peer that presents this credential. */
-        default Grant authenticate(boolean claimsServer, byte[] credential) {
-            return Grant.unrestricted(claimsServer);
+        /** Returns the encoded grant of a remote peer that presents this credential. */
+        default byte[] authenticate(boolean claimsServer, byte[] credential) {
+            return Grant.unrestricted(claimsServer).encode();
         }
     }
 
@@ -487,7 +487,7 @@ public final class SimulatedNetwork {
 
         @Override
         public byte[] authenticate(byte[] peerKey, boolean claimsServer, byte[] credential) {
-            return process.authenticate(claimsServer, credential).encode();
+            return process.authenticate(claimsServer, credential);
         }
 
         @Override

@@ -1,0 +1,84 @@
+package io.ibid.acceptance.releases;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import io.ibid.simulation.intent.IntentFeature;
+import io.ibid.simulation.intent.IntentRun;
+import io.ibid.simulation.intent.ReleaseLoader;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.EnumSet;
+import java.util.Set;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.slf4j.LoggerFactory;
+
+/** Runs the oracle of intent with the jars of release 0.5.0: on one device, and on all peers to find its known losses. */
+@Tag("long")
+class ReleasedIntentTest {
+    private static final Logger SYNC_LOG = (Logger) LoggerFactory.getLogger("io.ibid.core.sync");
+
+    private static ReleaseLoader release;
+
+    @BeforeAll
+    static void load(@TempDir Path folder) throws Exception {
+        SYNC_LOG.setLevel(Level.ERROR); // each broken link warns
+        release = new ReleaseLoader(ReleasedBuild.V0_5_0.classPath(folder));
+    }
+
+    @AfterAll
+    static void unload() throws IOException {
+        SYNC_LOG.setLevel(null);
+        if (release != null) {
+            release.close();
+        }
+    }
+
+    static LongStream seeds() {
+        Long seed = Long.getLong("ibid.seed");
+        return seed != null ? LongStream.of(seed) : LongStream.range(800, 1_200);
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void no_work_is_lost_beside_a_device_of_the_release(long seed) {
+        IntentRun.verify(seed, IntentFeature.of(seed), release);
+    }
+
+    @Test
+    void the_release_discards_counts() {
+        assertFinds("counter: .*");
+    }
+
+    @Test
+    void the_release_loses_lines_when_a_form_is_saved() {
+        assertFinds("list: .* is MISSING.*", IntentFeature.FORMS, IntentFeature.UPSERTS);
+    }
+
+    @Test
+    void the_release_does_not_warn_a_server_without_the_schema() {
+        assertFinds("split write: server .* but \\[]", IntentFeature.SERVER_WITHOUT_SCHEMA);
+    }
+
+    @Test
+    void the_release_drops_the_hidden_values_of_an_array() {
+        assertFinds("array: .*", IntentFeature.ARRAYS);
+    }
+
+    private static void assertFinds(String pattern, IntentFeature... chosen) {
+        Set<IntentFeature> features = EnumSet.of(IntentFeature.RELEASE_EVERYWHERE, chosen);
+        assertThat(LongStream.range(0, 40)
+                        .boxed()
+                        .flatMap(seed -> IntentRun.play(seed, features, release).stream())
+                        .map(Throwable::getMessage))
+                .anyMatch(message -> message.matches(pattern));
+    }
+}

@@ -1,0 +1,182 @@
+package io.ibid.simulation.intent;
+
+import io.ibid.core.value.Json;
+import io.ibid.simulation.machine.SimulatedPeer;
+import io.ibid.simulation.network.SimulatedNetwork;
+import io.ibid.simulation.network.VirtualTime;
+import io.ibid.simulation.oracle.Violation;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One seeded run, in which the users of a server and four devices work on one order. Each step has its own random
+ * numbers, so a failing run can be repeated with fewer steps.
+ */
+public final class IntentRun {
+    private static final int STEPS = 48;
+    private static final long ROUND_US = 5_000_000;
+    private static final int ROUNDS_MAX = 60;
+
+    private final long seed;
+    private final Set<IntentFeature> features;
+    private final VirtualTime time = new VirtualTime();
+    private final SimulatedNetwork network;
+    private final boolean isMesh;
+    private final List<OrderUser> users = new ArrayList<>();
+    private final OrderHistory order = new OrderHistory();
+
+    private IntentRun(long seed, Set<IntentFeature> features, @Nullable ReleaseLoader release) {
+        this.seed = seed;
+        this.features = features;
+        SplittableRandom random = new SplittableRandom(seed);
+        network = new SimulatedNetwork(time, random.split(), 200_000, 1L << 40);
+        isMesh = random.nextBoolean();
+        OrderApp backend = features.contains(IntentFeature.SERVER_WITHOUT_SCHEMA) ? OrderApp.UNDECLARED : OrderApp.NEW;
+        boolean isAllReleased = features.contains(IntentFeature.RELEASE_EVERYWHERE);
+        OrderApp released = release == null ? OrderApp.IMITATED : OrderApp.RELEASED;
+        for (OrderApp app :
+                List.of(backend, OrderApp.NEW, OrderApp.OLD, OrderApp.NEW, isAllReleased ? OrderApp.OLD : released)) {
+            int number = users.size();
+            StatementPeer peer = app == OrderApp.RELEASED || isAllReleased
+                    ? Objects.requireNonNull(release).peer(time, network, random.split(), number)
+                    : new CorePeer(time, network, random.split(), number);
+            users.add(new OrderUser(number == 0 ? "server" : "device " + number, peer, app, features));
+            start(number);
+        }
+    }
+
+    /**
+     * Plays a seed, and returns its first violation.
+     *
+     * @param release the code of 0.5.0 for one device, or null to imitate its writes
+     */
+    public static Optional<Violation> play(long seed, Set<IntentFeature> features, @Nullable ReleaseLoader release) {
+        return new IntentRun(seed, features, release).playSteps(allSteps());
+    }
+
+    /** Plays a seed. After a violation, it leaves out the needless steps, and fails with the remaining statements. */
+    public static void verify(long seed, Set<IntentFeature> features, @Nullable ReleaseLoader release) {
+        List<Integer> steps = allSteps();
+        IntentRun shortest = new IntentRun(seed, features, release);
+        Violation violation = shortest.playSteps(steps).orElse(null);
+        if (violation == null) {
+            return;
+        }
+        for (int length = STEPS / 2; length > 0; length /= 2) {
+            for (int end = steps.size(); end > 0; end -= length) {
+                List<Integer> fewer = new ArrayList<>(steps);
+                fewer.subList(Math.max(0, end - length), end).clear();
+                IntentRun run = new IntentRun(seed, features, release);
+                Violation found = run.playSteps(fewer).orElse(null);
+                if (found != null && found.invariant().equals(violation.invariant())) {
+                    steps = fewer;
+                    shortest = run;
+                    violation = found;
+                }
+            }
+        }
+        throw new AssertionError(
+                "Seed " + seed + " with " + features + ": " + violation.getMessage() + "\n"
+                        + String.join("\n", shortest.order.transcript),
+                violation);
+    }
+
+    private static List<Integer> allSteps() {
+        return IntStream.range(0, STEPS).boxed().toList();
+    }
+
+    private Optional<Violation> playSteps(List<Integer> steps) {
+        try {
+            steps.forEach(this::step);
+            settle();
+            checkAtRest();
+            return Optional.empty();
+        } catch (Violation violation) {
+            return Optional.of(violation);
+        }
+    }
+
+    private void step(int step) {
+        SplittableRandom random = new SplittableRandom(seed * STEPS + step).split();
+        int number = random.nextInt(users.size());
+        disturb(number, random.split());
+        users.get(number).act(order, random.split(), step + 1);
+        time.runUntil(time.nowUs() + random.nextLong(random.nextInt(3) == 0 ? 2_000_000 : 2_000));
+    }
+
+    private void disturb(int number, SplittableRandom random) {
+        OrderUser user = users.get(number);
+        switch (random.nextInt(30)) {
+            case 0, 1 -> {
+                for (int other = 0; other < users.size(); other++) {
+                    network.cut(address(number), address(other));
+                    network.cut(address(other), address(number));
+                }
+            }
+            case 2 -> network.cut(address(number), address(random.nextInt(users.size())));
+            case 3, 4, 5 -> network.healAll();
+            case 6 -> network.resetOne();
+            case 7 -> {
+                order.transcript.add("- " + address(number) + " restarts");
+                user.peer.kill(random.nextBoolean());
+                start(number);
+            }
+            case 8, 9 -> {
+                if (number > 0 && features.contains(IntentFeature.EVICTIONS)) {
+                    user.visit(order, OrderScreen::evict);
+                }
+            }
+            default -> {}
+        }
+    }
+
+    /** Each device dials the server, and in a mesh also the device before it. */
+    private void start(int number) {
+        users.get(number)
+                .peer
+                .start(IntStream.range(0, number)
+                        .filter(other -> other == 0 || (isMesh && other == number - 1))
+                        .mapToObj(IntentRun::address)
+                        .toList());
+    }
+
+    /** Ends the faults, and waits until all peers have every write and show the same, or for a bounded time. */
+    private void settle() {
+        network.healAll();
+        for (int round = 0; round < ROUNDS_MAX; round++) {
+            time.runUntil(time.nowUs() + ROUND_US);
+            List<OrderScreen> screens = new ArrayList<>();
+            users.forEach(user -> user.visit(order, screens::add));
+            if (screens.stream()
+                    .allMatch(screen -> screen.hasReceivedAll() && screen.stored.equals(screens.getFirst().stored))) {
+                return;
+            }
+        }
+    }
+
+    /** Every intent counts now, whether or not a peer claims to have received it. */
+    private void checkAtRest() {
+        Set<String> copies = new TreeSet<>();
+        for (OrderUser user : users) {
+            user.visit(order, screen -> {
+                IntentOracle.check(order.all(), screen.stored, true);
+                screen.read();
+                copies.add(Json.write(screen.stored));
+            });
+        }
+        if (copies.size() > 1) {
+            throw new Violation("convergence", "the peers show " + copies);
+        }
+    }
+
+    private static String address(int number) {
+        return SimulatedPeer.ADDRESS + number;
+    }
+}

@@ -1,0 +1,168 @@
+package io.ibid.simulation.intent;
+
+import static io.ibid.simulation.intent.OrderValues.print;
+
+import io.ibid.core.value.Json;
+import io.ibid.core.value.Value;
+import io.ibid.simulation.intent.StatementPeer.OrderTransaction;
+import io.ibid.simulation.intent.StatementPeer.StatementReply;
+import io.ibid.simulation.intent.StatementPeer.WriteReceipt;
+import io.ibid.simulation.oracle.Violation;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** An app's access to one order during one transaction. It checks the order before and after a write, and the warnings. */
+final class OrderScreen {
+    private static final String SPLIT_REMEDY = "ibid schema set";
+
+    /** The fields that a server without the schema writes with another type. */
+    private static final List<String> SPLITTABLE = List.of("guests", "position");
+
+    private final String user;
+    private final OrderApp app;
+    private final OrderHistory history;
+    private final OrderTransaction transaction;
+    private final List<Intent> received;
+
+    /** The order with all its declared values when the transaction began. It is empty if there was none. */
+    final Value.Struct stored;
+
+    /** What a server without the schema would show of {@link #stored}. */
+    private final Value.Struct undeclared;
+
+    OrderScreen(String user, OrderApp app, OrderHistory history, OrderTransaction transaction) {
+        this.user = user;
+        this.app = app;
+        this.history = history;
+        this.transaction = transaction;
+        received = history.receivedBy(transaction);
+        stored = row(select(OrderApp.RELEASED));
+        undeclared = row(select(OrderApp.UNDECLARED));
+        IntentOracle.check(received, stored, false);
+    }
+
+    boolean hasReceivedAll() {
+        return received.size() == history.all().size();
+    }
+
+    Intent newIntent() {
+        return new Intent(Set.copyOf(received));
+    }
+
+    /** Whether the field exists, and shows the same with and without a schema. */
+    boolean isUndivided(String field) {
+        return stored.indexOf(field) >= 0 && !isSplit(field);
+    }
+
+    private boolean isSplit(String field) {
+        return !stored.get(field).equals(undeclared.get(field));
+    }
+
+    /** Returns the order as the app shows it. An app that shows another value than the server must warn. */
+    Value.Struct read() {
+        StatementReply reply = select(app);
+        Value.Struct order = row(reply);
+        if (app == OrderApp.OLD || app == OrderApp.NEW) {
+            SPLITTABLE.stream()
+                    .filter(this::isSplit)
+                    .forEach(field -> requireWarning("split read", reply, field, SPLIT_REMEDY));
+            if (!order.get("guests").equals(stored.get("guests"))
+                    || !OrderValues.lineIds(order).equals(OrderValues.lineIds(stored))) {
+                throw new Violation("screen", user + " sees " + print(order) + " of " + print(stored));
+            }
+        }
+        return order;
+    }
+
+    /**
+     * Runs a statement, which must have the intended effect at once.
+     *
+     * @param mayBeRejected whether it may instead change nothing, and name the directive that shows hidden values
+     */
+    StatementReply write(Intent intent, String statement, Map<String, Value> arguments, boolean mayBeRejected) {
+        String json = print(Value.Struct.of(arguments));
+        StatementReply reply = transaction.run(app.schema(), statement, json);
+        WriteReceipt receipt = transaction.receipt();
+        history.transcript.add("%s %s, after %s: %s %s"
+                .formatted(
+                        receipt == null ? "-" : history.all().size(),
+                        user,
+                        history.numbers(received),
+                        statement.replace(app.collection(), "orders"),
+                        arguments.isEmpty() ? "" : json));
+        reply.warnings().forEach(warning -> history.transcript.add("    warning: " + warning));
+        List<Intent> effective = new ArrayList<>(received);
+        String error = reply.error();
+        if (error == null) {
+            effective.add(intent);
+        } else if (mayBeRejected
+                && error.startsWith("QUERY_EVALUATION")
+                && error.contains("rows")
+                && error.contains("#undeclared")) {
+            history.transcript.add("    error: " + error);
+        } else {
+            throw new Violation("statement", error);
+        }
+        if (error == null && receipt != null) {
+            history.add(intent, receipt);
+        }
+        Value.Struct after = row(select(OrderApp.RELEASED));
+        IntentOracle.check(effective, after, false);
+        if (error == null && !after.isEmpty() && !app.isReleased()) {
+            checkSplitWarnings(reply, after);
+        }
+        return reply;
+    }
+
+    /** A write must warn if it hides a value from the other side, and must not name a split where there is none. */
+    private void checkSplitWarnings(StatementReply reply, Value.Struct after) {
+        Value.Struct undeclaredAfter = row(select(OrderApp.UNDECLARED));
+        boolean hasSplit = false;
+        for (String field : SPLITTABLE) {
+            boolean isSplitAfter = !after.get(field).equals(undeclaredAfter.get(field));
+            hasSplit |= isSplitAfter || isSplit(field);
+            if (isSplitAfter ? isUndivided(field) : isSplit(field)) {
+                requireWarning("split write", reply, field, SPLIT_REMEDY);
+            }
+        }
+        if (!hasSplit && reply.warnings().stream().anyMatch(warning -> warning.contains(SPLIT_REMEDY))) {
+            throw new Violation("false warning", user + " is warned, although both sides show the same");
+        }
+    }
+
+    /** Requires one warning that contains all these words. */
+    void requireWarning(String invariant, StatementReply reply, String... words) {
+        if (reply.warnings().stream().noneMatch(warning -> Stream.of(words).allMatch(warning::contains))) {
+            throw new Violation(
+                    invariant, user + " gets no warning with " + List.of(words) + ", but " + reply.warnings());
+        }
+    }
+
+    void evict() {
+        history.transcript.add("- " + user + " evicts the order");
+        succeed(app, "EVICT FROM orders" + where());
+    }
+
+    String where() {
+        return " WHERE _id = '" + OrderHistory.ID + "'";
+    }
+
+    private StatementReply select(OrderApp reader) {
+        return succeed(reader, "SELECT * FROM " + reader.collection() + where());
+    }
+
+    private StatementReply succeed(OrderApp caller, String statement) {
+        StatementReply reply = transaction.run(caller.schema(), statement, "{}");
+        if (reply.error() != null) {
+            throw new Violation("statement", statement + ": " + reply.error());
+        }
+        return reply;
+    }
+
+    private static Value.Struct row(StatementReply reply) {
+        return (Value.Struct) Json.parse(reply.row());
+    }
+}
