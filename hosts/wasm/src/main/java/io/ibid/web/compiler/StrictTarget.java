@@ -27,8 +27,10 @@ final class StrictTarget extends WasmGCTarget implements TeaVMWasmGCHost {
         setStrict(true);
         setObfuscated(!keepsNames);
         contributeToCodeGen((context, registry) -> module = context.module());
-        contributeToCodeGen((context, registry) ->
-                context.initializerRegistry().register(start -> StartFunction.split(context.module(), start)));
+        contributeToCodeGen((context, registry) -> context.initializerRegistry().register(start -> {
+            StartFunction.split(context.module(), start);
+            RecursiveClasses.separate(context.module());
+        }));
     }
 
     @Override
