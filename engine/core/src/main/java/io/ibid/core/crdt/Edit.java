@@ -229,13 +229,17 @@ public final class Edit implements FieldWriter {
      */
     public void increment(Path path, long amount) {
         SlotKey key = slotKey(path, FieldType.COUNTER);
-        HiddenStarts.reveal(document, key);
         Slot slot = document.slots.get(key);
         Dot epoch = Variants.currentEpoch(slot, document.epoch(path));
         if (Ablation.NOZERO.isOn() && Variants.newestEpoch(slot) == null) {
             epoch = dot;
         }
         addToShare(key, epoch, amount);
+    }
+
+    /** Lets the {@link HiddenStarts} of a schema's counter count, before an increment drops their cells. */
+    public void revealStart(Path path) {
+        HiddenStarts.reveal(document, slotKey(path, FieldType.COUNTER));
     }
 
     private void addToShare(SlotKey key, Dot epoch, long amount) {

@@ -40,8 +40,8 @@ class MetadataTest {
             "ConcurrentBackports", "Intrinsics", "Processes", "RuntimePlatform", "SlimTls", "StoreKind", "TlsProvider");
 
     /** The first only serves the callers, the second is substituted, and the others map the objects of Java apps. */
-    private static final Set<String> EXEMPT =
-            Set.of("OptionalMethod", "Preloading", "JsonTrees", "LostContent", "UserObjects");
+    private static final Set<String> EXEMPT = Set.of(
+            "OptionalMethod", "Preloading", "JsonTrees", "Jackson3Support", "Jackson3Annotations", "UserObjects");
 
     /** Only Android before API 29 looks for it. */
     private static final String CONSCRYPT = "org.conscrypt.Conscrypt";

@@ -291,7 +291,7 @@ final class ListWriter {
             if (seen instanceof Value.Null) {
                 unset(parent.child(name), FieldType.REGISTER);
             }
-            edit.increment(parent.child(name), TypedFields.integer(given) - count);
+            TypedFields.increment(edit, parent.child(name), TypedFields.integer(given) - count, typing);
             differs = true;
         } else {
             value(parent.child(name), declared, given, seen, stored);

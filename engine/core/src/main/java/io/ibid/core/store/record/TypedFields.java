@@ -325,7 +325,7 @@ public record TypedFields(
             case Modification.Unset unset -> unset(out, path, declared);
             case Modification.Increment increment -> {
                 require(FieldType.COUNTER, applied(declared, FieldType.COUNTER), path);
-                out.increment(path, increment.amount());
+                increment(out, path, increment.amount(), typing);
             }
             case Modification.Restart restart -> {
                 require(FieldType.COUNTER, applied(declared, FieldType.COUNTER), path);
@@ -337,6 +337,13 @@ public record TypedFields(
             }
             case Modification.Default standard -> standard(out, path, declared, seen);
         }
+    }
+
+    static void increment(Edit out, Path path, long amount, Typing typing) {
+        if (typing.hasSchema()) {
+            out.revealStart(path);
+        }
+        out.increment(path, amount);
     }
 
     private void unset(Edit out, Path path, @Nullable FieldType declared) {
