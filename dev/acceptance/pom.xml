@@ -29,6 +29,8 @@
     <dependency><groupId>com.networknt</groupId><artifactId>json-schema-validator</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.webjars.npm</groupId><artifactId>typescript</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.ibid</groupId><artifactId>ibid-testkit</artifactId><scope>test</scope></dependency>
+    <!-- OldestCompilerTest compiles the SDK's sources, which name it. -->
+    <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-databind</artifactId><version>${jackson3}</version><scope>test</scope></dependency>
   </dependencies>
 
   <build>

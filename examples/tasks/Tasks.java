@@ -6,7 +6,6 @@ import io.ibid.DittoQueryResult;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -121,16 +120,8 @@ public final class Tasks {
     }
 
     /** Shows the list after a local or a remote change. */
-    private void show(DittoQueryResult result) {
-        List<Task> tasks = new ArrayList<>();
-        for (var item : result.getItems()) {
-            Map<String, Object> task = item.getValue();
-            tasks.add(new Task(
-                    (String) task.get("_id"), (String) task.get("title"), Boolean.TRUE.equals(task.get("done"))));
-        }
-        synchronized (this) {
-            shown = tasks;
-        }
+    private synchronized void show(DittoQueryResult result) {
+        shown = result.getItems().stream().map(item -> item.as(Task.class)).toList();
         list();
     }
 
@@ -164,21 +155,10 @@ public final class Tasks {
         if (title.isEmpty()) {
             throw new IllegalArgumentException("add what?");
         }
-        ditto.store.execute(
-                "INSERT INTO tasks DOCUMENTS (:task)",
-                Map.of(
-                        "task",
-                        Map.of(
-                                "_id",
-                                UUID.randomUUID().toString(),
-                                "title",
-                                title,
-                                "done",
-                                false,
-                                "deleted",
-                                false,
-                                "createdAt",
-                                System.currentTimeMillis())));
+        String id = UUID.randomUUID().toString();
+        long now = System.currentTimeMillis();
+        Map<String, Object> task = Map.of("_id", id, "title", title, "done", false, "deleted", false, "createdAt", now);
+        ditto.store.execute("INSERT INTO tasks DOCUMENTS (:task)", Map.of("task", task));
     }
 
     /**
