@@ -2,6 +2,9 @@ package io.ibid.core.auth;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.query.Criterion;
+import io.ibid.core.query.IdCondition;
+import io.ibid.core.query.SetCondition;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.query.data.StructRow;
 import io.ibid.core.query.plan.StatementOptions;
@@ -13,16 +16,20 @@ import io.ibid.core.query.syntax.Trees;
 import io.ibid.core.value.Value;
 import java.util.List;
 import java.util.SortedSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A deterministic DQL condition over the fields of one struct, evaluated within the limits of a subscription.
  * Immutable.
  */
-final class Condition {
+final class Condition implements IdCondition {
     private static final String ALIAS = "$subject";
 
     private final String dql;
     private final SubscriptionQuery query;
+
+    /** Null unless the condition names sets. It then decides in place of the query, whose sets are empty. */
+    private final @Nullable SetCondition bySets;
 
     /**
      * @param fields the top-level fields that the condition may read
@@ -34,9 +41,9 @@ final class Condition {
             throw new IbidException(ErrorCode.VALIDATION, "it is nested deeper than " + Parser.SHALLOW + " levels");
         }
         this.dql = dql;
+        this.bySets = null;
         Expression parsed = Parser.parseExpression(dql);
-        query = SubscriptionQuery.prepare(
-                "SELECT * FROM `" + ALIAS + "` WHERE " + Printer.print(parsed), StatementOptions.FLEXIBLE, arguments);
+        query = SubscriptionQuery.prepare(asQuery(parsed), StatementOptions.FLEXIBLE, arguments);
         SortedSet<String> read = query.fields();
         Trees.any(parsed, node -> {
             if (node instanceof Expression.Names(int at, List<String> path)) {
@@ -52,7 +59,34 @@ final class Condition {
         });
     }
 
-    /** Returns whether the condition is TRUE for every subject. */
+    private Condition(Condition checked, SetCondition bySets) {
+        this.dql = checked.dql;
+        this.query = checked.query;
+        this.bySets = bySets;
+    }
+
+    /** Like the constructor, for a condition whose parameters are sets, which are empty. */
+    static Condition withSets(String dql, List<String> fields) {
+        Value.Struct sets =
+                Parser.nestsDeeply(dql) ? Value.Struct.EMPTY : SetCondition.emptySetsOf(Parser.parseExpression(dql));
+        Condition checked = new Condition(dql, sets, fields);
+        return sets.isEmpty() ? checked : new Condition(checked, SetCondition.of(asQuery(checked.expression())));
+    }
+
+    private static String asQuery(Expression condition) {
+        return "SELECT * FROM `" + ALIAS + "` WHERE " + Printer.print(condition);
+    }
+
+    Condition withMembers(SetMembers members) {
+        return bySets == null ? this : new Condition(this, bySets.with(members::of));
+    }
+
+    @Nullable
+    SetCondition bySets() {
+        return bySets;
+    }
+
+    /** Returns whether the condition is TRUE for every subject, whatever values its sets have. */
     boolean holdsAlways() {
         return query.isUnfiltered();
     }
@@ -61,12 +95,18 @@ final class Condition {
      * Returns whether the condition is TRUE for the subject. It is not if the evaluation fails or exceeds its limits.
      */
     boolean holdsFor(Value.Struct subject) {
-        return query.matches(StructRow.of(subject, query.typing()));
+        StructRow row = StructRow.of(subject, query.typing());
+        return bySets == null ? query.matches(row) : bySets.matches(row);
     }
 
-    /** Returns the condition as a query on a collection of subjects. */
-    SubscriptionQuery query() {
-        return query;
+    /** See {@link SubscriptionQuery#criteria}. */
+    List<List<Criterion>> criteria() {
+        return bySets == null ? query.criteria() : bySets.criteria();
+    }
+
+    @Override
+    public List<List<Criterion>> idCriteria() {
+        return bySets == null ? query.idCriteria() : bySets.idCriteria();
     }
 
     /** Parses the condition anew: few callers need the tree, and a server holds many conditions. */
@@ -76,7 +116,7 @@ final class Condition {
 
     /** Returns a string that is equal for conditions that differ only in spelling. */
     String canonicalText() {
-        return query.canonicalText();
+        return bySets == null ? query.canonicalText() : dql;
     }
 
     /**

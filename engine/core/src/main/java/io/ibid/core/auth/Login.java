@@ -9,9 +9,13 @@ import org.jspecify.annotations.Nullable;
  *
  * @param authorities the public keys of the certificate authorities whose revocations this peer obeys, the newest first
  * @param attestation proves the grant to peers that have no link to this one; null if the server issues none
+ * @param sets null if the permissions have none, or a release before 0.6.0 has issued or saved the login
  */
 public record Login(
-        Grant grant, List<PeerKey> authorities, @Nullable Attestation attestation) {
+        Grant grant,
+        List<PeerKey> authorities,
+        @Nullable Attestation attestation,
+        @Nullable LoginSets sets) {
     /** The login of a peer that has no credential. */
     public static final Login NONE = new Login(Grant.UNRESTRICTED, List.of());
 
@@ -20,7 +24,11 @@ public record Login(
     }
 
     public Login(Grant grant, List<PeerKey> authorities) {
-        this(grant, authorities, null);
+        this(grant, authorities, null, null);
+    }
+
+    public Login(Grant grant, List<PeerKey> authorities, @Nullable Attestation attestation) {
+        this(grant, authorities, attestation, null);
     }
 
     /** Returns the user's id, or null for {@link #NONE}. */

@@ -37,21 +37,25 @@ public final class Permissions implements DocumentAccess {
     private final Rules write;
     private final boolean remoteQuery;
     private final Value holder;
+    private final SetMembers members;
 
-    private Permissions(Value.Struct value) {
+    private Permissions(Value.Struct value, boolean hasSets) {
         requireKnown(value, "", List.of("read", "write", "remoteQuery", "qlVersion"));
         Rules.Language language = Rules.Language.of(value.get("qlVersion"), "qlVersion", Rules.Language.EITHER);
         this.value = value;
-        this.read = Rules.parse(value.get("read"), "read", language);
-        this.write = Rules.parse(value.get("write"), "write", language);
+        this.read = Rules.parse(value.get("read"), "read", language, hasSets);
+        this.write = Rules.parse(value.get("write"), "write", language, hasSets);
         this.remoteQuery = flag(value.get("remoteQuery"), "remoteQuery");
         this.holder = value;
+        this.members = SetMembers.EMPTY;
     }
 
-    private Permissions(Permissions same, Value holder) {
+    private Permissions(Permissions same, Value holder, SetMembers members) {
         this.value = same.value;
-        this.read = same.read;
-        this.write = same.write;
+        boolean areSame = members.equals(same.members);
+        this.members = members;
+        this.read = areSame ? same.read : same.read.withMembers(members);
+        this.write = areSame ? same.write : same.write.withMembers(members);
         this.remoteQuery = same.remoteQuery;
         this.holder = holder;
     }
@@ -67,7 +71,24 @@ public final class Permissions implements DocumentAccess {
             throw invalid("their JSON has " + bytes + " bytes, and the limit is "
                     + TransportThreshold.PERMISSIONS_BYTES.value() + "; use fewer or shorter rules");
         }
-        return new Permissions(value);
+        return new Permissions(value, /* hasSets= */ false);
+    }
+
+    /**
+     * Compiles rules that may name sets as parameters, as in {@code _id.job IN :mine}. The sets are empty. A server derives
+     * such rules from a template that it has checked, so a further value never takes a right away.
+     */
+    public static Permissions parseWithSets(Value.Struct value) {
+        return new Permissions(value, /* hasSets= */ true);
+    }
+
+    /** Returns the same rules with other values in their sets. The cost does not depend on the number of values. */
+    public Permissions withMembers(SetMembers next) {
+        return next.equals(members) ? this : new Permissions(this, holder, next);
+    }
+
+    public SetMembers members() {
+        return members;
     }
 
     /** Compiles permissions from JSON, as {@link #parse(Value.Struct)} does. */
@@ -108,7 +129,7 @@ public final class Permissions implements DocumentAccess {
         return new IbidException(ErrorCode.VALIDATION, "invalid permissions: " + cause);
     }
 
-    /** Returns the value that {@link #parse} was given. */
+    /** Returns the value that {@link #parse} was given, which lacks the {@link #members}. */
     public Value.Struct toValue() {
         return value;
     }
@@ -120,7 +141,7 @@ public final class Permissions implements DocumentAccess {
 
     /** Returns equal permissions with a {@link #holder} that outlasts them, as a user does whose sets change. */
     public Permissions heldBy(Value lasting) {
-        return new Permissions(this, lasting);
+        return new Permissions(this, lasting, members);
     }
 
     public Rules read() {
@@ -186,7 +207,7 @@ public final class Permissions implements DocumentAccess {
 
     @Override
     public boolean equals(@Nullable Object other) {
-        return other instanceof Permissions that && value.equals(that.value);
+        return other instanceof Permissions that && value.equals(that.value) && members.equals(that.members);
     }
 
     @Override
@@ -196,6 +217,6 @@ public final class Permissions implements DocumentAccess {
 
     @Override
     public String toString() {
-        return Json.write(value);
+        return Json.write(value) + (members.isEmpty() ? "" : " with " + members.bySet());
     }
 }

@@ -2,8 +2,9 @@ package io.ibid.core.auth;
 
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.Criterion;
+import io.ibid.core.query.IdCondition;
 import io.ibid.core.query.PredicateIndex;
-import io.ibid.core.query.SubscriptionQuery;
+import io.ibid.core.query.SetCondition;
 import io.ibid.core.query.legacy.LegacyCondition;
 import io.ibid.core.query.syntax.QueryException;
 import io.ibid.core.value.ByteReader;
@@ -38,6 +39,11 @@ public final class Rules {
             conditions.stream().map(Condition::canonicalText).sorted().forEach(texts::text);
             long hash = new ByteReader(Sha256.digest().digest(texts.toByteArray())).fixed64();
             return new Entry(conditions, conditions.stream().anyMatch(Condition::holdsAlways), hash >>> 2 | 4);
+        }
+
+        Entry withMembers(SetMembers members) {
+            return new Entry(
+                    conditions.stream().map(rule -> rule.withMembers(members)).toList(), coversAll, tag);
         }
     }
 
@@ -76,7 +82,7 @@ public final class Rules {
     }
 
     /** @param path {@code read} or {@code write}, for errors */
-    static Rules parse(Value value, String path, Language unstated) {
+    static Rules parse(Value value, String path, Language unstated, boolean hasSets) {
         Value.Struct fields = Permissions.object(value, path);
         Permissions.requireKnown(fields, path + ".", List.of("everything", "queriesByCollection", "qlVersion"));
         Language language = Language.of(fields.get("qlVersion"), path + ".qlVersion", unstated);
@@ -91,22 +97,29 @@ public final class Rules {
                 byCollection.put(
                         queries.name(i),
                         Entry.of(rules.stream()
-                                .map(rule -> compile(rule, at, language))
+                                .map(rule -> compile(rule, at, language, hasSets))
                                 .toList()));
             }
         }
         return new Rules(Permissions.flag(fields.get("everything"), path + ".everything"), byCollection);
     }
 
-    private static Condition compile(Value rule, String path, Language language) {
+    private static Condition compile(Value rule, String path, Language language, boolean hasSets) {
         if (!(rule instanceof Value.Text(String text))) {
             throw Permissions.invalid(path + " must hold strings, not " + Json.write(rule));
         }
         try {
-            return new Condition(language.toDql(text), Value.Struct.EMPTY, ID);
+            String dql = language.toDql(text);
+            return hasSets ? Condition.withSets(dql, ID) : new Condition(dql, Value.Struct.EMPTY, ID);
         } catch (IbidException e) {
             throw Permissions.invalid("the rule " + Json.write(rule) + " in " + path + ": " + Condition.causeOf(e));
         }
+    }
+
+    Rules withMembers(SetMembers members) {
+        SortedMap<String, Entry> filled = new TreeMap<>();
+        byCollection.forEach((collection, entry) -> filled.put(collection, entry.withMembers(members)));
+        return new Rules(everything, filled);
     }
 
     /** Returns the collections that have rules, in ascending order. */
@@ -158,7 +171,7 @@ public final class Rules {
         }
         List<Criterion> all = new ArrayList<>();
         for (Condition condition : conditions(collection)) {
-            List<Criterion> criteria = index.leastShared(condition.query().criteria());
+            List<Criterion> criteria = index.leastShared(condition.criteria());
             if (criteria == null) {
                 return null;
             }
@@ -167,9 +180,26 @@ public final class Rules {
         return List.copyOf(all);
     }
 
-    /** Returns the rules of the collection as queries, for their criteria. The queries name no real collection. */
-    public List<SubscriptionQuery> queries(String collection) {
-        return conditions(collection).stream().map(Condition::query).toList();
+    /** Returns the rules of the collection, for their criteria. */
+    public List<IdCondition> queries(String collection) {
+        return List.copyOf(conditions(collection));
+    }
+
+    /** Returns whether it depends on sets which documents of the collection are covered. */
+    public boolean namesSets(String collection) {
+        return !coversAll(collection) && conditions(collection).stream().anyMatch(rule -> rule.bySets() != null);
+    }
+
+    /** Returns the rules by which a gain or a loss of these values can change what is covered of the collection. */
+    public List<SetCondition> dependingOn(SetMembers values, String collection) {
+        List<SetCondition> rules = new ArrayList<>();
+        for (Condition condition : coversAll(collection) ? List.<Condition>of() : conditions(collection)) {
+            SetCondition rule = condition.bySets();
+            if (rule != null && rule.sets().stream().anyMatch(values.bySet()::containsKey)) {
+                rules.add(rule);
+            }
+        }
+        return rules;
     }
 
     /** Returns whether the collection's rule at this index, in the order of the JSON, holds for the id. */
@@ -189,7 +219,7 @@ public final class Rules {
 
     /**
      * Returns a number that identifies the rules of a collection: 0 if they cover all of it, {@link #TAG_NONE} if they
-     * cover none, and otherwise a larger hash.
+     * cover none, and otherwise a larger hash. The values of sets do not count.
      */
     public long tag(String collection) {
         Entry entry = byCollection.get(collection);

@@ -384,7 +384,7 @@ public final class Database {
      *     take over both calls
      */
     public void setLogin(Login login, Runnable applied, Consumer<IbidException> failed) {
-        sync.setLogin(login);
+        sync.setLogin(login, login.grant().permissions());
         presence.setLogin(login);
         chooser.setLogin(login.grant());
         liveQueries.rerunCallersOf(PeerFunction.MAY_WRITE);

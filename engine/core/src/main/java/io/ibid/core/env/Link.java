@@ -58,6 +58,14 @@ public interface Link {
     /** Called when the server has reported that the sets of the {@link #credential} have changed. */
     default void credentialOutdated() {}
 
+    /** Whether the {@link #credential} is the token of the login that identifies this device, and not one at a further server. */
+    default boolean showsOwnLogin() {
+        return false;
+    }
+
+    /** Requests an exchange of the token while this link stays open, because the credential for neighbours is outdated. */
+    default void refreshCredential() {}
+
     /**
      * Verifies that the remote peer has the identity that its HELLO claims, and decides what it may do. The core takes
      * the server role from the result alone.

@@ -1,6 +1,8 @@
 package io.ibid.core.membership;
 
+import io.ibid.core.auth.LoginSets;
 import io.ibid.core.auth.Permissions;
+import io.ibid.core.auth.SetMembers;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.ColumnQuery;
 import io.ibid.core.query.data.Row;
@@ -13,6 +15,7 @@ import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.threshold.TransportThreshold;
+import io.ibid.core.value.MerkleSet;
 import io.ibid.core.value.Value;
 import io.ibid.core.value.ValueOrder;
 import java.util.ArrayList;
@@ -34,6 +37,7 @@ public final class FilledSets {
     private final List<SetValues> sets = new ArrayList<>();
     private final SortedSet<String> collections = new TreeSet<>();
     private final Permissions permissions;
+    private final Permissions full;
     private final Published.Position position;
 
     FilledSets(PermissionsTemplate template, Value.Struct loginArguments, Published snapshot) {
@@ -67,6 +71,14 @@ public final class FilledSets {
                     set.skipped()));
         }
         this.permissions = fill(template, sortedValues());
+        SetMembers members = SetMembers.EMPTY;
+        for (int i = 0; i < sets.size(); i++) {
+            if (evaluated.get(i).uses() > 0) {
+                members = members.with(
+                        sets.get(i).name(), MerkleSet.of(sets.get(i).values()));
+            }
+        }
+        this.full = template.withSetParameters().withMembers(members);
     }
 
     static Permissions fill(PermissionsTemplate template, Map<String, List<Value>> values) {
@@ -96,6 +108,27 @@ public final class FilledSets {
     /** Returns the filled rules. Their lists are sorted, so the same values in another order give equal permissions. */
     public Permissions permissions() {
         return permissions;
+    }
+
+    /** Returns the rules with all values of the sets that they name. */
+    public Permissions full() {
+        return full;
+    }
+
+    /** Returns the values that the credential holds. */
+    public SetMembers credentialMembers() {
+        return full.members();
+    }
+
+    /** @param evaluatedAtMs the wall time before the snapshot was taken */
+    public LoginSets forLogin(long evaluatedAtMs) {
+        return new LoginSets(
+                full.withMembers(credentialMembers()),
+                sets.stream()
+                        .filter(SetValues::isTruncated)
+                        .map(SetValues::name)
+                        .toList(),
+                evaluatedAtMs);
     }
 
     public List<SetValues> sets() {

@@ -116,6 +116,14 @@ public final class PermissionsTemplate {
         return Permissions.parse(fill(set -> List.of()));
     }
 
+    /** Returns the rules with the claims filled in, and with each set as an empty parameter. */
+    public Permissions withSetParameters() {
+        Placeholders.Values values =
+                (name, isList) -> check.setNames().contains(name) ? Value.MISSING : claims.get(name, isList);
+        return Permissions.parseWithSets(
+                Placeholders.mapRules(rulesOf(source), rule -> Placeholders.fill(rule, values)));
+    }
+
     /** Returns the sets and the unfilled rules, as {@link #parse} was given them. */
     public Value.Struct source() {
         return source;

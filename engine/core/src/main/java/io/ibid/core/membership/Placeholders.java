@@ -34,7 +34,7 @@ final class Placeholders {
 
     private Placeholders() {}
 
-    /** Supplies the value of a placeholder. */
+    /** Supplies the value of a placeholder, or MISSING to make it a parameter. */
     interface Values {
         /** @param isList whether the placeholder follows IN; the result must then be an array */
         Value get(String name, boolean isList);
@@ -49,7 +49,8 @@ final class Placeholders {
             String name = token.group(2);
             if (name != null) {
                 boolean isList = token.group(1) != null;
-                String literal = Json.write(values.get(name.strip(), isList));
+                Value value = values.get(name.strip(), isList);
+                String literal = value instanceof Value.Missing ? ":" + name.strip() + " " : Json.write(value);
                 // The spaces keep a sign or a digit from joining its neighbour, as in -{{n}}.
                 filled.append(text, copied, token.start()).append(isList ? "IN " + literal : " " + literal + " ");
                 copied = token.end();

@@ -11,6 +11,7 @@ import io.ibid.core.query.expression.Warnings;
 import io.ibid.core.query.syntax.Expression;
 import io.ibid.core.query.syntax.QueryException;
 import io.ibid.core.value.Value;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +19,9 @@ import org.jspecify.annotations.Nullable;
 final class ConditionFilter implements RowFilter {
     private final Evaluator condition;
     private final Scope.Layout layout;
+    private final List<String> parameterNames;
     private final Value[] parameters;
+    private final long extraSteps;
 
     /** Shared by all tests, so that the list of an IN is sorted once and not for each row. */
     private final @Nullable Object[] caches;
@@ -30,6 +33,8 @@ final class ConditionFilter implements RowFilter {
         layout = compiler.layout(1);
         caches = new Object[layout.caches()];
         parameters = new Value[compiler.parameters().size()];
+        parameterNames = List.copyOf(compiler.parameters().keySet());
+        extraSteps = 0;
         int slot = 0;
         for (Map.Entry<String, Integer> parameter : compiler.parameters().entrySet()) {
             Value value = arguments.get(parameter.getKey());
@@ -42,6 +47,20 @@ final class ConditionFilter implements RowFilter {
             }
             parameters[slot++] = value;
         }
+    }
+
+    private ConditionFilter(ConditionFilter compiled, Value.Struct arguments, long extraSteps) {
+        this.condition = compiled.condition;
+        this.layout = compiled.layout;
+        this.caches = new Object[layout.caches()];
+        this.parameterNames = compiled.parameterNames;
+        this.parameters = parameterNames.stream().map(arguments::get).toArray(Value[]::new);
+        this.extraSteps = extraSteps;
+    }
+
+    /** Returns the same condition with other arguments, and with so many steps beyond the usual limit. */
+    ConditionFilter withArguments(Value.Struct arguments, long steps) {
+        return new ConditionFilter(this, arguments, steps);
     }
 
     /** Returns the value of an expression that reads no row, or null if its evaluation fails. */
@@ -62,7 +81,7 @@ final class ConditionFilter implements RowFilter {
     }
 
     private Scope newScope() {
-        return new Scope(layout, parameters, new FilterLimits(), caches);
+        return new Scope(layout, parameters, new FilterLimits(extraSteps), caches);
     }
 
     /** Returns whether the condition is TRUE for every row. */

@@ -57,7 +57,7 @@ import org.jspecify.annotations.Nullable;
  * {@link #ofCanonical}. The remote peer's settings do not matter, because the head of the text states whether strict
  * mode applies.
  */
-public final class SubscriptionQuery implements RowFilter {
+public final class SubscriptionQuery implements RowFilter, IdCondition {
     private static final String STRICT_HEAD = "/*+ {\"#strict\":true} */ ";
 
     /** The canonical text has explicit parentheses, so each operator may add two levels of nesting. */
@@ -340,6 +340,7 @@ public final class SubscriptionQuery implements RowFilter {
     }
 
     /** Returns the {@link #criteria} that read only the id, including lists that are too long for those. */
+    @Override
     public List<List<Criterion>> idCriteria() {
         return criteria.onId();
     }

@@ -1,6 +1,7 @@
 package io.ibid.core.sync;
 
 import io.ibid.core.auth.Login;
+import io.ibid.core.auth.Permissions;
 import io.ibid.core.auth.Revocation;
 import io.ibid.core.channel.SideChannel;
 import io.ibid.core.env.ConnectionFailure;
@@ -29,6 +30,7 @@ import io.ibid.core.sync.context.RecentChanges;
 import io.ibid.core.sync.context.SyncConfig;
 import io.ibid.core.sync.context.SyncHost;
 import io.ibid.core.sync.peer.Access;
+import io.ibid.core.sync.peer.OwnSets;
 import io.ibid.core.sync.peer.RemotePeer;
 import io.ibid.core.sync.peer.TombstoneTtl;
 import io.ibid.core.sync.progress.Deliveries;
@@ -227,9 +229,10 @@ public final class SyncEngine {
     }
 
     /** Applies this peer's own login. Sessions restart if it changes what they accept or announce. */
-    public void setLogin(Login login) {
+    public void setLogin(Login login, Permissions own) {
         Login before = host.access().login();
         host.access().setLogin(login);
+        host.access().setOwnPermissions(own);
         if (!login.grant().permissions().equals(before.grant().permissions())
                 || !login.grant().userId().equals(before.grant().userId())
                 || !login.authorities().equals(before.authorities())) {
@@ -239,6 +242,14 @@ public final class SyncEngine {
             interestListener.run();
         }
     }
+
+    /** Applies other values of this peer's own sets, under the same login. */
+    public void setOwnPermissions(Permissions own) {
+        host.access().setOwnPermissions(own);
+    }
+
+    /** Must precede {@link #start}. */
+    public void setOwnSets(OwnSets sets) {}
 
     private void warnOfUnreadableSubscriptions() {
         Set<String> before = unreadable;

@@ -81,7 +81,7 @@ public sealed interface Value {
         public static final Array EMPTY = new Array(List.of());
 
         public Array {
-            elements = List.copyOf(elements);
+            elements = elements instanceof MerkleSet.Elements ? elements : List.copyOf(elements);
         }
     }
 

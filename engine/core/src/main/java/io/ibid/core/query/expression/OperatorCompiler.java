@@ -6,6 +6,7 @@ import io.ibid.core.query.function.Casts;
 import io.ibid.core.query.function.Comparison;
 import io.ibid.core.query.function.Truth;
 import io.ibid.core.query.syntax.Expression;
+import io.ibid.core.value.MerkleSet;
 import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
@@ -140,6 +141,9 @@ public final class OperatorCompiler {
             }
             if (!(list instanceof Value.Array values)) {
                 return Value.MISSING;
+            }
+            if (values.elements() instanceof MerkleSet.Elements set) {
+                return Value.of(set.contains(x));
             }
             return cache == CachedList.NONE
                     ? SearchedList.search(x, values.elements())

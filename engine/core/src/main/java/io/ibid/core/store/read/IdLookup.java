@@ -1,11 +1,13 @@
 package io.ibid.core.store.read;
 
 import io.ibid.core.auth.Rules;
+import io.ibid.core.auth.SetMembers;
 import io.ibid.core.index.Entry;
 import io.ibid.core.index.Index;
 import io.ibid.core.index.SpanRange;
 import io.ibid.core.query.Criterion;
-import io.ibid.core.query.SubscriptionQuery;
+import io.ibid.core.query.IdCondition;
+import io.ibid.core.query.SetCondition;
 import io.ibid.core.query.data.IndexCatalogue;
 import io.ibid.core.query.data.IndexShape;
 import io.ibid.core.query.data.Source;
@@ -60,10 +62,10 @@ public final class IdLookup {
     // ---- planning
 
     /** Returns null if one of the conditions needs a scan. Without conditions, the lookup finds nothing. */
-    public static @Nullable IdLookup of(Published snapshot, String collection, List<SubscriptionQuery> conditions) {
+    public static @Nullable IdLookup of(Published snapshot, String collection, List<? extends IdCondition> conditions) {
         List<IndexShape> indexes = snapshot.image().indexes().catalogue().of(collection);
         List<Criterion> chosen = new ArrayList<>();
-        for (SubscriptionQuery condition : conditions) {
+        for (IdCondition condition : conditions) {
             List<List<Criterion>> usable = condition.idCriteria().stream()
                     .filter(criteria -> unindexed(criteria, indexes).isEmpty())
                     .toList();
@@ -78,6 +80,21 @@ public final class IdLookup {
     }
 
     /**
+     * Returns a lookup of the documents that the rules would not cover without these values of their sets. Returns null if
+     * that needs a scan.
+     *
+     * @param rules see {@link Rules#dependingOn}
+     */
+    public static @Nullable IdLookup ofValues(
+            Published snapshot, String collection, List<SetCondition> rules, SetMembers values) {
+        IdLookup byValues = of(
+                snapshot,
+                collection,
+                rules.stream().map(rule -> rule.decidedBy(values::of)).toList());
+        return byValues != null ? byValues : of(snapshot, collection, rules);
+    }
+
+    /**
      * Returns the fields that each need an index before the documents that the rules cover can be looked up. Returns
      * null if no index can serve one of the rules. If a rule could use one of several fields, the last one is named,
      * since rules tend to go from the company to the job.
@@ -87,7 +104,7 @@ public final class IdLookup {
         if (rules.coversAll(collection)) {
             return missing;
         }
-        for (SubscriptionQuery rule : rules.queries(collection)) {
+        for (IdCondition rule : rules.queries(collection)) {
             List<List<Path>> choices = rule.idCriteria().stream()
                     .map(criteria -> unindexed(criteria, indexes.of(collection)))
                     .toList();

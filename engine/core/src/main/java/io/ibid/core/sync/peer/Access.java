@@ -38,6 +38,7 @@ public final class Access {
     private Role role;
     private SyncScopes scopes = new SyncScopes(new TreeMap<>());
     private volatile Login login = Login.NONE;
+    private volatile Permissions own = Permissions.ALL;
     private volatile @Nullable VersionSigner signer;
 
     /** @param isServer whether this peer is a server */
@@ -76,6 +77,15 @@ public final class Access {
 
     public void setLogin(Login next) {
         login = next;
+    }
+
+    /** Returns all that this peer's user may do. With sets, the {@link #login}'s grant has only the part that neighbours honour. */
+    public Permissions ownPermissions() {
+        return own;
+    }
+
+    public void setOwnPermissions(Permissions next) {
+        own = next;
     }
 
     /**
@@ -193,17 +203,17 @@ public final class Access {
 
     /** Returns whether this peer's own login allows it to receive the document. */
     public boolean mayReceive(DocumentKey key) {
-        return isPeerInfo(key.collection()) || login.grant().permissions().mayRead(key.collection(), key.id());
+        return isPeerInfo(key.collection()) || own.mayRead(key.collection(), key.id());
     }
 
     /** Returns whether the write rules of this peer's own login cover the document. No collection is exempt. */
     public boolean loginMayWrite(DocumentKey key) {
-        return login.grant().permissions().mayWrite(key.collection(), key.id());
+        return own.mayWrite(key.collection(), key.id());
     }
 
     /** Returns false if this peer's own login allows it to receive no document of the collection. */
     public boolean mayReceiveSome(String collection) {
-        return isPeerInfo(collection) || login.grant().permissions().mayReadSome(collection);
+        return isPeerInfo(collection) || own.mayReadSome(collection);
     }
 
     private static boolean ownsPeerInfo(RemotePeer remote, DocumentKey key) {

@@ -1,7 +1,7 @@
 package io.ibid.core.sync.peer;
 
 import io.ibid.core.auth.Rules;
-import io.ibid.core.query.SubscriptionQuery;
+import io.ibid.core.query.IdCondition;
 import io.ibid.core.store.read.IdLookup;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.read.ReadSettings;
@@ -29,7 +29,7 @@ public final class Permitted {
 
     /** Returns a lookup that finds at least the permitted documents of the collection; null if it must be scanned. */
     public @Nullable IdLookup lookup(Published snapshot, String collection) {
-        List<SubscriptionQuery> conditions = new ArrayList<>();
+        List<IdCondition> conditions = new ArrayList<>();
         for (Rules rules : anyOf) {
             if (rules.coversAll(collection) || collection.equals(DocumentKey.SMALL_PEER_INFO)) {
                 return null;
