@@ -15,6 +15,7 @@ import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.threshold.TransportThreshold;
+import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.MerkleSet;
 import io.ibid.core.value.Value;
 import io.ibid.core.value.ValueOrder;
@@ -67,8 +68,7 @@ public final class FilledSets {
                     template.queryOf(definition),
                     set.query().collection(),
                     values,
-                    isTruncated,
-                    set.skipped()));
+                    values.size(), 0, isTruncated, set.skipped(), List.of()));
         }
         this.permissions = fill(template, sortedValues());
         SetMembers members = SetMembers.EMPTY;
@@ -147,6 +147,18 @@ public final class FilledSets {
             }
         }
         return true;
+    }
+
+    /** Returns up to {@code max} husks that would give the set a value if they were inserted again. It runs a query. */
+    public List<DocumentId> skippedHusks(String set, Published snapshot, int max) {
+        ColumnQuery query = evaluated.get(sets.stream().map(SetValues::name).toList().indexOf(set)).query();
+        List<DocumentId> husks = new ArrayList<>();
+        query.forEachMatch(snapshot.source(new ReadSettings(false)), row -> {
+            if (husks.size() < max && rowOf(snapshot, new DocumentKey(query.collection(), row.documentId())) == null) {
+                husks.add(row.documentId());
+            }
+        }, husks::clear);
+        return husks;
     }
 
     /** Estimates the heap size, for a cache. */

@@ -6,6 +6,7 @@ import io.ibid.core.env.PeerKey;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.value.Value;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,8 +50,13 @@ public final class Membership {
 
     /** @param nowMs the time of the login */
     public Membership(PermissionsTemplate template, String user, long nowMs) {
+        this(template, user, nowMs, () -> nowMs);
+    }
+
+    /** @param wallMs the server's wall clock, which any thread may read */
+    public Membership(PermissionsTemplate template, String user, long loginMs, LongSupplier wallMs) {
         this.template = template;
-        this.arguments = SetDefinition.arguments(user, nowMs);
+        this.arguments = SetDefinition.arguments(user, loginMs);
     }
 
     public PermissionsTemplate template() {
@@ -109,8 +115,7 @@ public final class Membership {
      * Returns the sets of the token with these permissions if changes outpace its device: the token before it never
      * synced, or it has lost a value already. Otherwise returns null.
      */
-    @Nullable
-    FilledSets outpacedSets(Permissions permissions) {
+    public @Nullable FilledSets outpacedSets(Permissions permissions) {
         Issued token = issued;
         Verified known = newest;
         if (token == null || !token.sets.permissions().equals(permissions)) {

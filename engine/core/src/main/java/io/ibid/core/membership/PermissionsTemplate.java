@@ -3,9 +3,11 @@ package io.ibid.core.membership;
 import static io.ibid.core.membership.Placeholders.invalid;
 
 import io.ibid.core.auth.Permissions;
+import io.ibid.core.auth.SetMembers;
 import io.ibid.core.error.NearestName;
 import io.ibid.core.threshold.TransportThreshold;
 import io.ibid.core.value.Value;
+import io.ibid.core.value.ValueOrder;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -114,6 +116,11 @@ public final class PermissionsTemplate {
     /** Returns the permissions of a user who is a member of nothing. Without sets, they are the only ones. */
     public Permissions withEmptySets() {
         return Permissions.parse(fill(set -> List.of()));
+    }
+
+    /** Returns the rules as a credential states them, with sorted lists. The values must fit into one. */
+    public Permissions filledWith(SetMembers members) {
+        return Permissions.parse(fill(set -> members.of(set).values().stream().sorted(ValueOrder.TOTAL).toList()));
     }
 
     /** Returns the rules with the claims filled in, and with each set as an empty parameter. */

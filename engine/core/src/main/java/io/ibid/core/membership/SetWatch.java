@@ -2,6 +2,7 @@ package io.ibid.core.membership;
 
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.store.read.Published;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Follows one login's sets through the commits, for as long as they {@linkplain Membership#admits admit} its permissions. Loop only. */
@@ -13,7 +14,7 @@ public final class SetWatch {
         default void onAdvanced() {}
 
         /** Called when the sets no longer admit the permissions. */
-        void onChanged();
+        default void onChanged() {}
 
         /** Called when the sets cannot be evaluated. */
         void onFailed(Throwable cause);
@@ -21,7 +22,7 @@ public final class SetWatch {
 
     private final SetWatcher watcher;
     private final Membership membership;
-    private final Permissions permissions;
+    private final @Nullable Permissions permissions;
     private final Listener listener;
     private final @Nullable RemainingRights remaining;
 
@@ -34,7 +35,7 @@ public final class SetWatch {
     SetWatch(
             SetWatcher watcher,
             Membership membership,
-            Permissions permissions,
+            @Nullable Permissions permissions,
             Listener listener,
             @Nullable RemainingRights remaining) {
         this.watcher = watcher;
@@ -62,7 +63,22 @@ public final class SetWatch {
     }
 
     public Permissions permissions() {
-        return permissions;
+        return Objects.requireNonNull(permissions);
+    }
+
+    boolean admits(FilledSets sets) {
+        return permissions == null || membership.admits(permissions, sets);
+    }
+
+    /** Returns the sets at the newest published commit, or null while the watch is behind. */
+    public @Nullable FilledSets current() {
+        return verified != null && seenCommit() >= watcher.head() ? verified.sets() : null;
+    }
+
+    void reportAdvance() {
+        if (permissions != null || current() != null) {
+            listener.onAdvanced();
+        }
     }
 
     /** Returns null unless a loss narrows the rights, instead of ending the watch. */

@@ -66,8 +66,13 @@ public final class SetWatcher {
         }
     }
 
+    /** Starts a watch that no change ends. It never calls the listener from within this call. */
+    public SetWatch follow(Membership membership, SetWatch.Listener listener) {
+        return watch(membership, null, listener);
+    }
+
     /** Starts to check that the sets give these permissions. It never calls the listener from within this call. */
-    public SetWatch watch(Membership membership, Permissions permissions, SetWatch.Listener listener) {
+    public SetWatch watch(Membership membership, @Nullable Permissions permissions, SetWatch.Listener listener) {
         SetWatch watch = new SetWatch(this, membership, permissions, listener, null);
         watches.add(watch);
         waiting.add(watch);
@@ -203,7 +208,7 @@ public final class SetWatcher {
         }
         for (SetWatch watch : List.copyOf(watches)) {
             if (watch.isIndexed()) {
-                watch.listener().onAdvanced();
+                watch.reportAdvance();
             }
         }
     }
@@ -281,12 +286,12 @@ public final class SetWatcher {
             if (result == null) {
                 watch.close();
                 watch.listener().onFailed(Objects.requireNonNull(failure));
-            } else if (!membership.admits(watch.permissions(), result.sets())) {
+            } else if (!watch.admits(result.sets())) {
                 watch.close();
                 watch.listener().onChanged();
             } else {
                 catchUp(result);
-                watch.listener().onAdvanced();
+                watch.reportAdvance();
             }
         }
 
