@@ -42,9 +42,13 @@ final class Account {
     private final Renewal renewal;
     private final ExpirationHandlers handlers;
     private final TokenExchange exchange;
+    private final CredentialRefresh refresh;
     private final List<Attempt> attempts = new ArrayList<>();
     private final List<TokenRequest> requests = new ArrayList<>();
     private boolean isDialled;
+
+    /** Whether a rejection is being saved. The application learns of it afterwards, since a restart would undo it. */
+    private boolean isSavingRejection;
 
     /** Null if the application logs in itself. The supplier may block. */
     private @Nullable Supplier<Secret> secret;
@@ -78,10 +82,9 @@ final class Account {
         this.renewal = new Renewal(context.timers(), this::current, this::renew);
         this.handlers =
                 new ExpirationHandlers(context.timers(), this::current, () -> !attempts.isEmpty(), renewal::endPause);
-        this.exchange = new TokenExchange(
-                context,
-                (former, done) -> new LoginAttempt(context, server, former, isObeyed, done),
-                this::onExchanged);
+        TokenExchange.Attempts exchanges = (former, done) -> new LoginAttempt(context, server, former, isObeyed, done);
+        this.exchange = new TokenExchange(context, exchanges, this::onExchanged);
+        this.refresh = new CredentialRefresh(context, exchanges, this::current, this::onRefreshed);
     }
 
     Renewal renewal() {
@@ -111,7 +114,8 @@ final class Account {
     LoginView.@Nullable OwnServer describe() {
         return isObeyed == null
                 ? null
-                : new LoginView.OwnServer(server, last(), requiresCredentials(), secret != null, failure != null);
+                : new LoginView.OwnServer(
+                        server, last(), requiresCredentials(), secret != null, failure != null, isSavingRejection);
     }
 
     /** A server is assumed to have a provider, until a login or a named provider shows that it is for development. */
@@ -147,6 +151,7 @@ final class Account {
     /** See {@link Logins#restartAfterFullHeap}. */
     void restart(Failed cause) {
         exchange.cancel();
+        refresh.restart();
         renewal.stop();
         handlers.abandon();
         for (Attempt attempt : List.copyOf(attempts)) {
@@ -161,7 +166,9 @@ final class Account {
     /** Lets the waiting dials and the renewal react to a change of the login, once the database is notified. */
     void resume() {
         List.copyOf(requests).forEach(TokenRequest::resume);
-        renewal.onLoginChanged();
+        if (!isSavingRejection) {
+            renewal.onLoginChanged();
+        }
     }
 
     // ---- logging in and out
@@ -221,6 +228,7 @@ final class Account {
 
     private void recordSuccess(ServerLogin login) {
         exchange.cancel();
+        refresh.restart();
         kept.put(server.toString(), login);
         failure = null;
         reported = null;
@@ -271,7 +279,13 @@ final class Account {
         ServerLogin login = current();
         if (login != null && login.credential().equals(token)) {
             exchange.cancel();
+            refresh.cancel();
             kept.put(server.toString(), login.rejected());
+            isSavingRejection = true;
+            kept.whenSaved(() -> {
+                isSavingRejection = false;
+                onChanged.run();
+            });
             onChanged.run();
         }
     }
@@ -283,15 +297,36 @@ final class Account {
 
     private void onExchanged(LoginOutcome outcome) {
         switch (outcome) {
-            case Accepted accepted -> {
-                kept.put(server.toString(), accepted.login());
-                onChanged.run();
-            }
+            case Accepted accepted -> keep(accepted.login());
             case Failed failed -> List.copyOf(requests).forEach(request -> request.fail(failed.cause()));
         }
     }
 
+    /** See {@link Logins#refreshCredential}. */
+    void refreshCredential() {
+        if (isDialled) {
+            refresh.request();
+        }
+    }
+
+    private void onRefreshed(LoginOutcome outcome) {
+        switch (outcome) {
+            case Accepted accepted -> keep(accepted.login());
+            case Failed failed ->
+                log.info(
+                        "cannot update the credential for neighbours at {}, and will retry: {}",
+                        server,
+                        failed.cause().text());
+        }
+    }
+
+    private void keep(ServerLogin exchanged) {
+        kept.put(server.toString(), exchanged);
+        onChanged.run();
+    }
+
     void logOut() {
+        refresh.cancel();
         exchange.cancel();
         kept.remove(server.toString());
         secret = null;
@@ -313,12 +348,14 @@ final class Account {
 
     /** See {@link Logins#awaitToken}. */
     void awaitToken(Consumer<String> done, Consumer<ConnectionFailure> failed) {
+        refresh.cancel(); // a new token would end the handshake, and the new session requests its own
         TokenRequest request = new TokenRequest(done, failed);
         requests.add(request);
         context.loop().execute(request::resume);
     }
 
     private void failRequests() {
+        refresh.cancel();
         exchange.cancel();
         List.copyOf(requests).forEach(request -> request.fail(Logins.NOT_LOGGED_IN));
     }

@@ -4,9 +4,9 @@ import io.ibid.core.env.Clock;
 import io.ibid.core.env.Logs;
 import io.ibid.core.env.Offload;
 import io.ibid.core.env.Timers;
+import io.ibid.core.error.IbidException;
 import io.ibid.core.error.RetriedOnFullHeap;
 import io.ibid.core.value.Json;
-import io.ibid.core.value.MalformedException;
 import io.ibid.core.value.Value;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -193,7 +193,7 @@ public final class KeptLogins {
                     }
                 }
             }
-        } catch (MalformedException e) {
+        } catch (IbidException e) {
             log.warn("Cannot read the saved logins; a new login is needed: {}", e.getMessage());
         }
         return logins;
@@ -216,7 +216,8 @@ public final class KeptLogins {
                 fields.get("requiresCredentials").equals(Value.of(true)),
                 fields.get("secretHash") instanceof Value.Text(String hash) ? hash : "",
                 ServerLogin.Lifetime.restored(clock, lifeMs, expiresAtMs),
-                fields.get("successorCredential") instanceof Value.Text(String successor) ? successor : null);
+                fields.get("successorCredential") instanceof Value.Text(String successor) ? successor : null,
+                ServerLogin.setsOf(fields));
     }
 
     private static byte[] encode(Map<String, ServerLogin> logins) {
@@ -237,6 +238,9 @@ public final class KeptLogins {
                 .put("secretHash", Value.of(login.secretHash()));
         if (login.successorCredential() != null) {
             fields.put("successorCredential", Value.of(login.successorCredential()));
+        }
+        if (login.sets() != null) {
+            fields.put("sets", login.sets().toValue());
         }
         if (login.certified() != null) {
             login.certified().addTo(fields);

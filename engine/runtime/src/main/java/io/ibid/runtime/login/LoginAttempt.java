@@ -11,6 +11,7 @@ import io.ibid.core.env.PeerKey;
 import io.ibid.core.env.Timers;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.store.record.StoreId;
 import io.ibid.core.value.Value;
 import io.ibid.runtime.link.ConnectionException;
 import io.ibid.runtime.link.ServerAddress;
@@ -71,8 +72,9 @@ final class LoginAttempt {
 
     private void onChallenge(Value.Struct challenge) {
         String digest = isObeyed == null ? null : context.target().revocationsDigest();
+        StoreId store = context.target().storeId();
         offload(
-                () -> context.protocol().request(challenge, proof, digest),
+                () -> context.protocol().request(challenge, proof, store, digest),
                 json -> send(LoginProtocol.LOGIN_PATH, json, this::onAccepted));
     }
 

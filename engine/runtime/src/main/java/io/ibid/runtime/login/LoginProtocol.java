@@ -2,9 +2,11 @@ package io.ibid.runtime.login;
 
 import static io.ibid.core.threshold.TransportThreshold.LOGIN_RESPONSE_MS;
 
+import io.ibid.core.auth.LoginSets;
 import io.ibid.core.env.Clock;
 import io.ibid.core.env.ConnectionFailure.Kind;
 import io.ibid.core.platform.Hex;
+import io.ibid.core.store.record.StoreId;
 import io.ibid.core.threshold.TransportThreshold;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.MalformedException;
@@ -56,7 +58,8 @@ public final class LoginProtocol {
      * @param first the first response
      * @param revocationsDigest null if the revocations of this server do not bind the device
      */
-    String request(Value.Struct first, LoginProof proof, @Nullable String revocationsDigest) throws IOException {
+    String request(Value.Struct first, LoginProof proof, StoreId store, @Nullable String revocationsDigest)
+            throws IOException {
         String challenge = text(first, "challenge");
         byte[] signature = host.signer().apply(challenge.getBytes(StandardCharsets.US_ASCII));
         Value.Struct.Builder request = Value.Struct.builder()
@@ -65,7 +68,9 @@ public final class LoginProtocol {
                 .put(
                         "signature",
                         Value.of(Base64.getUrlEncoder().withoutPadding().encodeToString(signature)))
-                .put("peerKey", Value.of(host.peerKey()));
+                .put("peerKey", Value.of(host.peerKey()))
+                .put("storeId", Value.of(store.toString()))
+                .put("followsSets", Value.TRUE);
         switch (proof) {
             case Logins.Secret secret ->
                 request.put("provider", Value.of(secret.provider())).put("token", Value.of(secret.token()));
@@ -144,12 +149,13 @@ public final class LoginProtocol {
         throw new IOException("the response to the login has a revocation that is not a string");
     }
 
-    /** Reads the second response. An exchange replaces only the tokens and the certificate of a login. */
+    /** Reads the second response. An exchange replaces only the tokens, the certificate and the sets of a login. */
     ServerLogin read(Value.Struct response, LoginProof proof) throws IOException {
         hasTimedOut = false;
         long seconds = response.get("expirationSeconds") instanceof Value.Int whole ? whole.value() : 0;
         long lifeMs = TimeUnit.SECONDS.toMillis(Math.clamp(seconds, 0, Integer.MAX_VALUE));
         String successor = response.get("successorJwt") instanceof Value.Text(String jwt) ? jwt : null;
+        LoginSets sets = ServerLogin.setsOf(response);
         try {
             return switch (proof) {
                 case Logins.Secret secret ->
@@ -162,9 +168,10 @@ public final class LoginProtocol {
                                     || response.get("requiresCredentials").equals(Value.of(true)),
                             hash(secret),
                             ServerLogin.Lifetime.of(clock, lifeMs, lifeMs),
-                            successor);
+                            successor,
+                            sets);
                 case ServerLogin former ->
-                    former.with(text(response, "jwt"), host.reader().read(response), successor);
+                    former.with(text(response, "jwt"), host.reader().read(response), successor, sets);
             };
         } catch (MalformedException e) {
             throw new IOException("the response to the login has an invalid certificate: " + e.getMessage());

@@ -4,6 +4,7 @@ import io.ibid.core.auth.Login;
 import io.ibid.core.database.Database;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.store.record.StoreId;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -11,6 +12,9 @@ import java.util.function.Consumer;
 public interface LoginTarget {
     /** See {@link Database#setLogin(Login, Runnable, Consumer)}. */
     void setLogin(Login login, Runnable applied, Consumer<IbidException> failed);
+
+    /** Returns the id from which, with the peer key, the server derives the author of this device's changes. */
+    StoreId storeId();
 
     /** Returns the digest of the stored revocations, so that a server which has the same ones sends none. */
     String revocationsDigest();
@@ -23,6 +27,11 @@ public interface LoginTarget {
             @Override
             public void setLogin(Login login, Runnable applied, Consumer<IbidException> failed) {
                 database.setLogin(login, applied, failed);
+            }
+
+            @Override
+            public StoreId storeId() {
+                return database.store().storeId();
             }
 
             @Override

@@ -22,13 +22,15 @@ public final class LoginView {
      * @param requiresCredentials whether the server has a provider, or may have one
      * @param hasSecret whether the device logs in by itself, without the application
      * @param hasFailed whether the last attempt has failed
+     * @param isSavingRejection whether the last login was rejected, and a restart could still bring it back
      */
     record OwnServer(
             ServerAddress address,
             @Nullable ServerLogin last,
             boolean requiresCredentials,
             boolean hasSecret,
-            boolean hasFailed) {}
+            boolean hasFailed,
+            boolean isSavingRejection) {}
 
     private final Map<String, ServerLogin> logins;
     private final List<OwnServer> servers;
@@ -57,7 +59,9 @@ public final class LoginView {
      * user or nobody.
      */
     public @Nullable String userInEffect(ServerAddress server) {
-        ServerLogin login = current(server);
+        boolean isSavingRejection = servers.stream()
+                .anyMatch(own -> own.isSavingRejection() && own.address().equals(server));
+        ServerLogin login = isSavingRejection ? logins.get(server.toString()) : current(server);
         return login == null ? null : published.userInEffect(login.userId());
     }
 
@@ -67,6 +71,11 @@ public final class LoginView {
      */
     public @Nullable ServerLogin identifying() {
         return identifying;
+    }
+
+    /** Returns whether the login at this server is the {@link #identifying} one. */
+    public boolean isIdentifiedBy(ServerAddress server) {
+        return identifying != null && identifying.equals(logins.get(server.toString()));
     }
 
     /** Returns whether there is a login at the server, even an expired one. */

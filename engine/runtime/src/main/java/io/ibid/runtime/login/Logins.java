@@ -1,5 +1,6 @@
 package io.ibid.runtime.login;
 
+import io.ibid.core.auth.LoginSets;
 import io.ibid.core.env.Clock;
 import io.ibid.core.env.ConnectionFailure;
 import io.ibid.core.env.PeerKey;
@@ -258,6 +259,16 @@ public final class Logins {
         }
     }
 
+    /**
+     * Exchanges the token while the session with the server stays open; see {@link CredentialRefresh}. A failed exchange
+     * is retried until the next dial.
+     */
+    public void refreshCredential(ServerAddress server) {
+        if (!isClosed) {
+            accountAt(server, false).refreshCredential();
+        }
+    }
+
     /** Requests the logins that are due without further backoff, because they may succeed now. */
     public void retryNow() {
         List.copyOf(accounts.values()).forEach(account -> account.renewal().retryNow());
@@ -298,7 +309,11 @@ public final class Logins {
                 .filter(ServerLogin::isValid)
                 .findFirst()
                 .orElse(candidates.isEmpty() ? null : candidates.getFirst());
-        publish(serverCredential != null || identifying == null ? serverCredential : identifying.certified());
+        if (serverCredential != null || identifying == null) {
+            publish(serverCredential, null);
+        } else {
+            publish(identifying.certified(), identifying.sets());
+        }
         view = new LoginView(kept.all(), servers, identifying, published);
 
         expiryCheck.cancel();
@@ -328,8 +343,8 @@ public final class Logins {
     }
 
     /** A login counts as applied only once it is saved too, so that a restart does not bring the former user back. */
-    private void publish(@Nullable LoginCredential credential) {
-        PublishedLogin next = published.next(credential);
+    private void publish(@Nullable LoginCredential credential, @Nullable LoginSets sets) {
+        PublishedLogin next = published.next(credential, sets);
         if (next != null) {
             published = next;
             context.target()

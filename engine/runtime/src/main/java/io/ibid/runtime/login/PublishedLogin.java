@@ -1,6 +1,7 @@
 package io.ibid.runtime.login;
 
 import io.ibid.core.auth.Login;
+import io.ibid.core.auth.LoginSets;
 import io.ibid.core.error.IbidException;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,26 +24,30 @@ final class PublishedLogin {
     }
 
     private final @Nullable LoginCredential credential;
+    private final @Nullable LoginSets sets;
     private final List<Consumer<@Nullable IbidException>> waiting = new ArrayList<>();
     private volatile Phase phase;
 
     /** @param credential null for a logout, which takes effect at once */
-    private PublishedLogin(@Nullable LoginCredential credential, @Nullable String formerUser) {
+    private PublishedLogin(
+            @Nullable LoginCredential credential, @Nullable LoginSets sets, @Nullable String formerUser) {
         this.credential = credential;
+        this.sets = sets;
         this.phase = credential == null ? new Phase.Applied() : new Phase.Pending(formerUser);
     }
 
     static PublishedLogin none() {
-        return new PublishedLogin(null, null);
+        return new PublishedLogin(null, null, null);
     }
 
     /** Returns the successor of this login if the device now has this credential; null if nothing has changed. */
     @Nullable
-    PublishedLogin next(@Nullable LoginCredential present) {
-        return Objects.equals(present, credential)
+    PublishedLogin next(@Nullable LoginCredential present, @Nullable LoginSets presentSets) {
+        return Objects.equals(present, credential) && Objects.equals(presentSets, sets)
                 ? null
                 : new PublishedLogin(
                         present,
+                        presentSets,
                         userInEffect(
                                 credential == null ? null : credential.grant().userId()));
     }
@@ -51,7 +56,7 @@ final class PublishedLogin {
     Login login() {
         return credential == null
                 ? Login.NONE
-                : new Login(credential.grant(), credential.authorityKeys(), credential.attestation());
+                : new Login(credential.grant(), credential.authorityKeys(), credential.attestation(), sets);
     }
 
     void onApplied() {

@@ -1,6 +1,8 @@
 package io.ibid.runtime.login;
 
+import io.ibid.core.auth.LoginSets;
 import io.ibid.core.env.Clock;
+import io.ibid.core.value.Value;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param secretHash identifies the provider and the token that were used
  * @param successorCredential the token for the time after the server has retired its previous CA; null unless the login
  *     was made while both CAs were valid
+ * @param sets null if the permissions have none, or a release before 0.6.0 has issued or saved the login
  */
 public record ServerLogin(
         String credential,
@@ -24,7 +27,8 @@ public record ServerLogin(
         boolean requiresCredentials,
         String secretHash,
         Lifetime lifetime,
-        @Nullable String successorCredential)
+        @Nullable String successorCredential,
+        @Nullable LoginSets sets)
         implements LoginProof {
 
     /**
@@ -90,16 +94,34 @@ public record ServerLogin(
     public ServerLogin rejected() {
         LoginCredential successor = certified == null ? null : certified.successor();
         if (successor != null && successorCredential != null) {
-            return with(successorCredential, successor, null);
+            return with(successorCredential, successor, null, sets);
         }
         Lifetime ended = Lifetime.restored(lifetime.clock(), lifetime.totalMs(), 0);
-        return new ServerLogin(credential, userId, clientInfo, certified, requiresCredentials, secretHash, ended, null);
+        return new ServerLogin(
+                credential, userId, clientInfo, certified, requiresCredentials, secretHash, ended, null, sets);
     }
 
     /** Returns the same login with other tokens and another certificate. */
-    ServerLogin with(String token, @Nullable LoginCredential certificate, @Nullable String successorToken) {
+    ServerLogin with(
+            String token,
+            @Nullable LoginCredential certificate,
+            @Nullable String successorToken,
+            @Nullable LoginSets itsSets) {
         return new ServerLogin(
-                token, userId, clientInfo, certificate, requiresCredentials, secretHash, lifetime, successorToken);
+                token,
+                userId,
+                clientInfo,
+                certificate,
+                requiresCredentials,
+                secretHash,
+                lifetime,
+                successorToken,
+                itsSets);
+    }
+
+    /** Reads the sets of a response or of a saved login; null if there are none. */
+    static @Nullable LoginSets setsOf(Value.Struct fields) {
+        return fields.get("sets") instanceof Value.Struct sets ? LoginSets.ofValue(sets) : null;
     }
 
     /** Omits the token. */

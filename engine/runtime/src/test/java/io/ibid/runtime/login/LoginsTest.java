@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ibid.core.auth.Attestation;
 import io.ibid.core.auth.Grant;
 import io.ibid.core.auth.Login;
+import io.ibid.core.auth.LoginSets;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.env.Clock;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.env.Timers;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.store.record.StoreId;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.runtime.link.ServerAddress;
@@ -29,6 +31,8 @@ class LoginsTest {
     private static final ServerAddress MAIN = ServerAddress.parse("https://main.test");
     private static final ServerAddress OTHER = ServerAddress.parse("https://other.test");
     private static final long OFFLOAD_MS = 10;
+    private static final String SETS =
+            "{'rules': {}, 'values': {'mine': [7]}, 'truncated': ['mine'], 'evaluatedAt': 5}";
 
     private final Host host = new Host();
     private final List<String> events = new ArrayList<>();
@@ -141,11 +145,12 @@ class LoginsTest {
             }
             if (((Value.Struct) Json.parse(json)).get("exchange") instanceof Value.Text(String former)) {
                 exchangesAtMs.add(nowMs);
-                return "{'jwt': '%s', 'certificate': 'ann', 'expirationSeconds': 60}".formatted(former + suffix);
+                return "{'jwt': '%s', 'certificate': 'ann', 'expirationSeconds': 60, 'sets': %s}"
+                        .formatted(former + suffix, SETS);
             }
             String user = ((Value.Text) ((Value.Struct) Json.parse(json)).get("token")).value();
-            return "{'jwt': 'jwt-%d', 'userID': '%s', 'certificate': '%s', 'expirationSeconds': 60}"
-                    .formatted(++loginRequests, user, user);
+            return "{'jwt': 'jwt-%d', 'userID': '%s', 'certificate': '%s', 'expirationSeconds': 60, 'sets': %s}"
+                    .formatted(++loginRequests, user, user, SETS);
         }
 
         @Override
@@ -155,6 +160,11 @@ class LoginsTest {
         public void setLogin(Login login, Runnable applied, Consumer<IbidException> failed) {
             events.add(login.equals(Login.NONE) ? "nobody" : login.grant().userId());
             applied.run();
+        }
+
+        @Override
+        public StoreId storeId() {
+            return new StoreId(1, 2);
         }
 
         @Override
@@ -284,7 +294,8 @@ class LoginsTest {
         dial(MAIN);
         host.advance(5_000);
         assertThat(host.exchangesAtMs).containsExactly(1_110L, 2_110L);
-        assertThat(logins.view().current(MAIN)).isEqualTo(before.with("jwt-1++", before.certified(), null));
+        assertThat(logins.view().current(MAIN))
+                .isEqualTo(before.with("jwt-1++", before.certified(), null, before.sets()));
         assertThat(open().view().current(MAIN).credential()).isEqualTo("jwt-1++");
     }
 
@@ -309,6 +320,91 @@ class LoginsTest {
         }
         assertThat(host.exchangesAtMs).hasSize(2);
         assertThat(events).hasSize(3).endsWith("jwt-1").first().asString().contains("503");
+    }
+
+    @Test
+    void the_sets_of_a_login_last_through_a_restart() {
+        connect();
+
+        assertThat(open().view().current(MAIN).sets())
+                .isEqualTo(LoginSets.ofValue(Json.parse(SETS.replace('\'', '"'))));
+        assertThat(logins.view().isIdentifiedBy(MAIN)).isTrue();
+        assertThat(logins.view().isIdentifiedBy(OTHER)).isFalse();
+    }
+
+    private void connect() {
+        logIn(MAIN, "ann");
+        host.advance(100);
+        logins.setDialled(List.of(MAIN.toString()));
+        events.clear();
+    }
+
+    @Test
+    void refreshes_back_off_under_constant_requests_until_those_pause() {
+        connect();
+        for (int i = 0; i < 170; i++) {
+            logins.refreshCredential(MAIN);
+            host.advance(100);
+            assertThat(logins.view().userInEffect(MAIN)).isEqualTo("ann");
+        }
+        host.advance(12_000);
+        logins.refreshCredential(MAIN);
+        host.advance(20_000);
+
+        assertThat(host.exchangesAtMs).map(ms -> ms / 1_000).containsExactly(1L, 2L, 4L, 8L, 16L, 28L, 30L);
+    }
+
+    @Test
+    void a_refresh_is_repeated_if_it_was_requested_in_flight_or_a_renewal_has_overtaken_it() {
+        connect();
+        logins.refreshCredential(MAIN);
+        host.advance(OFFLOAD_MS);
+        logins.refreshCredential(MAIN);
+        host.advance(5_000);
+        assertThat(logins.view().current(MAIN).credential()).isEqualTo("jwt-1++");
+
+        logIn(MAIN, "ann");
+        host.advance(OFFLOAD_MS / 2);
+        logins.refreshCredential(MAIN);
+        host.advance(5_000);
+        assertThat(logins.view().current(MAIN).credential()).isEqualTo("jwt-2+");
+    }
+
+    @Test
+    void a_failed_refresh_is_retried_until_a_dial_which_does_not_wait_for_it() {
+        connect();
+        host.status = 503;
+        logins.refreshCredential(MAIN);
+        host.advance(5_000);
+        dial(MAIN);
+        host.advance(0);
+        assertThat(events).containsExactly("jwt-1");
+
+        host.advance(20_000);
+        assertThat(host.exchangesAtMs).map(ms -> ms / 1_000).containsExactly(1L, 2L, 4L);
+    }
+
+    @Test
+    void a_refresh_does_not_undo_a_logout() {
+        connect();
+        logins.refreshCredential(MAIN);
+        host.advance(OFFLOAD_MS);
+        logins.logOut(MAIN, () -> {});
+        host.advance(2_000);
+
+        assertThat(events).containsExactly("nobody", "saved");
+    }
+
+    @Test
+    void a_rejection_shows_once_a_restart_cannot_undo_it() {
+        connect();
+        logins.onRejected(MAIN, "jwt-1");
+        assertThat(logins.view().current(MAIN)).isNull();
+        assertThat(logins.view().userInEffect(MAIN)).isEqualTo("ann");
+
+        host.advance(OFFLOAD_MS);
+        assertThat(logins.view().userInEffect(MAIN)).isNull();
+        assertThat(open().view().current(MAIN)).isNull();
     }
 
     @Test

@@ -299,7 +299,7 @@ class ConnectionFailureTest {
         SystemClock clock = new SystemClock();
         ServerLogin.Lifetime afterSleep =
                 new ServerLogin.Lifetime(clock, 3_600_000, clock.monotonicMs() + 3_600_000, clock.wallMs() - 1);
-        assertThat(new ServerLogin("j", "u", null, null, true, "", afterSleep, null).left())
+        assertThat(new ServerLogin("j", "u", null, null, true, "", afterSleep, null, null).left())
                 .isZero();
     }
 }

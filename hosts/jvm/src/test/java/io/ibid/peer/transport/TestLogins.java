@@ -4,6 +4,7 @@ import io.ibid.core.auth.Login;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.env.Timers;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.store.record.StoreId;
 import io.ibid.peer.runtime.thread.SystemClock;
 import io.ibid.runtime.login.LoginStore;
 import io.ibid.runtime.login.LoginTarget;
@@ -60,6 +61,11 @@ final class TestLogins implements LoginStore, LoginTarget, Timers {
     public void setLogin(Login login, Runnable applied, Consumer<IbidException> failed) {
         onLogin.accept(login);
         applied.run();
+    }
+
+    @Override
+    public StoreId storeId() {
+        return new StoreId(1, 2);
     }
 
     @Override

@@ -81,6 +81,16 @@ public final class ServerLinks implements Links {
         }
 
         @Override
+        public boolean identifiesDevice() {
+            return logins.view().isIdentifiedBy(server);
+        }
+
+        @Override
+        public void refreshCredential() {
+            logins.refreshCredential(server);
+        }
+
+        @Override
         public void onOutdated(String token) {
             logins.onOutdated(server, token);
         }

@@ -50,6 +50,10 @@ final class SocketLink implements Link, Network.SocketListener {
         void onRejected(String token);
 
         void onOutdated(String token);
+
+        boolean identifiesDevice();
+
+        void refreshCredential();
     }
 
     private final Loop loop;
@@ -287,6 +291,16 @@ final class SocketLink implements Link, Network.SocketListener {
     @Override
     public boolean exchangesCredential() {
         return true;
+    }
+
+    @Override
+    public boolean showsOwnLogin() {
+        return owner.identifiesDevice();
+    }
+
+    @Override
+    public void refreshCredential() {
+        owner.refreshCredential();
     }
 
     @Override

@@ -59,6 +59,16 @@ class SocketLinkTest {
         }
 
         @Override
+        public boolean identifiesDevice() {
+            return true;
+        }
+
+        @Override
+        public void refreshCredential() {
+            events.add("refresh");
+        }
+
+        @Override
         public void onOutdated(String token) {
             events.add("outdated");
         }

@@ -10,10 +10,10 @@ import io.ibid.core.auth.Revocation;
 import io.ibid.core.env.ConnectionFailure;
 import io.ibid.core.env.ConnectionFailure.Kind;
 import io.ibid.core.env.CredentialRejectedException;
-import io.ibid.core.env.OutdatedTokenException;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.membership.FilledSets;
 import io.ibid.core.membership.Membership;
 import io.ibid.core.membership.PermissionsTemplate;
 import io.ibid.core.membership.SetsUnavailableException;
@@ -174,23 +174,26 @@ public final class DeviceCredentials {
     }
 
     /**
-     * The revocations that a device requests with its login.
+     * What a device requests with its login, beside the credentials.
      *
      * @param digest the digest of the revocations that the device has; empty if it sent none
+     * @param bytesMax bounds the revocations
+     * @param followsSets false for a device before 0.6.0, which has only the values that its credential holds
      */
-    record WantedRevocations(String digest, long bytesMax) {
+    record Wanted(String digest, long bytesMax, boolean followsSets) {
         /** This size fits the largest revocation, and takes only seconds on a slow link. */
         private static final long DEFAULT_BYTES = 8 << 10;
 
-        static WantedRevocations of(Value.Struct login) {
-            return new WantedRevocations(
+        static Wanted of(Value.Struct login) {
+            return new Wanted(
                     login.get("revocationsDigest") instanceof Value.Text(String digest) ? digest : "",
-                    login.get("revocationsBytes") instanceof Value.Int(long bytes) ? bytes : DEFAULT_BYTES);
+                    login.get("revocationsBytes") instanceof Value.Int(long bytes) ? bytes : DEFAULT_BYTES,
+                    login.get("followsSets").equals(Value.TRUE));
         }
     }
 
     /** Asks the provider, and returns the response to the login. */
-    Value.Struct logIn(PeerKey device, String provider, String token, WantedRevocations wanted, Headers request)
+    Value.Struct logIn(PeerKey device, String provider, String token, Wanted wanted, Headers request)
             throws LoginException {
         String rejection = database.sync().whyLoginsAreRefused();
         if (rejection != null) {
@@ -244,7 +247,7 @@ public final class DeviceCredentials {
      *
      * @param device has proved that it holds its key
      */
-    Value.Struct exchange(PeerKey device, String text, WantedRevocations wanted) throws LoginException {
+    Value.Struct exchange(PeerKey device, String text, Wanted wanted) throws LoginException {
         Token token;
         try {
             token = requireValid(tokens.verifyCached(text), device);
@@ -263,17 +266,19 @@ public final class DeviceCredentials {
 
     /** Fills in the sets, if there are any, and begins a response with the signed credentials. */
     private Value.Struct.Builder issue(
-            Token login, @Nullable PermissionsTemplate template, int generation, WantedRevocations wanted)
-            throws LoginException {
+            Token login, @Nullable PermissionsTemplate template, int generation, Wanted wanted) throws LoginException {
         try {
-            Grant grant = template == null
-                    ? login.grant()
-                    : login.grant().withPermissions(memberships.issue(template, login.grant()));
+            long evaluatedAtMs = clock.millis();
+            FilledSets sets = template == null ? null : memberships.issue(template, login.grant());
+            Grant grant = sets == null ? login.grant() : login.grant().withPermissions(sets.permissions());
             Token token = template == null ? login : login.withSets(SetsClaim.of(template, grant.permissions()));
             Value.Struct.Builder response = Value.Struct.builder()
                     .put("caCertificates", Value.Array.EMPTY)
                     .put("userID", Value.of(grant.userId()))
                     .put("permissions", grant.permissions().toValue());
+            if (sets != null && wanted.followsSets()) {
+                response.put("sets", sets.forLogin(evaluatedAtMs).toValue());
+            }
             if (rotation == null) {
                 return response.put("jwt", Value.of(tokens.sign(token)));
             }
@@ -299,7 +304,7 @@ public final class DeviceCredentials {
         }
     }
 
-    private Value revocationsFor(WantedRevocations wanted) {
+    private Value revocationsFor(Wanted wanted) {
         Revocations revocations = database.revocations();
         if (revocations.digestText().equals(wanted.digest())) {
             return Value.Array.EMPTY;
@@ -393,10 +398,9 @@ public final class DeviceCredentials {
             admitted = sets == null
                     ? token.grant().permissions()
                     : signed.present().get();
-            if (sets != null && !sets.wasFilledAs(admitted)) {
-                throw new OutdatedTokenException(Membership.CHANGED);
-            }
-            return token.grant().withPermissions(admitted);
+            // Only the session knows whether the device follows its sets, and so may continue with an outdated token.
+            return token.grant()
+                    .withPermissions(sets == null || sets.wasFilledAs(admitted) ? admitted : Permissions.NONE);
         }
     }
 

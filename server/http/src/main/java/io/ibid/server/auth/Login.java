@@ -116,7 +116,7 @@ public final class Login {
                 send(
                         exchange,
                         200,
-                        credentials.of(database).exchange(device, token, DeviceCredentials.WantedRevocations.of(body)));
+                        credentials.of(database).exchange(device, token, DeviceCredentials.Wanted.of(body)));
                 return;
             }
             Value.Struct response = credentials
@@ -125,7 +125,7 @@ public final class Login {
                             device,
                             text(body, "provider"),
                             text(body, "token"),
-                            DeviceCredentials.WantedRevocations.of(body),
+                            DeviceCredentials.Wanted.of(body),
                             exchange.request().headers());
             rejections.reset(client);
             audit.recordLogin(

@@ -74,11 +74,11 @@ final class Memberships {
         }
     }
 
-    /** Evaluates the sets, and returns the permissions of a new token. */
-    Permissions issue(PermissionsTemplate template, Grant login) {
+    /** Evaluates the sets for a new token. */
+    FilledSets issue(PermissionsTemplate template, Grant login) {
         FilledSets sets = evaluate(template, login);
         of(template, login).onIssued(sets);
-        return sets.permissions();
+        return sets;
     }
 
     /** Evaluates the sets. Returns the token's permissions if a session may begin with them, and otherwise different ones. */

@@ -249,7 +249,7 @@ final class LoginTest {
 
             DeviceCredentials exposed = credentials(server.database, null, false);
             assertThatThrownBy(() -> exposed.logIn(
-                            device.peerKey, DEVELOPMENT, "any", new DeviceCredentials.WantedRevocations("", 0), DIRECT))
+                            device.peerKey, DEVELOPMENT, "any", new DeviceCredentials.Wanted("", 0, false), DIRECT))
                     .hasMessageContainingAll("beyond loopback", "--dev-token");
             assertThatThrownBy(() -> hello(exposed, DIRECT, device.peerKey, jwt))
                     .hasMessageContaining("--dev-token");

@@ -29,6 +29,14 @@ public final class ShownToken implements OpenLinks.Validity {
         logins.post(on -> on.onOutdated(server, outdated));
     }
 
+    boolean isOwnLogin() {
+        return logins.view().isIdentifiedBy(server);
+    }
+
+    void refresh() {
+        logins.post(on -> on.refreshCredential(server));
+    }
+
     void refused() {
         String rejected = token;
         logins.post(on -> on.onRejected(server, rejected));

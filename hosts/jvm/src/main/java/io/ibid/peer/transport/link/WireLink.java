@@ -271,6 +271,20 @@ final class WireLink implements Link {
     }
 
     @Override
+    public boolean showsOwnLogin() {
+        ShownToken token = wire.token();
+        return token != null && token.isOwnLogin();
+    }
+
+    @Override
+    public void refreshCredential() {
+        ShownToken token = wire.token();
+        if (token != null) {
+            token.refresh();
+        }
+    }
+
+    @Override
     public void credentialOutdated() {
         ShownToken token = wire.token();
         if (token != null) {

@@ -55,7 +55,7 @@ class KeptLoginsTest {
                 .issue(
                         PeerKey.of(TestKeys.point(TestKeys.device())),
                         MockIdentityService.grant(Permissions.ALL, issuedAtMs));
-        return new ServerLogin("jwt", "anna", null, credential, true, "", lifetime, null);
+        return new ServerLogin("jwt", "anna", null, credential, true, "", lifetime, null, null);
     }
 
     private KeptLogins open() {
@@ -151,7 +151,7 @@ class KeptLoginsTest {
         logins.put(SERVER, ofAnna);
         assertThat(open().all().get(SERVER)).isNotNull();
 
-        logins.put(SERVER, new ServerLogin("jwt", "ben", null, null, true, "", ofAnna.lifetime(), null));
+        logins.put(SERVER, new ServerLogin("jwt", "ben", null, null, true, "", ofAnna.lifetime(), null, null));
         assertThat(open().all().get(SERVER)).isNull();
     }
 
