@@ -32,7 +32,7 @@ class LoginsTest {
     private static final ServerAddress OTHER = ServerAddress.parse("https://other.test");
     private static final long OFFLOAD_MS = 10;
     private static final String SETS =
-            "{'rules': {}, 'values': {'mine': [7]}, 'truncated': ['mine'], 'evaluatedAt': 5}";
+            "{'rules': {}, 'values': {'mine': [7]}, 'truncated': ['mine'], 'limited': [], 'skipping': ['mine'], 'evaluatedAt': 5}";
 
     private final Host host = new Host();
     private final List<String> events = new ArrayList<>();
