@@ -23,6 +23,7 @@ public enum Release {
             | Message.Hello.SIGNED_VERSIONS
             | Message.Hello.RENEWALS),
     V0_4_0(V0_3_0.known | Message.Hello.OPENING_ACTORS | Message.Hello.LOSSES),
+    V0_5_0(V0_4_0.known | Message.Hello.EXCHANGES | Message.Hello.BASELINES | Message.Hello.PARTIAL_RESETS),
     CURRENT(-1L);
 
     private final long known;

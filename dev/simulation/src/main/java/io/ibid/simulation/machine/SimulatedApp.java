@@ -69,7 +69,11 @@ public final class SimulatedApp implements App {
 
     @Override
     public LoginHost loginHost(String peerKey, Timers timers, Offload offload) {
-        return new SimulatedLoginService(timers, random, request -> SimulatedLoginService.decode(request.get("token")))
+        return new SimulatedLoginService(
+                        timers,
+                        random,
+                        request -> new SimulatedLoginService.IssuedLogin(
+                                SimulatedLoginService.decode(request.get("token")), null))
                 .host(peerKey, file, offload);
     }
 

@@ -2,6 +2,7 @@ package io.ibid.simulation.machine;
 
 import io.ibid.core.auth.Attestation;
 import io.ibid.core.auth.Grant;
+import io.ibid.core.auth.LoginSets;
 import io.ibid.core.env.ConnectionFailure;
 import io.ibid.core.env.Offload;
 import io.ibid.core.env.PeerKey;
@@ -24,12 +25,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * Responds to a device's login requests after a delay, and drops some. The token of a login is its encoded grant.
  *
- * @param issuer returns the grant for a request, or null if the service is unavailable
+ * @param issuer returns the login for a request, or null if the service is unavailable
  */
 public record SimulatedLoginService(
-        Timers timers, SplittableRandom random, Function<Value.Struct, @Nullable Grant> issuer) implements LoginHttp {
+        Timers timers, SplittableRandom random, Function<Value.Struct, @Nullable IssuedLogin> issuer)
+        implements LoginHttp {
     private static final int DELAY_MS_MAX = 30;
     private static final int REQUESTS_PER_FAILURE = 12;
+
+    /** @param sets null if the device is to know only its grant */
+    public record IssuedLogin(Grant grant, @Nullable LoginSets sets) {}
 
     /** A grant that the {@link SimulatedAuthority} has issued. */
     private record Credential(Grant grant) implements LoginCredential {
@@ -106,8 +111,14 @@ public record SimulatedLoginService(
         if (json == null) {
             return Value.Struct.EMPTY.with("challenge", Value.of("challenge"));
         }
-        Grant grant = issuer.apply((Value.Struct) Json.parse(json));
-        return grant == null ? null : acceptance(grant);
+        IssuedLogin login = issuer.apply((Value.Struct) Json.parse(json));
+        if (login == null) {
+            return null;
+        }
+        Value.Struct response = acceptance(login.grant());
+        return login.sets() == null
+                ? response
+                : response.with("sets", login.sets().toValue());
     }
 
     private static Value.Struct acceptance(Grant grant) {

@@ -576,6 +576,11 @@ public final class SimulatedPeer {
             report(shown, (logins, token) -> logins.onOutdated(App.SERVER, token));
         }
 
+        @Override
+        public void refreshCredential() {
+            post(() -> logins().refreshCredential(App.SERVER));
+        }
+
         private void report(byte[] shown, BiConsumer<Logins, String> verdict) {
             post(() -> verdict.accept(logins(), SimulatedLoginService.encode(Grant.decode(shown))));
         }
@@ -618,6 +623,11 @@ public final class SimulatedPeer {
                     afterSalvage(this); // a salvage may fail before it has touched a file
                 }
             }
+        }
+
+        /** See {@link io.ibid.core.sync.peer.Access#ownPermissions}. */
+        public Permissions rights() {
+            return database.sync().access().ownPermissions();
         }
 
         public Database database() {

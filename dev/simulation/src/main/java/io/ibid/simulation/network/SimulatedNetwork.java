@@ -91,6 +91,9 @@ public final class SimulatedNetwork {
 
         default void credentialOutdated(byte[] shown) {}
 
+        /** See {@link Link#refreshCredential}. */
+        default void refreshCredential() {}
+
         /** Returns the encoded grant of a remote peer that presents this credential. */
         default byte[] authenticate(boolean claimsServer, byte[] credential) {
             return Grant.unrestricted(claimsServer).encode();
@@ -509,6 +512,16 @@ public final class SimulatedNetwork {
         @Override
         public void credentialOutdated() {
             process.credentialOutdated(shown);
+        }
+
+        @Override
+        public boolean showsOwnLogin() {
+            return exchangesCredential();
+        }
+
+        @Override
+        public void refreshCredential() {
+            process.refreshCredential();
         }
 
         @Override

@@ -142,7 +142,7 @@ final class EditOracle {
         return databaseOf(edit).losses().rows().stream()
                 .filter(row -> row.get("reason").equals(Value.of(Loss.SERVER_ROLLBACK)))
                 .anyMatch(row -> row.get("collection").equals(Value.NULL)
-                        ? edit.device().release != Release.CURRENT
+                        ? !edit.device().release.isAtLeast(Release.V0_5_0)
                         : row.get("collection").equals(Value.of(key.collection()))
                                 && row.get("document_id").equals(key.id().value()));
     }

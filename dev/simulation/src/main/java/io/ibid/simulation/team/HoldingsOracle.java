@@ -13,7 +13,7 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Checks M4: at rest, a device's login has the rights of the model, and it shows exactly what those let it read. */
+/** Checks M4: at rest, a device has the rights of the model, and it shows exactly what those let it read. */
 final class HoldingsOracle {
     private final Checks checks;
 
@@ -45,7 +45,7 @@ final class HoldingsOracle {
             for (DocumentKey key : TeamSchema.ALL) {
                 Record held = state.record(key);
                 String wrong = null;
-                if (!agree(login, model, key)) {
+                if (!agree(device, login, model, key)) {
                     wrong = "has other rights than the model for ";
                 } else if (model.mayRead(key) && isBehind(held, truth.record(key))) {
                     wrong = "lacks the server's version of ";
@@ -67,18 +67,22 @@ final class HoldingsOracle {
             for (DocumentKey key : TeamSchema.ALL) {
                 if (isShown(truth.record(key))) {
                     String forbidden = isExempt(device, login, key) ? "M4 exempt as own" : "M4 forbidden";
-                    checks.count(login.permissions().mayRead(key.collection(), key.id()) ? "M4 readable" : forbidden);
+                    checks.count(rightsOf(device).mayRead(key.collection(), key.id()) ? "M4 readable" : forbidden);
                 }
             }
         }
+    }
+
+    private static Permissions rightsOf(SimulatedPeer device) {
+        return Objects.requireNonNull(device.process()).rights();
     }
 
     private boolean isExempt(SimulatedPeer device, Grant login, DocumentKey key) {
         return authored.contains(new Authored(device, login.userId(), key));
     }
 
-    private static boolean agree(Grant login, MembershipModel model, DocumentKey key) {
-        Permissions rights = login.permissions();
+    private static boolean agree(SimulatedPeer device, Grant login, MembershipModel model, DocumentKey key) {
+        Permissions rights = rightsOf(device);
         return rights.mayRead(key.collection(), key.id()) == model.mayRead(key)
                 && rights.mayWrite(key.collection(), key.id()) == model.mayWrite(key, login.issuedAtMs());
     }

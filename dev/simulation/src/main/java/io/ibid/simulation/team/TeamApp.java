@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The app on a device. It has no code for sharing: it logs its user in, and does so again whenever the expiration
- * handler is called. As in an SDK, a dial to the server waits for a login. One thread.
+ * handler is called. As in an SDK, a dial to the server waits for a login, and the runtime exchanges tokens. One thread.
  */
 final class TeamApp implements App {
     private static final long RETRY_MS = 500;

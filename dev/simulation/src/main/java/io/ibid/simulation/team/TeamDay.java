@@ -159,13 +159,15 @@ public final class TeamDay {
             done.run();
             return;
         }
+        SimulatedPeer.Process process = Objects.requireNonNull(device.process());
+        Permissions rights = process.rights();
         List<TeamEdits.Write> writes = new ArrayList<>();
         fleet.write(
                 device.address(),
-                Objects.requireNonNull(device.process()).database(),
+                process.database(),
                 transaction -> {
                     writes.clear();
-                    writes.addAll(statements.apply(transaction, login.permissions()));
+                    writes.addAll(statements.apply(transaction, rights));
                     writes.forEach(write -> holdings.onWritten(device, login.userId(), write.key()));
                     fleet.trace(device.address(), "write", login.userId() + " " + writes);
                 },

@@ -13,7 +13,9 @@ import io.ibid.core.sync.wire.Message;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.simulation.machine.Fleet;
+import io.ibid.simulation.machine.Release;
 import io.ibid.simulation.machine.SimulatedLoginService;
+import io.ibid.simulation.machine.SimulatedLoginService.IssuedLogin;
 import io.ibid.simulation.machine.SimulatedPeer;
 import io.ibid.simulation.network.SimulatedNetwork;
 import io.ibid.simulation.oracle.MessageLog;
@@ -85,7 +87,7 @@ final class TeamServer {
 
     /** Responds to a login or an exchange. Returns null if the device cannot reach the server, or if the sets are unavailable. */
     @Nullable
-    Grant issue(SimulatedPeer device, Value.Struct request) {
+    IssuedLogin issue(SimulatedPeer device, Value.Struct request) {
         Database database = database();
         if (database == null || fleet.network().isApart(device.address(), address())) {
             return null;
@@ -99,17 +101,23 @@ final class TeamServer {
             FilledSets filled = membership.at(state);
             membership.onIssued(filled);
             checks.count(isExchange ? "exchanges" : "logins of " + device.release);
-            return grant(login.userId(), filled.permissions(), login.issuedAtMs());
+            return new IssuedLogin(
+                    grant(login.userId(), filled.permissions(), login.issuedAtMs()),
+                    device.release == Release.CURRENT ? filled.forLogin(wallMs()) : null);
         } catch (SetsUnavailableException failure) {
             fleet.trace(address(), "failed", String.valueOf(failure.getMessage()));
             return null;
         }
     }
 
+    long wallMs() {
+        return Objects.requireNonNull(newest).database().clock().wallMs();
+    }
+
     private Grant logIn(String user) {
         long nowMs = SimulatedPeer.WALL_START_MS + fleet.time().nowUs() / 1_000;
         long loginMs = memberships.isEmpty() ? nowMs : Math.max(nowMs, memberships.lastKey() + 1);
-        memberships.put(loginMs, new Membership(template, user, loginMs));
+        memberships.put(loginMs, new Membership(template, user, loginMs, this::wallMs));
         return grant(user, Permissions.NONE, loginMs);
     }
 
