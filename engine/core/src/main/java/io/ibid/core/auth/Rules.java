@@ -14,6 +14,7 @@ import io.ibid.core.value.Json;
 import io.ibid.core.value.Sha256;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
@@ -192,10 +193,15 @@ public final class Rules {
 
     /** Returns the rules by which a gain or a loss of these values can change what is covered of the collection. */
     public List<SetCondition> dependingOn(SetMembers values, String collection) {
+        return naming(values.bySet().keySet(), collection);
+    }
+
+    /** Returns the rules by which any of these sets decides what is covered of the collection. */
+    public List<SetCondition> naming(Collection<String> sets, String collection) {
         List<SetCondition> rules = new ArrayList<>();
         for (Condition condition : coversAll(collection) ? List.<Condition>of() : conditions(collection)) {
             SetCondition rule = condition.bySets();
-            if (rule != null && rule.sets().stream().anyMatch(values.bySet()::containsKey)) {
+            if (rule != null && rule.sets().stream().anyMatch(sets::contains)) {
                 rules.add(rule);
             }
         }

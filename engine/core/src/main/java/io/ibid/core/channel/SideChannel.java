@@ -42,6 +42,9 @@ public interface SideChannel {
         /** The link has sent everything that was queued on it, on any channel. */
         default void drained() {}
 
+        /** The rights of this peer or of the remote peer have changed within the session. */
+        default void onRightsChanged() {}
+
         /** The session has ended. No call follows. */
         void closed();
     }

@@ -34,6 +34,9 @@ final class ActiveSettings {
     /** The scopes with which observers computed their results; null before the first are applied. Loop only. */
     private @Nullable SyncScopes observedScopes;
 
+    /** The value of {@code logged_out_writes} with which observers computed their results. Loop only. */
+    private @Nullable String observedLoggedOutWrites;
+
     /** The schema that observers have been notified of. Loop only. */
     private DeclaredSchema observedSchema;
 
@@ -83,6 +86,11 @@ final class ActiveSettings {
             observedScopes = scopes;
             liveQueries.rerunCallersOf(PeerFunction.MAY_WRITE);
             liveQueries.rerunCallersOf(PeerFunction.SUBSCRIBED);
+        }
+        String loggedOutWrites = values.get(Catalogue.LOGGED_OUT_WRITES);
+        if (!loggedOutWrites.equals(observedLoggedOutWrites)) {
+            observedLoggedOutWrites = loggedOutWrites;
+            liveQueries.rerunCallersOf(PeerFunction.MAY_WRITE);
         }
         sync.tombstones().setConfiguredHours(DatabaseConfig.tombstoneHours(values));
         sync.tombstones().setResurrects(values.get(Catalogue.STALE_PEER_POLICY).equals("RESURRECT"));

@@ -2,7 +2,6 @@ package io.ibid.core.database;
 
 import io.ibid.core.attachment.delivery.Destinations;
 import io.ibid.core.auth.Login;
-import io.ibid.core.auth.Permissions;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.mesh.Connection;
 import io.ibid.core.mesh.PresenceGraph;
@@ -105,7 +104,7 @@ final class BlobDestinations implements Destinations {
         LoginTable.User last = login.get().equals(Login.NONE) ? LoginTable.present(now.image()) : null;
         return last == null
                 ? mayReceive.test(document)
-                : Permissions.parse(last.permissions()).mayRead(document.collection(), document.id());
+                : LoginTable.permissionsOf(now.image(), last).mayRead(document.collection(), document.id());
     }
 
     @Override

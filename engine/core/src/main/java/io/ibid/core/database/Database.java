@@ -35,6 +35,7 @@ import io.ibid.core.store.decision.KeepingPolicy;
 import io.ibid.core.store.image.BlobTable;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.sync.SyncEngine;
+import io.ibid.core.sync.peer.OwnSets;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -69,6 +70,7 @@ public final class Database {
     private final Indexing indexing;
     private final Revocations revocations;
     private final LoginChanges logins;
+    private final OwnRights rights;
     private final ReadFailures readFailures;
     private final Trimming trimming;
     private final DamageWatch damageWatch;
@@ -151,10 +153,10 @@ public final class Database {
                         sync.access()::loginMayWrite,
                         () -> presence().graph()));
         publisher.listen(attachments::onCommit);
-        writer.whenWritten(commit -> ForbiddenDataErasure.eraseDocuments(
-                commit, sync.access().login().grant().permissions(), env.durable()));
-        publisher.listen(commit -> ForbiddenDataErasure.discardBlobs(
-                commit, sync.access().login().grant().permissions(), attachments));
+        writer.whenWritten(commit ->
+                ForbiddenDataErasure.eraseDocuments(commit, sync.access().ownPermissions(), env.durable()));
+        publisher.listen(commit ->
+                ForbiddenDataErasure.discardBlobs(commit, sync.access().ownPermissions(), attachments));
         sync.status().undelivered().add(new BlobWork(sync, attachments, blobs));
         store.register(attachments.missing());
         this.presence = new Presence(
@@ -207,6 +209,11 @@ public final class Database {
         attachments.collect(
                 () -> TimeUnit.SECONDS.toMillis(parameters.current().get(Catalogue.ATTACHMENT_GRACE_SECONDS)));
         this.logins = new LoginChanges(this, env, config, trimming);
+        try (Published opened = store.published()) {
+            this.rights = new OwnRights(
+                    opened.image(), sync, logins, () -> liveQueries.rerunCallersOf(PeerFunction.MAY_WRITE));
+        }
+        sync.setOwnSets(rights);
         this.indexing = new Indexing(writer, env.timers());
         writer.whenRecovered(indexing::resume);
         this.damageWatch = new DamageWatch(this, env);
@@ -384,16 +391,25 @@ public final class Database {
      *     take over both calls
      */
     public void setLogin(Login login, Runnable applied, Consumer<IbidException> failed) {
-        sync.setLogin(login, login.grant().permissions());
+        rights.setLogin(login);
         presence.setLogin(login);
         chooser.setLogin(login.grant());
-        liveQueries.rerunCallersOf(PeerFunction.MAY_WRITE);
-        logins.apply(login, new LoginChanges.Caller(applied, failed));
+        rights.awaitLogin(applied, failed);
     }
 
     /** Loop. As {@link #setLogin(Login, Runnable, Consumer)}, without waiting for the result. A failure is logged. */
     public void setLogin(Login login) {
         setLogin(login, () -> {}, failure -> {});
+    }
+
+    /** Returns the sets of this peer's own login. Loop only. */
+    public OwnSets ownSets() {
+        return rights;
+    }
+
+    /** Returns whether this peer has had a user, and no login is in effect. Thread-safe. */
+    public boolean isLoggedOut() {
+        return rights.isLoggedOut();
     }
 
     /** Loop. Allows links to discovered peers only within this group, and announces it. */

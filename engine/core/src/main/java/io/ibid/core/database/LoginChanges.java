@@ -10,21 +10,29 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.error.RetriedOnFullHeap;
 import io.ibid.core.redelivery.Trimming;
 import io.ibid.core.store.Decided;
+import io.ibid.core.store.change.Change;
 import io.ibid.core.store.decision.Decision;
+import io.ibid.core.store.decision.Head;
 import io.ibid.core.store.decision.LoginDecision;
+import io.ibid.core.store.decision.LossSweep;
+import io.ibid.core.store.decision.SetsUpdate;
 import io.ibid.core.store.image.LoginTable;
 import io.ibid.core.store.read.Published;
+import io.ibid.core.sync.peer.OwnSets;
 import io.ibid.core.sync.progress.Deliveries;
 import io.ibid.core.threshold.Ablation;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Applies this peer's logins and logouts to its store, one after another, by the steps of {@link LoginDecision}. While
+ * Applies this peer's logins, logouts and changes of sets to its store, one after another, by the steps of
+ * {@link LoginDecision}. While
  * the store still shows the former user's work, no session is admitted, since it would send that work under the new
  * user's rights.
  *
@@ -40,17 +48,24 @@ final class LoginChanges {
     private final Env env;
     private final Deliveries deliveries;
     private final Trimming trimming;
+    private final LossCleanup cleanup;
     private final boolean isServer;
     private final boolean evictsForbidden;
 
     /**
-     * The logins and logouts that are not applied yet; the first one is being applied. A renewal with the same rights
+     * The passes that are not applied yet; the first one is being applied. A renewal with the same rights
      * adds none.
      */
     private final ArrayDeque<Queued> queue = new ArrayDeque<>();
 
     /** The callers whose logins have not taken effect yet. */
-    private final List<Caller> waiting = new ArrayList<>();
+    private final List<Waiter<Caller>> waiting = new ArrayList<>();
+
+    /** The callbacks of {@link #whenApplied}. */
+    private final List<Waiter<Consumer<@Nullable Throwable>>> sessions = new ArrayList<>();
+
+    /** The number of the pass that was queued last. */
+    private long lastPass;
 
     /** Set while the head of the queue waits for its retry. */
     private Timers.@Nullable Timer retryTimer;
@@ -64,19 +79,44 @@ final class LoginChanges {
     /** See {@link Database#setLogin(Login, Runnable, Consumer)}. */
     record Caller(Runnable applied, Consumer<IbidException> failed) {}
 
-    /** @param userId null for a logout */
-    private record Rights(@Nullable String userId, Permissions permissions) {}
+    /** A callback that is due once the pass with this number has finished. */
+    private record Waiter<T>(long pass, T callback) {}
 
     /**
+     * @param userId null for a logout
+     * @param credential with sets, the first one under these rules, since an exchange changes nothing in the store
+     */
+    private record Rights(
+            @Nullable String userId,
+            Permissions credential,
+            @Nullable UserSets sets) {
+        boolean isRenewedBy(Rights next) {
+            return Objects.equals(userId, next.userId)
+                    && Objects.equals(sets, next.sets)
+                    && (sets != null || credential.equals(next.credential));
+        }
+    }
+
+    /** The steps that a pass needs. Each kind includes the earlier ones. */
+    private enum Kind {
+        SETS,
+        GAIN,
+        LOGIN
+    }
+
+    /**
+     * One pass over the steps.
+     *
      * @param lastCommitMax bounds the former user's commits once the storage has failed. When it recovers, the next
      *     user may write before the retry
      */
-    private record Queued(Rights rights, long lastCommitMax) {}
+    private record Queued(long number, Rights rights, Kind kind, long lastCommitMax) {}
 
     LoginChanges(Database database, Env env, DatabaseConfig config, Trimming trimming) {
         this.trimming = trimming;
         this.database = database;
         this.env = env;
+        this.cleanup = new LossCleanup(database, env.timers(), trimming);
         this.deliveries = database.sync().deliveries();
         this.isServer = config.sync().isServer();
         this.evictsForbidden = !Ablation.NOREVOKE.isOn();
@@ -85,19 +125,43 @@ final class LoginChanges {
         deliveries.whenCollectionBecomesLocal(this::showLocalCollections);
     }
 
-    void apply(Login login, Caller caller) {
+    /** @param sets null if the login has none */
+    void apply(Login login, @Nullable UserSets sets) {
         // A regional server holds the work of its devices, under whatever name it logs in.
         String userId = isServer ? "" : login.grant().userId();
         Rights rights = new Rights(
-                login.equals(Login.NONE) ? null : userId, login.grant().permissions());
-        waiting.add(caller);
-        if (!rights.equals(newest) && !login.grant().isServer()) {
+                login.equals(Login.NONE) ? null : userId, login.grant().permissions(), sets);
+        if ((newest == null || !newest.isRenewedBy(rights)) && !login.grant().isServer()) {
             newest = rights;
-            enqueue(rights);
-        } else if (queue.isEmpty()) {
-            releaseWaiting();
+            enqueue(rights, Kind.LOGIN);
+        }
+    }
+
+    /** Reports to the caller when the newest login has taken effect. */
+    void await(Caller caller) {
+        waiting.add(new Waiter<>(lastPass, caller));
+        if (queue.isEmpty()) {
+            releaseWaiting(lastPass);
         }
         retryNow();
+    }
+
+    /** Applies a change of the newest login's sets. */
+    void applySets(boolean hasGained) {
+        enqueue(Objects.requireNonNull(newest), hasGained ? Kind.GAIN : Kind.SETS);
+    }
+
+    /** See {@link OwnSets#whenApplied}. */
+    void whenApplied(Consumer<@Nullable Throwable> done) {
+        if (isApplied()) {
+            done.accept(null);
+        } else {
+            sessions.add(new Waiter<>(lastPass, done));
+        }
+    }
+
+    boolean isApplied() {
+        return queue.isEmpty();
     }
 
     /**
@@ -105,8 +169,8 @@ final class LoginChanges {
      * login may not read.
      */
     void reapply() {
-        if (newest != null && queue.isEmpty()) {
-            enqueue(newest);
+        if (newest != null) {
+            enqueue(newest, Kind.LOGIN);
         }
     }
 
@@ -115,14 +179,26 @@ final class LoginChanges {
      * stays on the device.
      */
     private void showLocalCollections() {
-        if (newest != null && queue.size() <= 1) {
-            enqueue(newest);
+        if (newest != null) {
+            enqueue(newest, Kind.LOGIN);
         }
     }
 
-    private void enqueue(Rights rights) {
-        queue.add(new Queued(rights, Long.MAX_VALUE));
-        updateAdmission();
+    /** Merges the pass into the last one, if that has the same rights and has not started. */
+    private void enqueue(Rights rights, Kind kind) {
+        if (queue.size() > 1 && queue.getLast().rights.equals(rights)) {
+            Queued last = queue.getLast();
+            Queued merged = new Queued(
+                    last.number, rights, kind.compareTo(last.kind) > 0 ? kind : last.kind, last.lastCommitMax);
+            queue.removeLast();
+            queue.add(merged);
+            return;
+        }
+        queue.add(new Queued(lastPass + 1, rights, kind, Long.MAX_VALUE));
+        lastPass++;
+        if (kind == Kind.LOGIN) {
+            updateAdmission();
+        }
         if (queue.size() == 1) {
             startNext();
         }
@@ -151,9 +227,7 @@ final class LoginChanges {
 
     private void startNext() {
         Queued next = queue.peek();
-        if (next == null) {
-            releaseWaiting();
-        } else {
+        if (next != null) {
             start(next);
         }
     }
@@ -169,19 +243,35 @@ final class LoginChanges {
             });
         } else if (rights.userId() == null) {
             submit(head -> LoginDecision.logOut(head, next.lastCommitMax), decided -> finish());
-        } else {
+        } else if (next.kind == Kind.LOGIN) {
             deliveries.expectRemotePeer();
-            LoginDecision login = new LoginDecision(rights.userId(), rights.permissions(), deliveries);
+            LoginDecision login = decisionFor(rights);
             boolean hasSynced = !database.sync().peers().all().isEmpty();
-            submit(head -> login.switchUser(head, hasSynced, next.lastCommitMax), decided -> {
+            submitWithSets(rights, (head, sets) -> login.switchUser(head, hasSynced, next.lastCommitMax, sets), () -> {
                 database.readFailures().guard(database.sync().peers()::dropGoneDocuments);
                 updateAdmission();
-                if (evictsForbidden) {
-                    sweep(rights, login, login.sweep());
-                } else {
-                    restore(login.restore());
-                }
+                evictForbidden(rights, login);
             });
+        } else {
+            LoginDecision login = decisionFor(rights);
+            submitWithSets(rights, login::updateSets, () -> evictForbidden(rights, login));
+        }
+    }
+
+    private LoginDecision decisionFor(Rights rights) {
+        UserSets sets = rights.sets;
+        return new LoginDecision(
+                Objects.requireNonNull(rights.userId),
+                rights.credential,
+                sets == null ? null : sets::permissions,
+                deliveries);
+    }
+
+    private void evictForbidden(Rights rights, LoginDecision login) {
+        if (evictsForbidden) {
+            sweep(rights, login, login.sweep());
+        } else {
+            restore(login.restore());
         }
     }
 
@@ -194,13 +284,38 @@ final class LoginChanges {
             if (sweep.evicted() > 0) {
                 log.info("Evicted {} documents that this device is no longer permitted to hold", sweep.evicted());
             }
-            Runnable end = () -> submit(sweep::end, ended -> restore(login.restore()));
+            Runnable next = () -> sweepLosses(rights, login, login.lossSweep());
+            Runnable end = () -> submitWithSets(rights, sweep::end, next);
             if (sweep.mayLeaveBlobs()) {
                 trimming.dropForbidden(unlessFailed(() -> discardBlobs(end)));
-            } else {
+            } else if (sweep.wasDue()) {
                 end.run();
+            } else {
+                next.run();
             }
         });
+    }
+
+    private void sweepLosses(Rights rights, LoginDecision login, LossSweep sweep) {
+        Runnable again = () -> sweepLosses(rights, login, sweep);
+        if (rights.sets == null || isSuperseded(rights)) {
+            restore(login.restore());
+        } else if (sweep.needsSearch()) {
+            env.offload().run(() -> search(sweep), unlessFailed(again));
+        } else if (sweep.needsStep()) {
+            submit(sweep::step, decided -> again.run());
+        } else if (sweep.hasLosses()) {
+            log.debug("Evicted {} documents whose values have left this device's sets", sweep.evicted());
+            submitWithSets(rights, sweep::end, () -> restore(login.restore()));
+        } else {
+            restore(login.restore());
+        }
+    }
+
+    private void search(LossSweep sweep) {
+        try (Published now = database.published()) {
+            sweep.search(now);
+        }
     }
 
     /**
@@ -239,7 +354,7 @@ final class LoginChanges {
      * commits that count as the next user's.
      */
     private void restore(LoginDecision.Restore restore) {
-        if (queue.size() > 1) {
+        if (queue.element().kind == Kind.SETS || !hasOnlyPassesOf(queue.element().rights)) {
             finish();
             return;
         }
@@ -252,11 +367,51 @@ final class LoginChanges {
         });
     }
 
+    private boolean hasOnlyPassesOf(Rights rights) {
+        return queue.stream().allMatch(queued -> queued.rights.equals(rights));
+    }
+
     private void finish() {
-        queue.remove();
+        Queued finished = queue.remove();
         hasWarned = false;
-        updateAdmission();
-        startNext();
+        if (finished.kind == Kind.LOGIN) {
+            updateAdmission();
+        }
+        boolean hasNext = !queue.isEmpty(); // otherwise a pass that a callback queues starts itself
+        database.readFailures().guard(() -> report(finished));
+        if (hasNext) {
+            startNext();
+        }
+    }
+
+    /** Later changes of the same login's sets hold nobody back, so a stream of them starves no caller. */
+    private void report(Queued finished) {
+        if (hasOnlyPassesOf(finished.rights)) {
+            releaseWaiting(finished.number);
+        }
+        takeUpTo(finished.number, sessions).forEach(done -> done.accept(null));
+        cleanup.runIfDue();
+    }
+
+    private static <T> List<T> takeUpTo(long pass, List<Waiter<T>> waiters) {
+        List<T> due = waiters.stream()
+                .filter(waiter -> waiter.pass <= pass)
+                .map(Waiter::callback)
+                .toList();
+        waiters.subList(0, due.size()).clear();
+        return due;
+    }
+
+    /** Submits a step that also stores the newest sets. */
+    private void submitWithSets(Rights rights, BiFunction<Head, SetsUpdate, Change> step, Runnable next) {
+        UserSets sets = rights.sets;
+        SetsUpdate update = sets == null ? SetsUpdate.NONE : sets.beginSaving();
+        submit(head -> step.apply(head, update), decided -> {
+            if (sets != null) {
+                sets.onSaved();
+            }
+            next.run();
+        });
     }
 
     private void submit(Decision step, Consumer<Decided> next) {
@@ -285,6 +440,7 @@ final class LoginChanges {
     private void retryLater(Throwable cause) {
         if (cause instanceof IbidException e && e.code() == ErrorCode.STORE_CLOSED) {
             failWaiting(e);
+            failSessions(e);
             return;
         }
         long failedAt;
@@ -295,7 +451,7 @@ final class LoginChanges {
         }
         for (int i = queue.size(); i > 0; i--) {
             Queued queued = queue.remove();
-            queue.add(new Queued(queued.rights, Math.min(queued.lastCommitMax, failedAt)));
+            queue.add(new Queued(queued.number, queued.rights, queued.kind, Math.min(queued.lastCommitMax, failedAt)));
         }
         if (!hasWarned) {
             hasWarned = true;
@@ -305,7 +461,7 @@ final class LoginChanges {
         }
         retryTimer = env.timers().after(RETRY_DELAY_MS, this::retryNow);
         if (isInEffect) {
-            releaseWaiting();
+            releaseWaiting(lastPass);
         } else {
             failWaiting(new IbidException(
                     ErrorCode.STORE_BACKEND,
@@ -313,12 +469,18 @@ final class LoginChanges {
                             + cause.getMessage() + ". That is retried, and the login takes effect when it succeeds",
                     cause));
         }
+        failSessions(cause);
+    }
+
+    private void failSessions(Throwable cause) {
+        takeUpTo(lastPass, sessions).forEach(done -> done.accept(cause));
     }
 
     private boolean hidesNothing(Rights rights, Published now) {
         try {
             return rights.userId() == null
-                    || new LoginDecision(rights.userId(), rights.permissions(), deliveries).hidesNothing(now.image());
+                    || decisionFor(rights)
+                            .hidesNothing(now.image(), rights.sets == null ? SetsUpdate.NONE : rights.sets.unsaved());
         } catch (IbidException unreadable) {
             log.debug("Reading what a login must hide failed: {}", unreadable.getMessage());
             return false;
@@ -338,14 +500,12 @@ final class LoginChanges {
      * up.
      */
     private void failWaiting(IbidException failure) {
-        List<Caller> failed = List.copyOf(waiting);
+        List<Caller> failed = waiting.stream().map(Waiter::callback).toList();
         waiting.subList(0, Math.max(0, waiting.size() - 1)).clear();
         failed.forEach(caller -> caller.failed.accept(failure));
     }
 
-    private void releaseWaiting() {
-        List<Caller> released = List.copyOf(waiting);
-        waiting.clear();
-        released.forEach(caller -> caller.applied.run());
+    private void releaseWaiting(long pass) {
+        takeUpTo(pass, waiting).forEach(caller -> caller.applied.run());
     }
 }

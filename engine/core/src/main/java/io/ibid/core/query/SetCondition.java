@@ -11,6 +11,7 @@ import io.ibid.core.threshold.QueryThreshold;
 import io.ibid.core.value.MerkleSet;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
@@ -80,6 +81,28 @@ public final class SetCondition implements IdCondition {
         Value.Struct next = argumentsOf(sets, values);
         long bytes = sets.stream().map(values).mapToLong(MerkleSet::bytes).sum();
         return new SetCondition(text, where, sets, next, filter.withArguments(next, STEPS_PER_BYTE * bytes));
+    }
+
+    /** Returns a condition with empty sets, in which each test that names one of these sets is TRUE. */
+    public SetCondition assumingAnyValueIn(Collection<String> unknown) {
+        Expression relaxed = relax(where, unknown);
+        Value.Struct empty = emptySetsOf(relaxed);
+        return new SetCondition(text, relaxed, setsOf(relaxed), empty, new ConditionFilter(relaxed, text, empty));
+    }
+
+    private static Expression relax(Expression test, Collection<String> unknown) {
+        return switch (test) {
+            case Expression.And(int at, List<Expression> all) ->
+                new Expression.And(
+                        at, all.stream().map(part -> relax(part, unknown)).toList());
+            case Expression.Or(int at, List<Expression> any) ->
+                new Expression.Or(
+                        at, any.stream().map(part -> relax(part, unknown)).toList());
+            default ->
+                setsOf(test).stream().anyMatch(unknown::contains)
+                        ? new Expression.Literal(test.at(), Value.TRUE)
+                        : test;
+        };
     }
 
     public SortedSet<String> sets() {

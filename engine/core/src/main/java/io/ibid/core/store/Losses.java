@@ -39,8 +39,7 @@ public final class Losses implements SystemCollection {
     @Override
     public List<Value.Struct> rows() {
         try (Published now = published.get()) {
-            LoginTable.User user = LoginTable.present(now.image());
-            Permissions permissions = user == null ? Permissions.ALL : Permissions.parse(user.permissions());
+            Permissions permissions = LoginTable.presentPermissions(now.image());
             return LossTable.rows(now.image().snapshot()).stream()
                     .filter(row -> !LossTable.isDelivered(row) || mayRead(permissions, row))
                     .toList();

@@ -308,7 +308,8 @@ public final class Store implements AutoCloseable {
                 applied.evictions(),
                 recent,
                 applied.indexes(),
-                applied.feeds());
+                applied.feeds(),
+                before.rights());
         boolean hasPurged = change instanceof Change.Reap reap
                 && !(reap.tombstones().isEmpty() && reap.evictions().isEmpty());
         head.moveTo(head.newest().next(image, hasPurged), change);

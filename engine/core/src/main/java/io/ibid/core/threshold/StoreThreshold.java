@@ -132,6 +132,8 @@ public enum StoreThreshold implements Threshold {
      * everything.
      */
     FORMER_RIGHTS_BYTES(Range.limit(16 << 10)),
+    /** The same limit for the values that the sets of its logins no longer have. */
+    FORMER_SET_BYTES(Range.limit(16 << 20)),
     /**
      * The most documents that {@code system:undelivered} lists as waiting, and the most that it lists for another
      * reason.

@@ -1,6 +1,7 @@
 package io.ibid.runtime.statement;
 
 import io.ibid.core.auth.Login;
+import io.ibid.core.auth.Permissions;
 import io.ibid.core.database.Database;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
@@ -26,6 +27,11 @@ final class RunContext implements PeerContext {
     private final ExecuteOptions how;
     private final Login login;
     private final ParameterValues values;
+
+    /** Whether {@code logged_out_writes} forbids all synced writes. */
+    private final boolean isLockedOut;
+
+    private final Permissions permissions;
     /** The subscriptions by collection, each as they were at their first use. */
     private final Map<String, List<SubscriptionQuery>> subscriptions = new TreeMap<>();
 
@@ -35,12 +41,25 @@ final class RunContext implements PeerContext {
         this.how = how;
         this.login = database.sync().access().login();
         this.values = database.parameters().current();
+        // A logout or a login may race with these reads, and the unrestricted rights in between must never count.
+        boolean wasLoggedOut = database.isLoggedOut();
+        Permissions own = database.sync().access().ownPermissions();
+        this.isLockedOut = (wasLoggedOut || database.isLoggedOut())
+                && values.get(Catalogue.LOGGED_OUT_WRITES).equals("FAIL");
+        this.permissions = isLockedOut ? Permissions.NONE : own;
     }
 
-    /** Returns a target that applies {@code forbidden_writes} to the writes that other peers would refuse. */
+    /** Returns a target that applies {@code logged_out_writes}, and {@code forbidden_writes} to what other peers would refuse. */
     Target checked(Target target) {
-        return isServer || login.grant().permissions().writesEverything()
-                ? target
+        if (isServer || permissions.writesEverything()) {
+            return target;
+        }
+        return isLockedOut
+                ? new WriteCheckedTarget(
+                        target,
+                        this::loginMayWrite,
+                        object -> "nobody is logged in, and logged_out_writes is 'FAIL'. Log in first",
+                        /* fails= */ true)
                 : new WriteCheckedTarget(
                         target,
                         this::loginMayWrite,
@@ -50,7 +69,7 @@ final class RunContext implements PeerContext {
 
     private boolean loginMayWrite(String collection, DocumentId id) {
         return isServer
-                || login.grant().permissions().mayWrite(collection, id)
+                || permissions.mayWrite(collection, id)
                 || !DocumentKey.isOfUsers(collection)
                 || isLocal(collection);
     }

@@ -8,13 +8,14 @@ import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiPredicate;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** A transaction that checks each INSERT, UPDATE and DELETE against write permissions. Confined to one statement. */
 public class WriteCheckedTarget implements Target {
     final Target target;
     private final BiPredicate<String, DocumentId> mayWrite;
-    private final String holder;
+    private final UnaryOperator<String> lack;
     private final boolean fails;
     private final List<Warning> forbidden = new ArrayList<>(0);
 
@@ -23,9 +24,15 @@ public class WriteCheckedTarget implements Target {
      * @param fails whether a forbidden write fails the statement, or else is made with a warning
      */
     public WriteCheckedTarget(Target target, BiPredicate<String, DocumentId> mayWrite, String holder, boolean fails) {
+        this(target, mayWrite, object -> "the " + holder + "'s write permissions do not cover " + object, fails);
+    }
+
+    /** @param lack explains why an object, such as "it", may not be written */
+    public WriteCheckedTarget(
+            Target target, BiPredicate<String, DocumentId> mayWrite, UnaryOperator<String> lack, boolean fails) {
         this.target = target;
         this.mayWrite = mayWrite;
-        this.holder = holder;
+        this.lack = lack;
         this.fails = fails;
     }
 
@@ -50,8 +57,8 @@ public class WriteCheckedTarget implements Target {
         DocumentId written = target.insert(collection, document, typing, policy, initial);
         if (written != null && !mayWrite.test(collection, written)) {
             if (fails) { // the caller undoes the write with the rest of the statement
-                throw denied(
-                        "Cannot insert a document without an _id into " + collection + ": " + lack("a generated id"));
+                throw denied("Cannot insert a document without an _id into " + collection + ": "
+                        + lack.apply("a generated id"));
             }
             warn(collection, written);
         }
@@ -113,7 +120,7 @@ public class WriteCheckedTarget implements Target {
             return;
         }
         if (fails) {
-            throw denied("Cannot " + operation + " " + named(collection, id) + ": " + lack("it"));
+            throw denied("Cannot " + operation + " " + named(collection, id) + ": " + lack.apply("it"));
         }
         warn(collection, id);
     }
@@ -121,12 +128,8 @@ public class WriteCheckedTarget implements Target {
     private void warn(String collection, DocumentId id) {
         forbidden.add(new Warning(
                 id.value(),
-                "Other peers will refuse the change of " + named(collection, id) + ": " + lack("it")
+                "Other peers will refuse the change of " + named(collection, id) + ": " + lack.apply("it")
                         + ". With forbidden_writes = 'FAIL', such a write fails instead"));
-    }
-
-    private String lack(String object) {
-        return "the " + holder + "'s write permissions do not cover " + object;
     }
 
     static String named(String collection, DocumentId id) {

@@ -11,6 +11,7 @@ import io.ibid.core.store.image.LocalStateTable;
 import io.ibid.core.store.image.LoginTable;
 import io.ibid.core.store.image.Loss;
 import io.ibid.core.store.image.Metadata;
+import io.ibid.core.store.image.SetTable;
 import io.ibid.core.store.record.Corruption;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.FeedKeys;
@@ -213,11 +214,14 @@ public final class Rebuild {
     public long documents(Delivery delivery) {
         new StaleRecords(tables, delivery).drop();
         long documents = new DocumentRebuild(tables).run();
+        if (tables.mayHaveLost(Keys.LOCAL_STATE)) { // older sets may have surfaced, with a digest that fits them
+            SetTable.stateRemoval().writeTo(tables.batch(), 0);
+        }
         // A document that the login may not read comes back when its eviction is lost.
         LoginTable.ReadRules rules = LoginTable.readRules(Check.imageOf(tables.snapshot()));
         if (rules != null && tables.mayHaveLost(Keys.DOCUMENTS)) {
             long head = Metadata.head(tables.snapshot()).commit();
-            new LoginTable.ReadRules(rules.rules(), Math.min(rules.since(), head), false)
+            new LoginTable.ReadRules(rules.rules(), Math.min(rules.since(), head), false, rules.hidesFormerUser())
                     .put()
                     .writeTo(tables.batch(), head);
         }

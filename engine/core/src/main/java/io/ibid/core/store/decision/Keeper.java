@@ -92,7 +92,7 @@ final class Keeper {
         return copy.record().isTombstone()
                 && LoginTable.users(image).stream()
                         .anyMatch(user -> user.number() == copy.user()
-                                && !Permissions.parse(user.permissions()).mayWrite(key.collection(), key.id()));
+                                && !LoginTable.permissionsOf(image, user).mayWrite(key.collection(), key.id()));
     }
 
     private Change.@Nullable Keep keep(DocumentKey key, long commit, long bytes) {

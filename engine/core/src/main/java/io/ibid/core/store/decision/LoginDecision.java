@@ -1,6 +1,9 @@
 package io.ibid.core.store.decision;
 
+import io.ibid.core.auth.HeldSets;
 import io.ibid.core.auth.Permissions;
+import io.ibid.core.auth.Rules;
+import io.ibid.core.auth.SetMembers;
 import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.DocumentBounds;
 import io.ibid.core.crdt.Known;
@@ -13,6 +16,7 @@ import io.ibid.core.store.image.LoginTable;
 import io.ibid.core.store.image.LoginTable.ReadRules;
 import io.ibid.core.store.image.LoginTable.User;
 import io.ibid.core.store.image.RetainedDocuments;
+import io.ibid.core.store.image.SetTable;
 import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.image.Stubs;
 import io.ibid.core.store.image.Suspension;
@@ -26,6 +30,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,13 +46,31 @@ public final class LoginDecision {
     private static final int ENTRIES_PER_EVICTION = 50;
 
     private final String userId;
+    private final Value.Struct credential;
+
+    /** Returns the newest full rights, on any thread; null if the login has no sets. */
+    private final @Nullable Supplier<Permissions> withSets;
+
+    /** The full rights when the steps began. */
     private final Permissions permissions;
+
     private final DeliveryStatus delivery;
 
-    public LoginDecision(String userId, Permissions permissions, DeliveryStatus delivery) {
+    public LoginDecision(
+            String userId, Permissions credential, @Nullable Supplier<Permissions> withSets, DeliveryStatus delivery) {
         this.userId = userId;
-        this.permissions = permissions;
+        this.credential = credential.toValue();
+        this.withSets = withSets;
+        this.permissions = withSets == null ? credential : withSets.get();
         this.delivery = delivery;
+    }
+
+    Permissions newestRights() {
+        return withSets == null ? permissions : withSets.get();
+    }
+
+    static Change write(Head head, List<SidePut> puts) {
+        return puts.isEmpty() ? Change.NOTHING : head.localState(puts);
     }
 
     /**
@@ -60,10 +83,11 @@ public final class LoginDecision {
         User user = LoginTable.present(head.image());
         return user == null || user.loggedOutAt() != LoginTable.LOGGED_IN
                 ? Change.NOTHING
-                : head.localState(List.of(new User(user.number(), user.id(), user.permissions(), leftAt).put()));
+                : head.localState(
+                        List.of(new User(user.number(), user.id(), user.permissions(), leftAt, user.setRules()).put()));
     }
 
-    private Transaction transaction(Head head) {
+    Transaction transaction(Head head) {
         return head.transaction(new WriteSettings(
                 ReadSettings.SHOWN,
                 WriteSettings.STANDARD.softBytesMax(),
@@ -75,7 +99,7 @@ public final class LoginDecision {
     // ---- 1. the user
 
     /**
-     * Records the user and the read rules. If another user has logged in last, the same commit hides all of that user's
+     * Records the user, the sets and the read rules. If another user has logged in last, the same commit hides all of that user's
      * undelivered work. If a salvage has lost the users, every login counts as a change of user, so the earlier work is
      * delivered but never shown.
      *
@@ -83,7 +107,7 @@ public final class LoginDecision {
      *     user
      * @param lastCommitMax the commits after this one belong to this login's user
      */
-    public Change switchUser(Head head, boolean hasSynced, long lastCommitMax) {
+    public Change switchUser(Head head, boolean hasSynced, long lastCommitMax, SetsUpdate sets) {
         Image image = head.image();
         List<SidePut> puts = new ArrayList<>();
         User former = LoginTable.present(image);
@@ -92,22 +116,46 @@ public final class LoginDecision {
             former = unknown;
             puts.addAll(List.of(unknown.put(), LoginTable.putUsersLostAt(null)));
         }
-        if (former == null ? hasSynced : !former.permissions().equals(permissions.toValue())) {
+        if (former == null ? hasSynced : !former.rules().equals(permissions.toValue())) {
             puts.add(WriteRightsHistory.addPresent(image));
         }
         if (former == null || former.id().equals(userId)) {
-            User user = user(LoginTable.presentNumber(image));
+            User user = user(LoginTable.presentNumber(image), LoginTable.LOGGED_IN);
             if (!user.equals(former)) {
                 puts.add(user.put());
             }
             ReadRules rules = LoginTable.readRules(image);
-            if (rules == null || !rules.rules().equals(readRules())) {
-                puts.add(rulesSince(rules == null && !hasSynced ? 0 : head.commitId()));
+            if (rules != null && rules.rules().equals(readRules())) {
+                puts.addAll(setPuts(image, spareIfSafe(image, sets), SetMembers.EMPTY));
+            } else {
+                puts.addAll(spareIfSafe(image, sets).forPresentUser(image, SetMembers.EMPTY));
+                puts.add(rulesSince(
+                        rules == null && !hasSynced ? 0 : head.commitId(), rules != null && rules.hidesFormerUser()));
             }
-            return puts.isEmpty() ? Change.NOTHING : head.localState(puts);
+            return write(head, puts);
         }
         long leftAt = Math.min(former.loggedOutAt(), Math.min(lastCommitMax, head.commitId()));
-        return changeUser(head, former, leftAt, LoginTable.LOGGED_IN, puts);
+        return changeUser(head, former, leftAt, LoginTable.LOGGED_IN, sets, puts);
+    }
+
+    /** An incomplete set must spare no document while some may be the former user's. */
+    private static SetsUpdate spareIfSafe(Image image, SetsUpdate sets) {
+        ReadRules rules = LoginTable.readRules(image);
+        return rules != null && rules.hidesFormerUser() ? sets.asComplete() : sets;
+    }
+
+    /** Records newer sets of the present login. */
+    public Change updateSets(Head head, SetsUpdate sets) {
+        return write(head, setPuts(head.image(), spareIfSafe(head.image(), sets), SetMembers.EMPTY));
+    }
+
+    List<SidePut> setPuts(Image image, SetsUpdate sets, SetMembers swept) {
+        List<SidePut> puts = new ArrayList<>(sets.forPresentUser(image, swept));
+        ReadRules rules = LoginTable.readRules(image);
+        if (rules != null && rules.isSwept() && !permissions.readsEverything() && sets.needsFullSweep(image)) {
+            puts.add(new ReadRules(rules.rules(), rules.since(), false).put());
+        }
+        return puts;
     }
 
     /**
@@ -130,8 +178,15 @@ public final class LoginDecision {
             return Change.NOTHING;
         }
         List<SidePut> puts = new ArrayList<>(List.of(LoginTable.putLostChange(null)));
-        return new LoginDecision(user.id(), Permissions.parse(user.permissions()), delivery)
-                .changeUser(head, former, LoginTable.presentSince(image), user.loggedOutAt(), puts);
+        Permissions full = LoginTable.permissionsOf(image, user);
+        boolean hasSets = user.setRules() != null;
+        SetsUpdate sets = hasSets
+                ? new SetsUpdate(
+                        new SetTable.State(HeldSets.NONE.changedTo(full.members(), 0), List.of()), SetMembers.EMPTY)
+                : SetsUpdate.NONE;
+        return new LoginDecision(
+                        user.id(), Permissions.parse(user.permissions()), hasSets ? () -> full : null, delivery)
+                .changeUser(head, former, LoginTable.presentSince(image), user.loggedOutAt(), sets, puts);
     }
 
     /**
@@ -140,7 +195,8 @@ public final class LoginDecision {
      * @param leftAt the former user's last commit
      * @param loggedOutAt the last commit of this login's user, or {@link LoginTable#LOGGED_IN}
      */
-    private Change changeUser(Head head, User former, long leftAt, long loggedOutAt, List<SidePut> puts) {
+    private Change changeUser(
+            Head head, User former, long leftAt, long loggedOutAt, SetsUpdate sets, List<SidePut> puts) {
         Image image = head.image();
         Transaction transaction = transaction(head);
         hideWork(head, transaction, leftAt);
@@ -150,7 +206,8 @@ public final class LoginDecision {
             }
         });
         int number = chooseNumber(image, former, puts);
-        puts.add(new User(number, userId, permissions.toValue(), loggedOutAt).put());
+        puts.add(user(number, loggedOutAt).put());
+        puts.addAll(sets.forNextUser(image, number));
         puts.add(LoginTable.presentNumber(number));
         puts.add(LoginTable.presentSince(leftAt));
         puts.add(Absences.of(image, former.number()).leaving(head.commitId()).put(former.number()));
@@ -159,29 +216,42 @@ public final class LoginDecision {
         puts.add(absences.returning(leftAt).put(number));
         // A sweep is needed even under equal rules, because the former user may have written documents that these rules
         // do not let anybody read.
-        puts.add(rulesSince(head.commitId()));
+        puts.add(rulesSince(head.commitId(), /* hidesFormerUser= */ true));
         puts.forEach(transaction::put);
         // The change is always a commit, so that the next user's statements never return a commit id of the former one.
         return transaction.sealAsCommit();
     }
 
     /** Returns whether this login may see all that the store shows, even if none of its steps has run. */
-    public boolean hidesNothing(Image image) {
+    public boolean hidesNothing(Image image, SetsUpdate sets) {
         User former = LoginTable.present(image);
         ReadRules rules = LoginTable.readRules(image);
         return (former == null || former.id().equals(userId))
                 && LoginTable.lostChange(image) == null
                 && unknownUser(image) == null
                 && (permissions.readsEverything()
-                        || (rules != null && rules.isSwept() && rules.rules().equals(readRules())));
+                        || (rules != null
+                                && rules.isSwept()
+                                && rules.rules().equals(readRules())
+                                && !narrowsReading(image, sets)));
     }
 
-    private SidePut rulesSince(long commit) {
-        return new ReadRules(readRules(), commit, permissions.readsEverything()).put();
+    private boolean narrowsReading(Image image, SetsUpdate sets) {
+        SetMembers lost = LossSweep.dueIn(image).plus(sets.losses(image));
+        Rules read = permissions.read();
+        return sets.needsFullSweep(image)
+                || read.collections().stream()
+                        .anyMatch(collection ->
+                                !read.dependingOn(lost, collection).isEmpty());
     }
 
-    private User user(int number) {
-        return new User(number, userId, permissions.toValue(), LoginTable.LOGGED_IN);
+    private SidePut rulesSince(long commit, boolean hidesFormerUser) {
+        boolean isSwept = permissions.readsEverything();
+        return new ReadRules(readRules(), commit, isSwept, hidesFormerUser && !isSwept).put();
+    }
+
+    private User user(int number, long loggedOutAt) {
+        return new User(number, userId, credential, loggedOutAt, withSets == null ? null : permissions.toValue());
     }
 
     /** @param leftAt the former user's last commit */
@@ -204,6 +274,7 @@ public final class LoginDecision {
     private int chooseNumber(Image image, User former, List<SidePut> puts) {
         RetainedDocuments retained = new RetainedDocuments(image);
         SortedSet<Integer> taken = new TreeSet<>(List.of(former.number()));
+        List<Integer> removed = new ArrayList<>();
         int number = -1;
         for (User user : LoginTable.users(image)) {
             if (user.number() == former.number()) {
@@ -215,6 +286,7 @@ public final class LoginDecision {
                 taken.add(user.number());
             } else {
                 puts.add(user.removal());
+                removed.add(user.number());
             }
         }
         if (number < 0) {
@@ -222,10 +294,20 @@ public final class LoginDecision {
                 number++;
             } while (taken.contains(number) || retained.hasCopies(number));
         }
+        for (int other : removed) {
+            if (other != number) {
+                puts.addAll(SetTable.members(image, other).changeTo(image, SetMembers.EMPTY));
+            }
+        }
         return number;
     }
 
     // ---- 2. forbidden documents
+
+    void hide(Transaction transaction, ChangeEntry entry) {
+        // With unknown scopes, a server may have acknowledged the commit without getting the document.
+        transaction.hide(entry.key(), entry.origin() == null && !delivery.knowsScopes());
+    }
 
     private Value readRules() {
         return permissions.readsEverything()
@@ -244,7 +326,14 @@ public final class LoginDecision {
         private boolean isAtEnd;
         private boolean mayLeaveBlobs;
 
+        private boolean wasDue;
+
         private Sweep() {}
+
+        /** Returns whether the store has needed this sweep. */
+        public boolean wasDue() {
+            return wasDue;
+        }
 
         /** Returns whether the last step has ended the scan. */
         public boolean isAtEnd() {
@@ -266,7 +355,8 @@ public final class LoginDecision {
 
         public Change step(Head head) {
             ReadRules rules = Objects.requireNonNull(LoginTable.readRules(head.image()));
-            mayLeaveBlobs = !rules.isSwept() && rules.since() > 0;
+            wasDue = !rules.isSwept();
+            mayLeaveBlobs = wasDue && rules.since() > 0;
             Transaction transaction = transaction(head);
             isAtEnd = rules.isSwept() || evictNext(head, transaction, rules.since());
             return transaction.seal();
@@ -275,18 +365,24 @@ public final class LoginDecision {
         /**
          * Records a complete sweep. The caller deletes the blobs first, so that after a crash the next login deletes
          * them again.
+         *
+         * @param newest the sets by which the steps may have spared documents
          */
-        public Change end(Head head) {
+        public Change end(Head head, SetsUpdate newest) {
             ReadRules rules = Objects.requireNonNull(LoginTable.readRules(head.image()));
-            return isAtEnd && !rules.isSwept()
-                    ? head.localState(List.of(new ReadRules(rules.rules(), rules.since(), true).put()))
-                    : Change.NOTHING;
+            List<SidePut> puts =
+                    setPuts(head.image(), isAtEnd ? newest : spareIfSafe(head.image(), newest), SetMembers.EMPTY);
+            if (isAtEnd && !rules.isSwept() && !newest.needsFullSweep(head.image())) {
+                puts.add(new ReadRules(rules.rules(), rules.since(), true).put());
+            }
+            return write(head, puts);
         }
 
         /** Returns whether the scan has reached its end. */
         private boolean evictNext(Head head, Transaction transaction, long since) {
             StoreThreshold batch = StoreThreshold.FORBIDDEN_EVICTION_DOCUMENTS;
             long evictedBefore = evicted;
+            HoldingRights rights = new HoldingRights(head.image(), newestRights());
             ChangeEntry from = position;
             SortedSet<String> restricted = new TreeSet<>(head.image().existing(null));
             restricted.removeIf(permissions::mayReadAll);
@@ -298,10 +394,9 @@ public final class LoginDecision {
                         return true;
                     }
                     position = entry;
-                    Record record = entry.evicted() || mayStay(entry, since) ? null : head.record(entry.key());
+                    Record record = entry.evicted() || mayStay(entry, since, rights) ? null : head.record(entry.key());
                     if (record != null) {
-                        // With unknown scopes, a server may have acknowledged the commit without getting the document.
-                        transaction.hide(entry.key(), entry.origin() == null && !delivery.knowsScopes());
+                        hide(transaction, entry);
                         if (batch.isReachedBy(++evicted - evictedBefore)) {
                             break;
                         }
@@ -316,16 +411,20 @@ public final class LoginDecision {
          * written under the present rules, which reveal nothing, and those of a local collection, which exist nowhere
          * else.
          */
-        private boolean mayStay(ChangeEntry entry, long since) {
+        private boolean mayStay(ChangeEntry entry, long since, HoldingRights rights) {
             DocumentKey key = entry.key();
             return !DocumentKey.isOfUsers(key.collection())
-                    || permissions.mayRead(key.collection(), key.id())
+                    || rights.covers(key)
                     || (entry.origin() == null && (entry.commit() > since || delivery.isLocal(key.collection())));
         }
     }
 
     public Sweep sweep() {
         return new Sweep();
+    }
+
+    public LossSweep lossSweep() {
+        return new LossSweep(this, delivery);
     }
 
     // ---- 3. the user's own hidden documents
@@ -345,13 +444,17 @@ public final class LoginDecision {
             Image image = head.image();
             RetainedDocuments retained = new RetainedDocuments(image);
             int user = retained.presentUser();
+            // A gain that is not stored yet would leave no loss to sweep after a crash.
+            Permissions recorded = LoginTable.presentPermissions(image);
             List<Change.DocumentChange> writes = new ArrayList<>();
             List<SidePut> puts = new ArrayList<>();
             retained.forEachSuspension(user, position, suspended -> {
                 DocumentKey key = suspended.key();
                 position = key;
                 Suspension was = suspended.suspension();
-                Record copy = was.wasVisible() && maySee(key) ? retained.get(key) : null;
+                Record copy = was.wasVisible() && maySee(recorded, key) && maySee(newestRights(), key)
+                        ? retained.get(key)
+                        : null;
                 if (copy != null) {
                     Pending stored = Pending.load(image, key);
                     Delta delta = copy.document().extract(Known.NOTHING);
@@ -376,7 +479,7 @@ public final class LoginDecision {
         return new Restore();
     }
 
-    private boolean maySee(DocumentKey key) {
-        return permissions.mayRead(key.collection(), key.id()) || delivery.isLocal(key.collection());
+    private boolean maySee(Permissions rights, DocumentKey key) {
+        return rights.mayRead(key.collection(), key.id()) || delivery.isLocal(key.collection());
     }
 }

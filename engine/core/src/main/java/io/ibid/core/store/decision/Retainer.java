@@ -1,6 +1,5 @@
 package io.ibid.core.store.decision;
 
-import io.ibid.core.auth.Permissions;
 import io.ibid.core.crdt.Document;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
@@ -172,7 +171,7 @@ final class Retainer {
         }
         LoginTable.User user = LoginTable.present(image);
         boolean isPermitted = user != null
-                && Permissions.parse(user.permissions()).mayWrite(pending.key.collection(), pending.key.id());
+                && LoginTable.permissionsOf(image, user).mayWrite(pending.key.collection(), pending.key.id());
         return retention.delivery().isRefusedForGood(Objects.requireNonNull(newest(pending)), isPermitted);
     }
 

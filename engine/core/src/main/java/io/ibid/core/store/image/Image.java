@@ -45,14 +45,43 @@ public record Image(
         long evictions,
         Recent recent,
         IndexSet indexes,
-        FeedSet feeds) {
+        FeedSet feeds,
+        RightsCache rights) {
+
+    /** Creates the first image of an opening. */
+    public Image(
+            Snapshot snapshot,
+            Names names,
+            Metadata.Head head,
+            Metadata.Identity identity,
+            long version,
+            int collections,
+            long evictions,
+            Recent recent,
+            IndexSet indexes,
+            FeedSet feeds) {
+        this(
+                snapshot,
+                names,
+                head,
+                identity,
+                version,
+                collections,
+                evictions,
+                recent,
+                indexes,
+                feeds,
+                new RightsCache());
+    }
 
     public Image withNames(Names other) {
-        return new Image(snapshot, other, head, identity, version, collections, evictions, recent, indexes, feeds);
+        return new Image(
+                snapshot, other, head, identity, version, collections, evictions, recent, indexes, feeds, rights);
     }
 
     public Image withVersion(long other) {
-        return new Image(snapshot, names, head, identity, other, collections, evictions, recent, indexes, feeds);
+        return new Image(
+                snapshot, names, head, identity, other, collections, evictions, recent, indexes, feeds, rights);
     }
 
     /** Returns the number of a collection, or 0 if the snapshot has none of that name. */

@@ -10,6 +10,7 @@ import io.ibid.core.value.Value;
 import java.util.Arrays;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** The table {@code S}, which holds the local state: values by namespace and name. Stateless. */
@@ -28,22 +29,28 @@ public final class LocalStateTable {
 
     public static SortedMap<String, Value> list(Snapshot snapshot, String namespace) {
         SortedMap<String, Value> entries = new TreeMap<>();
-        byte[] prefix = prefix(namespace).toByteArray();
-        try (Cursor cursor = snapshot.scan(prefix, Keys.after(prefix), false)) {
-            while (cursor.next()) {
-                entries.put(name(cursor.key()), value(cursor.value()));
-            }
-        }
+        forEach(snapshot, namespace, entries::put);
         return entries;
     }
 
-    /** Returns the total size of the keys and encoded values. */
+    static void forEach(Snapshot snapshot, String namespace, BiConsumer<String, Value> visitor) {
+        byte[] prefix = prefix(namespace).toByteArray();
+        try (Cursor cursor = snapshot.scan(prefix, Keys.after(prefix), false)) {
+            while (cursor.next()) {
+                visitor.accept(name(cursor.key()), value(cursor.value()));
+            }
+        }
+    }
+
+    /** Returns the total size of the keys and encoded values, without the {@link SetRows}, which have their own bounds. */
     public static long bytes(Snapshot snapshot) {
         long bytes = 0;
         byte[] table = {Keys.LOCAL_STATE};
         try (Cursor cursor = snapshot.scan(table, Keys.after(table), false)) {
             while (cursor.next()) {
-                bytes += cursor.key().length + afterCommit(cursor.value()).remaining();
+                bytes += SetRows.contains(cursor.key())
+                        ? 0
+                        : cursor.key().length + afterCommit(cursor.value()).remaining();
             }
         }
         return bytes;

@@ -27,6 +27,7 @@ public final class LoginTable {
     private static final String PRESENT_SINCE = "user since";
 
     private static final String FORMER_RIGHTS = "former rights";
+    private static final String FORMER_SET_RULES = "former set rules";
     private static final String RIGHTS_CHANGED = "rights since";
     private static final String READ_RULES = "read rules";
 
@@ -35,17 +36,30 @@ public final class LoginTable {
     /**
      * A user who has logged in on this device.
      *
-     * @param permissions those of the user's last login
+     * @param permissions those of the user's credential. With sets, only earlier releases read them
      * @param loggedOutAt the newest commit at the user's logout, or {@link #LOGGED_IN}
+     * @param setRules the rules that name the user's {@linkplain SetTable sets}; null if the login has none
      */
-    public record User(int number, String id, Value.Struct permissions, long loggedOutAt) {
+    public record User(
+            int number, String id, Value.Struct permissions, long loggedOutAt, Value.@Nullable Struct setRules) {
+        public User(int number, String id, Value.Struct permissions, long loggedOutAt) {
+            this(number, id, permissions, loggedOutAt, null);
+        }
+
+        /** Returns the rules of the user's full rights. */
+        public Value.Struct rules() {
+            return setRules == null ? permissions : setRules;
+        }
+
         public SidePut put() {
-            Value fields = Value.Struct.builder()
+            Value.Struct.Builder fields = Value.Struct.builder()
                     .put("id", Value.of(id))
                     .put("permissions", permissions)
-                    .put("loggedOutAt", Value.of(loggedOutAt))
-                    .build();
-            return LocalStateTable.put(USERS, Integer.toString(number), fields);
+                    .put("loggedOutAt", Value.of(loggedOutAt));
+            if (setRules != null) {
+                fields.put("setRules", setRules);
+            }
+            return LocalStateTable.put(USERS, Integer.toString(number), fields.build());
         }
 
         public SidePut removal() {
@@ -58,13 +72,19 @@ public final class LoginTable {
      *
      * @param since the commit at which they took effect
      * @param isSwept whether the documents that they forbid have been evicted
+     * @param hidesFormerUser whether the unfinished sweep follows a change of user
      */
-    public record ReadRules(Value rules, long since, boolean isSwept) {
+    public record ReadRules(Value rules, long since, boolean isSwept, boolean hidesFormerUser) {
+        public ReadRules(Value rules, long since, boolean isSwept) {
+            this(rules, since, isSwept, false);
+        }
+
         public SidePut put() {
             Value fields = Value.Struct.builder()
                     .put("rules", rules)
                     .put("since", Value.of(since))
                     .put("swept", Value.of(isSwept))
+                    .put("hidesFormerUser", Value.of(hidesFormerUser))
                     .build();
             return LocalStateTable.put(LOGIN, READ_RULES, fields);
         }
@@ -148,6 +168,17 @@ public final class LoginTable {
         return LocalStateTable.put(LOGIN, FORMER_RIGHTS, rights);
     }
 
+    /** Returns the write rules of the earlier logins with sets. */
+    public static List<Value> formerSetRules(Image image) {
+        return LocalStateTable.get(image.snapshot(), LOGIN, FORMER_SET_RULES) instanceof Value.Array(List<Value> rules)
+                ? rules
+                : List.of();
+    }
+
+    public static SidePut formerSetRules(Value.Array rules) {
+        return LocalStateTable.put(LOGIN, FORMER_SET_RULES, rules);
+    }
+
     /** Returns the user who has logged in last; null before the first login. */
     public static @Nullable User present(Image image) {
         return present(image.snapshot());
@@ -175,10 +206,24 @@ public final class LoginTable {
                 && (user == null || user.id().equals(userId));
     }
 
-    /** Returns the permissions of the user who has logged in last, or all permissions before the first login. */
+    /** Returns the full rights of the user who has logged in last, or all permissions before the first login. */
     public static Permissions presentPermissions(Image image) {
         User user = present(image);
-        return user == null ? Permissions.ALL : Permissions.parse(user.permissions());
+        return user == null ? Permissions.ALL : permissionsOf(image, user);
+    }
+
+    /** Returns the full rights that a user has had last, or none if the store does not know that user. */
+    public static Permissions permissionsOf(Image image, int userNumber) {
+        User user = user(image.snapshot(), userNumber);
+        return user == null ? Permissions.NONE : permissionsOf(image, user);
+    }
+
+    public static Permissions permissionsOf(Image image, User user) {
+        boolean hasSets = user.setRules() != null;
+        Permissions rules = image.rights().compile(user.rules(), hasSets);
+        return hasSets
+                ? rules.withMembers(SetTable.members(image, user.number()).members())
+                : rules;
     }
 
     /** Returns the present user, and the former ones who had retained copies at the last change of user. */
@@ -198,7 +243,12 @@ public final class LoginTable {
                         && fields.get("id") instanceof Value.Text(String id)
                         && fields.get("permissions") instanceof Value.Struct permissions
                         && fields.get("loggedOutAt") instanceof Value.Int(long loggedOutAt)
-                ? new User(Integer.parseInt(name), id, permissions, loggedOutAt)
+                ? new User(
+                        Integer.parseInt(name),
+                        id,
+                        permissions,
+                        loggedOutAt,
+                        fields.get("setRules") instanceof Value.Struct rules ? rules : null)
                 : null;
     }
 
@@ -207,7 +257,11 @@ public final class LoginTable {
     public static @Nullable ReadRules readRules(Image image) {
         return LocalStateTable.get(image.snapshot(), LOGIN, READ_RULES) instanceof Value.Struct fields
                         && fields.get("since") instanceof Value.Int(long since)
-                ? new ReadRules(fields.get("rules"), since, fields.get("swept").equals(Value.TRUE))
+                ? new ReadRules(
+                        fields.get("rules"),
+                        since,
+                        fields.get("swept").equals(Value.TRUE),
+                        fields.get("hidesFormerUser").equals(Value.TRUE))
                 : null;
     }
 }

@@ -1,0 +1,206 @@
+package io.ibid.core.database;
+
+import io.ibid.core.auth.HeldSets;
+import io.ibid.core.auth.Login;
+import io.ibid.core.auth.LoginSets;
+import io.ibid.core.auth.Permissions;
+import io.ibid.core.auth.SetMembers;
+import io.ibid.core.env.Logs;
+import io.ibid.core.error.IbidException;
+import io.ibid.core.store.image.Image;
+import io.ibid.core.store.image.LoginTable;
+import io.ibid.core.store.image.SetTable;
+import io.ibid.core.sync.SyncEngine;
+import io.ibid.core.sync.peer.OwnSets;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Derives this peer's full rights from its logins and from the server's updates of its sets. Sessions and statements get them
+ * at once, and the store through {@link LoginChanges}. Loop only, except for {@link #isLoggedOut}.
+ */
+final class OwnRights implements OwnSets {
+    private static final Logger log = Logs.of(OwnRights.class);
+
+    private final SyncEngine sync;
+    private final LoginChanges logins;
+
+    /** Runs when {@code may_write} may have other results. */
+    private final Runnable onChanged;
+
+    /** The user who has logged in last, also before a logout or a restart; null if there is none, or it is uncertain. */
+    private @Nullable String userId;
+
+    /** That user's sets; null if the login has none, or rows of them are lost. */
+    private @Nullable UserSets sets;
+
+    /** The values that are left of that user's damaged sets, until the next login. */
+    private SetMembers salvaged = SetMembers.EMPTY;
+
+    /** The sets of the present login's credential. Invariant: if this is not null, neither is {@link #sets}. */
+    private @Nullable LoginSets credential;
+
+    private boolean isFollowed;
+    private volatile Phase phase = Phase.BEFORE_FIRST_LOGIN;
+
+    private enum Phase {
+        BEFORE_FIRST_LOGIN,
+        /** The store's user has not logged out, but this process has not got the saved login, which may be gone. */
+        REOPENED,
+        LOGGED_IN,
+        /** Lasts until the next login has taken effect, since the former user's documents are visible until then. */
+        LOGGED_OUT
+    }
+
+    /** Reads the stored sets. Blocks; called before the loop runs. */
+    OwnRights(Image opened, SyncEngine sync, LoginChanges logins, Runnable onChanged) {
+        this.sync = sync;
+        this.logins = logins;
+        this.onChanged = onChanged;
+        try {
+            load(opened);
+        } catch (IbidException unreadable) {
+            log.warn(
+                    "Reading the last login's sets failed, so the server must send them again: {}",
+                    unreadable.getMessage());
+        }
+    }
+
+    private void load(Image image) {
+        LoginTable.User user = LoginTable.present(image);
+        if (user == null) {
+            return;
+        }
+        phase = user.loggedOutAt() == LoginTable.LOGGED_IN ? Phase.REOPENED : Phase.LOGGED_OUT;
+        if (LoginTable.isPresent(image, user.id())) {
+            userId = user.id();
+            SetTable.State state = SetTable.state(image);
+            if (state != null) {
+                sets = new UserSets(LoginTable.presentPermissions(image), state);
+            } else if (user.setRules() != null) {
+                salvaged = SetTable.members(image, user.number()).members();
+            }
+        }
+    }
+
+    /** Returns whether the device has had a user, and no login is in effect. Any thread. */
+    boolean isLoggedOut() {
+        Phase now = phase;
+        return now == Phase.REOPENED || now == Phase.LOGGED_OUT;
+    }
+
+    // ---- logins
+
+    void setLogin(Login login) {
+        LoginSets next = login.sets();
+        if (login.equals(Login.NONE)) {
+            phase = phase == Phase.BEFORE_FIRST_LOGIN ? phase : Phase.LOGGED_OUT;
+        } else {
+            sets = next == null ? null : setsFor(login.grant().userId(), next);
+            salvaged = SetMembers.EMPTY;
+            userId = login.grant().userId();
+        }
+        UserSets present = next == null ? null : sets;
+        credential = null; // a session that ends in the next call must not adopt anything yet
+        sync.setLogin(login, present == null ? login.grant().permissions() : present.permissions());
+        credential = next;
+        if (!login.equals(Login.NONE) && phase != Phase.LOGGED_OUT) {
+            phase = Phase.LOGGED_IN;
+        }
+        logins.apply(login, present);
+        adoptCredential();
+        onChanged.run();
+    }
+
+    /** See {@link Database#setLogin(Login, Runnable, Consumer)}. */
+    void awaitLogin(Runnable applied, Consumer<IbidException> failed) {
+        logins.await(new LoginChanges.Caller(
+                () -> {
+                    onLoginApplied();
+                    applied.run();
+                },
+                failed));
+    }
+
+    private void onLoginApplied() {
+        if (phase == Phase.LOGGED_OUT && !sync.access().login().equals(Login.NONE)) {
+            phase = Phase.LOGGED_IN;
+            onChanged.run();
+        }
+    }
+
+    private UserSets setsFor(String user, LoginSets login) {
+        Permissions rules = login.permissions();
+        if (!user.equals(userId)) {
+            return new UserSets(rules, new SetTable.State(restart(SetMembers.EMPTY, login), List.of()));
+        }
+        if (sets != null && sets.permissions().toValue().equals(rules.toValue())) {
+            return sets;
+        }
+        // The user's documents came under other rules, or by lost rows, so a truncated set may lack their values.
+        SetMembers known = sets == null ? salvaged : sets.state().held().members();
+        return new UserSets(rules, new SetTable.State(restart(known, login), login.truncated()));
+    }
+
+    /** Returns sets without an epoch, which have adopted the credential whatever its age. */
+    private static HeldSets restart(SetMembers known, LoginSets login) {
+        return new HeldSets(known, SetMembers.EMPTY, HeldSets.NO_EPOCH, Long.MIN_VALUE).adopt(login);
+    }
+
+    private void adoptCredential() {
+        if (credential != null && !isFollowed && credential.evaluatedAtMs() > held().evaluatedAtMs()) {
+            moveTo(held().adopt(credential), credential.truncated()::contains);
+        }
+    }
+
+    // ---- sets
+
+    @Override
+    public HeldSets held() {
+        return sets == null || credential == null ? HeldSets.NONE : sets.state().held();
+    }
+
+    @Override
+    public void setFollowed(boolean isNowFollowed) {
+        isFollowed = isNowFollowed;
+        adoptCredential();
+    }
+
+    @Override
+    public void update(HeldSets next) {
+        moveTo(next, set -> next.epoch() == HeldSets.NO_EPOCH);
+    }
+
+    private void moveTo(HeldSets next, Predicate<String> staysIncomplete) {
+        if (sets == null || credential == null) {
+            throw new AssertionError("sets have changed while no login has any");
+        }
+        UserSets present = sets;
+        SetTable.State before = present.state();
+        SetTable.State after = new SetTable.State(
+                next, before.incomplete().stream().filter(staysIncomplete).toList());
+        if (after.equals(before)) {
+            return;
+        }
+        present.moveTo(after);
+        logins.applySets(
+                /* hasGained= */ !next.members().minus(before.held().members()).isEmpty());
+        if (!next.members().equals(before.held().members())) {
+            sync.setOwnPermissions(present.permissions());
+            onChanged.run();
+        }
+    }
+
+    @Override
+    public void whenApplied(Consumer<@Nullable Throwable> done) {
+        logins.whenApplied(done);
+    }
+
+    @Override
+    public boolean isApplied() {
+        return logins.isApplied();
+    }
+}
