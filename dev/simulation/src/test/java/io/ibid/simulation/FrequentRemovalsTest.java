@@ -11,20 +11,18 @@ import io.ibid.core.membership.Membership;
 import io.ibid.core.membership.PermissionsTemplate;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
-import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.simulation.machine.SimulatedPeer;
 import java.util.List;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A device whose user loses rights faster than it can reconnect syncs with the rights that remain. */
+/** A device before release 0.6.0 whose user loses rights faster than it can reconnect syncs with the rights that remain. */
 @Tag("slow")
 class FrequentRemovalsTest {
     private static final String MEMBERS = "members";
@@ -38,8 +36,8 @@ class FrequentRemovalsTest {
     private final SimulatedPeer server = shops.server;
     private final SimulatedPeer device = lab.peer(false);
     private final Database database = Lab.process(server).database();
-    private final Membership membership =
-            new Membership(PermissionsTemplate.parseWithoutClaims((Value.Struct) Json.parse(PERMISSIONS)), "ann", 0);
+    private final Membership membership = new Membership(
+            PermissionsTemplate.parseWithoutClaims((Value.Struct) Json.parse(PERMISSIONS)), "ann", 0, shops::wallMs);
 
     @BeforeEach
     void start() {
@@ -174,22 +172,6 @@ class FrequentRemovalsTest {
         connectOutpaced();
         lab.run(2_000);
         assertThat(lab.errors()).isEmpty();
-        requireEndByRemoval();
-    }
-
-    @Test
-    @Tag("long")
-    void sets_beyond_the_budget_are_not_evaluated_on_the_loop() {
-        int documents = (int) SyncThreshold.SET_NARROWING_DOCUMENTS.value();
-        lab.write(
-                server,
-                t -> IntStream.range(0, documents).forEach(i -> Lab.insert(t, MEMBERS, "m" + i, "photo", "up")));
-        connectOutpaced();
-        lab.run(100);
-        requireEndByRemoval();
-    }
-
-    private void requireEndByRemoval() {
         lab.write(server, t -> Lab.delete(t, MEMBERS, "lost"));
         lab.run(100);
         assertThat(lab.errors()).isNotEmpty().allMatch(error -> error.endsWith(Membership.CHANGED));

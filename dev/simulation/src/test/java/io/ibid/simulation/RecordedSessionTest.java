@@ -7,6 +7,7 @@ import io.ibid.core.auth.Permissions;
 import io.ibid.core.sync.wire.FrameReader;
 import io.ibid.core.sync.wire.HeldStep;
 import io.ibid.core.sync.wire.Message;
+import io.ibid.core.sync.wire.SetsStep;
 import io.ibid.core.value.Value;
 import io.ibid.simulation.machine.SimulatedPeer;
 import io.ibid.simulation.oracle.Oracle;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -36,7 +38,7 @@ class RecordedSessionTest extends SessionFixture {
     private static final String RESOURCES = "src/test/resources/io/ibid/simulation/sessions";
 
     private static final List<String> KEPT =
-            List.of("2026-11", "2026-12", "0.1.0", "refusals", "0.2.0", "renewal", "resuming", "0.3.0");
+            List.of("2026-11", "2026-12", "0.1.0", "refusals", "0.2.0", "renewal", "resuming", "0.3.0", "sets");
 
     private final List<String> frames = new ArrayList<>();
     private final TreeSet<String> kinds = new TreeSet<>();
@@ -57,7 +59,7 @@ class RecordedSessionTest extends SessionFixture {
         for (String name : KEPT) {
             told(recorded(name).lines().filter(line -> !line.startsWith(" ")).toList());
         }
-        for (Class<?> sealed : List.of(Message.class, HeldStep.class)) {
+        for (Class<?> sealed : List.of(Message.class, HeldStep.class, SetsStep.class)) {
             assertThat(sealed.getPermittedSubclasses())
                     .extracting(Class::getSimpleName)
                     .isSubsetOf(kinds);
@@ -87,6 +89,7 @@ class RecordedSessionTest extends SessionFixture {
         forgottenDeletions();
         aRefusal();
         aRenewal();
+        aChangeOfSets();
         Files.writeString(Path.of(RESOURCES, System.getProperty("ibid.corpus.session") + ".txt"), told(frames));
     }
 
@@ -192,6 +195,26 @@ class RecordedSessionTest extends SessionFixture {
         lab.run(100);
     }
 
+    private void aChangeOfSets() {
+        SimulatedPeer issuer = lab.peer(true);
+        SimulatedPeer tablet = lab.peer(false);
+        issuer.logIn(Grant.SERVER);
+        lab.start(issuer, List.of());
+        tablet.install(new FollowingApp(lab, issuer, tablet, "ann", FollowedSetsTest.membershipAt(issuer)));
+        lab.write(issuer, t -> IntStream.range(0, 20).forEach(i -> FollowedSetsTest.share(t, i + "-".repeat(40))));
+        lab.start(tablet, List.of(issuer), AttachmentLab.ALL_PHOTOS);
+        lab.run(3_000);
+        Lab.process(tablet).database().sync().stop();
+        lab.write(issuer, t -> FollowedSetsTest.share(t, "offline"));
+        Lab.process(tablet).database().sync().start();
+        lab.run(3_000);
+        lab.write(issuer, t -> {
+            FollowedSetsTest.share(t, "online");
+            Lab.delete(t, "members", "offline");
+        });
+        lab.run(500);
+    }
+
     private void aRenewal() {
         SimulatedPeer issuer = lab.peer(true);
         SimulatedPeer till = lab.peer(false);
@@ -278,6 +301,10 @@ class RecordedSessionTest extends SessionFixture {
             case Message.Recon recon -> {
                 kinds.add(recon.step().getClass().getSimpleName());
                 yield "RECON " + recon.query() + " " + inRecordedNames(recon.step());
+            }
+            case Message.Sets(SetsStep step) -> {
+                kinds.add(step.getClass().getSimpleName());
+                yield "SETS " + step;
             }
             case Message.Held held -> {
                 kinds.add(held.step().getClass().getSimpleName());

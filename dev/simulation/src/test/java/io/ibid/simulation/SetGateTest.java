@@ -58,7 +58,8 @@ class SetGateTest {
     private static Membership membership(String query, String user, long nowMs) {
         String json = "{\"sets\": [{\"name\": \"shops\", \"query\": \"%s\"}], \"read\": %s, \"write\": %s}"
                 .formatted(query, RULES, RULES);
-        return new Membership(PermissionsTemplate.parseWithoutClaims((Value.Struct) Json.parse(json)), user, nowMs);
+        return new Membership(
+                PermissionsTemplate.parseWithoutClaims((Value.Struct) Json.parse(json)), user, nowMs, () -> nowMs);
     }
 
     private Permissions rights(SimulatedPeer device) {

@@ -207,7 +207,8 @@ public final class Permissions implements DocumentAccess {
 
     @Override
     public boolean equals(@Nullable Object other) {
-        return other instanceof Permissions that && value.equals(that.value) && members.equals(that.members);
+        return this == other
+                || (other instanceof Permissions that && members.equals(that.members) && value.equals(that.value));
     }
 
     @Override

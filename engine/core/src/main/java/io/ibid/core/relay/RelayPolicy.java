@@ -1,5 +1,6 @@
 package io.ibid.core.relay;
 
+import io.ibid.core.auth.Permissions;
 import io.ibid.core.auth.Rules;
 import io.ibid.core.crdt.Actor;
 import io.ibid.core.crdt.Author;
@@ -19,6 +20,7 @@ import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.Sha256;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -30,9 +32,11 @@ import org.jspecify.annotations.Nullable;
  *     stored or a new signature.
  * <li>Any other peer sends the version that a server has signed. It sends its own version only if it has written to the
  *     document, so that the remote peer's refusal is listed.
+ * <li>A neighbour gets nothing that it would refuse only because the credential cannot hold the right.
  * </ul>
  *
  * @param own the documents that the remote peer lets this peer write
+ * @param surplus null unless this peer follows sets, and the remote peer is a neighbour
  * @param remote the documents that the remote peer may write
  * @param remoteVerifies whether both peers exchange signatures
  * @param authorities the certificate authorities of this peer's login
@@ -40,6 +44,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record RelayPolicy(
         Rules own,
+        @Nullable Surplus surplus,
         Rules remote,
         boolean remoteIsServer,
         boolean remoteVerifies,
@@ -62,6 +67,22 @@ public record RelayPolicy(
      */
     @SuppressWarnings("ArrayRecordComponent")
     public record Offer(@Nullable Delta signedForm, boolean sendsStored, byte[] signature) {}
+
+    /**
+     * The rights that this peer has at its server beyond its credential.
+     *
+     * @param reachesServer whether a collection syncs with the server. Otherwise a refusal must show that it cannot sync
+     */
+    public record Surplus(Rules credentialReads, Permissions full, Predicate<String> reachesServer) {}
+
+    /** Must be called only for a document that the credential does not let this peer write. */
+    private boolean isWrittenOnlyThroughServer(DocumentKey key) {
+        return surplus != null && covers(surplus.full.write(), key) && surplus.reachesServer.test(key.collection());
+    }
+
+    private boolean isUnreadableByCredential(DocumentKey key) {
+        return surplus != null && !covers(surplus.credentialReads, key);
+    }
 
     /** Returns whether the stored document is sent, and without a signature. */
     public boolean isSentAsUsual(DocumentKey key) {
@@ -89,8 +110,8 @@ public record RelayPolicy(
             return new Offer(null, true, signature == null ? UNSIGNED : signature.encode());
         }
         SignedVersion signed = signedVersion(snapshot, record);
-        boolean sendsStored = hasOwnChange(snapshot, record, signed);
-        return signed != null && remoteVerifies
+        boolean sendsStored = hasOwnChange(snapshot, record, signed) && !isWrittenOnlyThroughServer(record.key());
+        return signed != null && remoteVerifies && !isUnreadableByCredential(record.key())
                 ? new Offer(
                         signed.signedForm(record),
                         sendsStored,
@@ -113,7 +134,10 @@ public record RelayPolicy(
     private boolean withholds(Published snapshot, Record record) {
         SignedVersion signed = signedVersion(snapshot, record);
         boolean isSigned = signed != null && signed.isCurrent() && remoteVerifies;
-        return !covers(own, record.key()) && !isSigned && !hasOwnChange(snapshot, record, signed);
+        return !covers(own, record.key())
+                && !isWrittenOnlyThroughServer(record.key())
+                && !isSigned
+                && !hasOwnChange(snapshot, record, signed);
     }
 
     /** Returns null for the signature of a former authority too, since no remote peer would accept it. */
@@ -167,6 +191,9 @@ public record RelayPolicy(
             return readTag;
         }
         ByteWriter terms = new ByteWriter(24).fixed64(readTag).fixed64(writeTag).u8(remoteVerifies ? 1 : 0);
+        if (surplus != null) {
+            terms.fixed64(surplus.credentialReads.tag(collection));
+        }
         if (signs && signer != null && signer.generation() > 0) {
             terms.varint(signer.generation()); // the signatures of a retired authority must be replaced
         }

@@ -231,13 +231,20 @@ public final class SyncEngine {
     /** Applies this peer's own login. Sessions restart if it changes what they accept or announce. */
     public void setLogin(Login login, Permissions own) {
         Login before = host.access().login();
+        boolean isSameLogin = login.grant().userId().equals(before.grant().userId())
+                && login.authorities().equals(before.authorities())
+                && (login.sets() == null) == (before.sets() == null)
+                && own.toValue().equals(host.access().ownPermissions().toValue());
+        boolean isSameCredential =
+                isSameLogin && login.grant().permissions().equals(before.grant().permissions());
         host.access().setLogin(login);
-        host.access().setOwnPermissions(own);
-        if (!login.grant().permissions().equals(before.grant().permissions())
-                || !login.grant().userId().equals(before.grant().userId())
-                || !login.authorities().equals(before.authorities())) {
-            sessions.all()
+        if (!isSameCredential) {
+            sessions.all().stream()
+                    .filter(session -> !isSameLogin || !session.followsOwnSets())
                     .forEach(session -> session.fail(FaultCode.STOPPING, "the session restarts with a new login"));
+        }
+        setOwnPermissions(own);
+        if (!isSameCredential) {
             warnOfUnreadableSubscriptions();
             interestListener.run();
         }
@@ -245,11 +252,18 @@ public final class SyncEngine {
 
     /** Applies other values of this peer's own sets, under the same login. */
     public void setOwnPermissions(Permissions own) {
+        Permissions before = host.access().ownPermissions();
         host.access().setOwnPermissions(own);
+        if (host.access().login().sets() != null) {
+            sessions.all().forEach(session -> session.onOwnRightsChanged(before));
+            status.scheduleRefresh();
+        }
     }
 
     /** Must precede {@link #start}. */
-    public void setOwnSets(OwnSets sets) {}
+    public void setOwnSets(OwnSets sets) {
+        host.access().setOwnSets(sets);
+    }
 
     private void warnOfUnreadableSubscriptions() {
         Set<String> before = unreadable;

@@ -188,6 +188,10 @@ public enum SyncThreshold implements Threshold {
      * sent out of order.
      */
     TRACKED_DOCUMENTS(Range.tunable(10_000, 1, 4)),
+    /** Values of sets in one page of a difference, and pending values that a returning device names. With more, it reconciles. */
+    SETS_PAGE_BYTES(Range.tunable(4 << 10, 1, 40)),
+    /** Buckets of sets in one response to a device that compares them. */
+    SETS_RESPONSE_BYTES(Range.tunable(128 << 10, 1, 600)),
     /**
      * The size beyond which a lane remembers that it has sent a document, and sends only its further changes in the
      * same unit.

@@ -115,6 +115,19 @@ public final class MerkleSet {
             return values;
         }
 
+        /** Returns nothing unless the bucket has several values. */
+        public List<Hash> childHashes() {
+            return Arrays.stream(children).map(Bucket::hash).toList();
+        }
+
+        private void split(long bytesMax, List<List<Value>> parts) {
+            if (size > 1 && bytes > bytesMax) {
+                Arrays.stream(children).forEach(child -> child.split(bytesMax, parts));
+            } else if (size > 0) {
+                parts.add(values());
+            }
+        }
+
         private void forEach(Consumer<Value> visitor) {
             if (size == 1) {
                 visitor.accept(value);
@@ -240,6 +253,13 @@ public final class MerkleSet {
             bucket = bucket.child(digits.get(depth), depth);
         }
         return bucket;
+    }
+
+    /** Returns the values in parts that have one value, or at most so many {@link #bytes}. */
+    public List<List<Value>> split(long bytesMax) {
+        List<List<Value>> parts = new ArrayList<>();
+        root.split(bytesMax, parts);
+        return parts;
     }
 
     public boolean isEmpty() {

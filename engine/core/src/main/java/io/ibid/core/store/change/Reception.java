@@ -38,10 +38,15 @@ public interface Reception {
     }
 
     /**
-     * Whether the sender has lost the right to change the document, and does not know that yet. It would take a deletion
+     * Whether the sender has lost the right to change the document, and may not know that yet. It would take a deletion
      * as delivered unless the refusal is reported.
      */
     default boolean isNewlyForbidden(DocumentKey key) {
+        return false;
+    }
+
+    /** Whether an entry that is not admitted is dropped without a refusal, because the sender has withdrawn the right to read it meanwhile. */
+    default boolean isWithdrawn(DocumentKey key) {
         return false;
     }
 

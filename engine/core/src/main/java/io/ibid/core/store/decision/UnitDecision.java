@@ -178,6 +178,9 @@ final class UnitDecision {
         DocumentKey key = staged.key();
         VersionVector vv = staged.vv();
         if (!unit.reception().admits(key) && !signed.admits(staged)) {
+            if (unit.reception().isWithdrawn(key)) {
+                return true;
+            }
             Refusals.Refused refused = new Refusals.Refused(Refusals.Reason.PERMISSION, 0, Refusals.NEVER);
             if (unit.reception().mayReveal(key)) {
                 refuse(staged, head.vv(key), refused);

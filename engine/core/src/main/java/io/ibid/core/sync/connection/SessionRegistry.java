@@ -155,6 +155,13 @@ public final class SessionRegistry implements SessionHost, SyncStatus.Connection
     }
 
     @Override
+    public void endSetFollowers() {
+        all().stream()
+                .filter(Session::followsOwnSets)
+                .forEach(older -> older.disconnect("a newer session follows the sets of the login"));
+    }
+
+    @Override
     public Membership.Lookup memberships() {
         return memberships;
     }

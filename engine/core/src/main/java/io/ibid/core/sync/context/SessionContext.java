@@ -23,9 +23,18 @@ public interface SessionContext {
     /** Queues a message. It is sent at the end of the current event, or earlier if the frame is full. */
     void send(Message message);
 
+    /** Returns false while the remote peer's sets are being evaluated. No document may then be read for that peer. */
+    boolean areRightsCurrent();
+
+    /** Runs an {@link #event} as soon as {@link #areRightsCurrent}. */
+    void whenRightsAreCurrent(Runnable body);
+
+    /** Requests a new credential for neighbours. The session continues. */
+    void refreshCredential();
+
     /**
-     * Submits received changes. If the remote peer's sets give other permissions by the time of the decision, the session
-     * ends and the write fails.
+     * Submits received changes, to be decided by the remote peer's sets at that time. If that peer cannot follow a change of
+     * them, the session ends and the write fails.
      */
     void submitIfPermitted(Writer writer, Decision decision, Consumer<Decided> done);
 
@@ -54,10 +63,7 @@ public interface SessionContext {
     /** Counts a piece that was sent against {@link #bulkAllowance}. */
     void onBulkSent(int bytes);
 
-    /**
-     * Runs the task once all frames that were sent so far have arrived, and so have all that the remote peer had sent
-     * by then.
-     */
+    /** Lets the side channels send again, after the next step of the sender. */
     void wakeSideChannels();
 
     /** Runs the task once all that was sent so far has arrived, and all that the remote peer had sent by then. */

@@ -12,13 +12,14 @@ import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Decides what this peer sends to a remote peer and accepts from it, by collection and id alone. Three things count:
- * this peer's sync scopes, which limit only what it sends and may change at any time; the remote peer's permissions, which can
- * only narrow within a session; and this peer's own login.
+ * this peer's sync scopes, which limit only what it sends and may change at any time; the remote peer's permissions, whose
+ * sets may change; and this peer's own login.
  *
  * <p>{@code __small_peer_info} is exempt from permissions. A device's document there goes only to servers, and from
  * there only back to that device. Only that device and servers may write it.
@@ -40,6 +41,7 @@ public final class Access {
     private volatile Login login = Login.NONE;
     private volatile Permissions own = Permissions.ALL;
     private volatile @Nullable VersionSigner signer;
+    private @Nullable OwnSets ownSets;
 
     /** @param isServer whether this peer is a server */
     public Access(PeerKey self, boolean isServer) {
@@ -84,6 +86,14 @@ public final class Access {
         return own;
     }
 
+    public OwnSets ownSets() {
+        return Objects.requireNonNull(ownSets);
+    }
+
+    public void setOwnSets(OwnSets sets) {
+        ownSets = sets;
+    }
+
     public void setOwnPermissions(Permissions next) {
         own = next;
     }
@@ -118,14 +128,34 @@ public final class Access {
      * document that it holds.
      */
     public RelayPolicy relayPolicy(RemotePeer remote) {
-        Permissions own = remote.checksLogin() && isDevice() ? login.grant().permissions() : Permissions.ALL;
+        Permissions honoured = remote.checksLogin() && isDevice() ? honouredBy(remote) : Permissions.ALL;
+        boolean hasMoreAtServer = login.sets() != null && !remote.isServer() && honoured.isRestricted();
         return new RelayPolicy(
-                own.write(),
-                remote.grant().permissions().write(),
+                honoured.write(),
+                hasMoreAtServer ? new RelayPolicy.Surplus(honoured.read(), own, this::reachesServer) : null,
+                (remote.followsSets() ? remote.permissions() : remote.grant().permissions()).write(),
                 remote.isServer(),
                 remote.supportsSignedVersions() && supportsSignedVersions(remote.isUpstream()),
                 login.authorities(),
                 signer);
+    }
+
+    private Permissions honouredBy(RemotePeer remote) {
+        return remote.publishesSets() ? own : login.grant().permissions();
+    }
+
+    private boolean reachesServer(String collection) {
+        return scopes.of(collection).admits(true);
+    }
+
+    /** Like {@link #loginMayWrite}, as far as the remote peer honours that. */
+    public boolean mayWriteTo(RemotePeer remote, DocumentKey key) {
+        return loginMayWrite(key) && honouredBy(remote).mayWrite(key.collection(), key.id());
+    }
+
+    /** Returns whether this peer's user has lost the document, and the remote peer has yet to see a credential that says so. */
+    public boolean isStillOfferedBy(RemotePeer remote, DocumentKey key) {
+        return !mayReceive(key) && honouredBy(remote).mayRead(key.collection(), key.id());
     }
 
     /** Returns whether this peer sends the collection to this kind of peer at all. */
@@ -151,8 +181,7 @@ public final class Access {
     /** Returns the documents for which {@link #mayRead} is true. */
     public Permitted readable(RemotePeer remote) {
         return new Permitted(
-                key -> mayRead(remote, key),
-                List.of(remote.grant().permissions().read()));
+                key -> mayRead(remote, key), List.of(remote.permissions().read()));
     }
 
     /** Returns whether {@link #mayRead} is true for every document of the collection. */
@@ -165,9 +194,7 @@ public final class Access {
     /** Returns the {@link Rules#criteria} of the remote peer's read rules for the collection. */
     public static @Nullable List<Criterion> readCriteria(
             RemotePeer remote, String collection, PredicateIndex<?> index) {
-        return isPeerInfo(collection)
-                ? null
-                : remote.grant().permissions().read().criteria(collection, index);
+        return isPeerInfo(collection) ? null : remote.permissions().read().criteria(collection, index);
     }
 
     /** Returns the {@link Rules#tag} of the remote peer's read rules for the collection. */
@@ -197,7 +224,7 @@ public final class Access {
 
     /** Returns the documents for which {@link #mayCompare} is true. */
     public Permitted comparable(RemotePeer remote) {
-        Permissions permissions = remote.grant().permissions();
+        Permissions permissions = remote.permissions();
         return new Permitted(key -> mayCompare(remote, key), List.of(permissions.read(), permissions.write()));
     }
 

@@ -5,21 +5,20 @@ import io.ibid.core.auth.Permissions;
 import io.ibid.core.crdt.Actor;
 import io.ibid.core.crdt.Author;
 import io.ibid.core.env.PeerKey;
-import io.ibid.core.membership.RemainingRights;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.wire.Message;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A remote peer as its HELLO and its credential describe it. Immutable, except for its remaining rights.
+ * A remote peer as its HELLO and its credential describe it. Immutable, except for its rights.
  *
  * @param grant what the transport has verified
  * @param claimsServer whether its HELLO says that it is a server, which earns it no rights
  * @param tombstoneTtlHours how long it keeps tombstones; 0 for ever
- * @param capabilities the capability bits of {@link Message.Hello}
+ * @param capabilities the capability bits of {@link Message.Hello}; FOLLOWS_SETS only if a device and its server both have it
  * @param isUpstream whether this peer is a regional server and has dialled it, and so acts as a device towards it
- * @param remaining null unless its session continues when its sets lose values
+ * @param rights null unless this peer evaluates the sets of its login
  */
 public record RemotePeer(
         PeerKey peerKey,
@@ -29,7 +28,7 @@ public record RemotePeer(
         long tombstoneTtlHours,
         long capabilities,
         boolean isUpstream,
-        @Nullable RemainingRights remaining) {
+        @Nullable RemoteRights rights) {
     private static final long HOUR_MS = 3_600_000;
 
     // A peer's authors are hashes of its keys. Only so many epochs are derived, and the author of any later epoch
@@ -48,19 +47,34 @@ public record RemotePeer(
         this(peerKey, storeId, grant, claimsServer, tombstoneTtlHours, capabilities, isUpstream, null);
     }
 
-    public RemotePeer narrowedTo(@Nullable RemainingRights rights) {
+    public RemotePeer with(RemoteRights changing) {
         return new RemotePeer(
-                peerKey, storeId, grant, claimsServer, tombstoneTtlHours, capabilities, isUpstream, rights);
+                peerKey, storeId, grant, claimsServer, tombstoneTtlHours, capabilities, isUpstream, changing);
     }
 
-    /** Returns what it may do at the newest published commit, which is never more than its grant permits. */
+    /** Returns the permissions by which documents are sent to it and compared with it. */
     public Permissions permissions() {
-        return remaining == null ? grant.permissions() : remaining.published();
+        return rights == null ? grant.permissions() : rights.served();
     }
 
-    /** Like {@link #permissions}, for a decision under the write lock. */
+    /** Returns what it may do at the newest published commit. */
+    public Permissions presentPermissions() {
+        return rights == null ? grant.permissions() : rights.present();
+    }
+
+    /** Like {@link #presentPermissions}, for a decision under the write lock. */
     public Permissions permissionsAtHead() {
-        return remaining == null ? grant.permissions() : remaining.atHead();
+        return rights == null ? grant.permissions() : rights.atHead();
+    }
+
+    /** Returns whether it is a device that follows the sets of its login in this session. */
+    public boolean followsSets() {
+        return has(Message.Hello.FOLLOWS_SETS) && !isServer();
+    }
+
+    /** Returns whether it is the server whose sets this peer follows in this session. */
+    public boolean publishesSets() {
+        return has(Message.Hello.FOLLOWS_SETS) && isServer();
     }
 
     public boolean isServer() {
@@ -70,7 +84,7 @@ public record RemotePeer(
     /** Returns the same peer after it has renewed its login. */
     public RemotePeer with(Grant renewed) {
         return new RemotePeer(
-                peerKey, storeId, renewed, claimsServer, tombstoneTtlHours, capabilities, isUpstream, remaining);
+                peerKey, storeId, renewed, claimsServer, tombstoneTtlHours, capabilities, isUpstream, rights);
     }
 
     /**

@@ -36,6 +36,7 @@ import org.jspecify.annotations.Nullable;
 final class AcceptancePolicy implements Reception {
     private final Access access;
     private final Login loginAtStart;
+    private final Permissions ownRightsAtStart;
     private final Permissions remoteRightsAtStart;
     private final RemotePeer remote;
     private final VersionVerifier verifier;
@@ -57,6 +58,7 @@ final class AcceptancePolicy implements Reception {
         SortedSet<QueryKey> complete = context.registry().causallyCompleteQueries();
         access = host.access();
         loginAtStart = access.login();
+        ownRightsAtStart = access.ownPermissions();
         remote = context.remote();
         remoteRightsAtStart = remote.permissionsAtHead();
         verifier = host.verifier();
@@ -80,8 +82,13 @@ final class AcceptancePolicy implements Reception {
 
     @Override
     public boolean isNewlyForbidden(DocumentKey key) {
-        return access.mayWrite(remote, remote.grant().permissions(), key)
+        return (remote.followsSets() || access.mayWrite(remote, remote.grant().permissions(), key))
                 && !access.mayWrite(remote, remote.permissionsAtHead(), key);
+    }
+
+    @Override
+    public boolean isWithdrawn(DocumentKey key) {
+        return remote.publishesSets();
     }
 
     @Override
@@ -163,6 +170,7 @@ final class AcceptancePolicy implements Reception {
     public boolean upholds(Reception earlier, String collection) {
         return earlier instanceof AcceptancePolicy before
                 && before.loginAtStart.equals(access.login())
+                && before.ownRightsAtStart.equals(access.ownPermissions())
                 && before.remoteRightsAtStart.equals(remote.permissionsAtHead())
                 && (interest(collection) == Interest.ALL || keysOf(collection).containsAll(before.keysOf(collection)));
     }

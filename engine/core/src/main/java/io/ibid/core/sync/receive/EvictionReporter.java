@@ -55,10 +55,11 @@ final class EvictionReporter {
     }
 
     /** Returns the documents that the commit has evicted, at most one more than may be unconfirmed. */
-    static List<DocumentKey> evictedBy(Commit commit) {
+    List<DocumentKey> evictedBy(Commit commit) {
         List<DocumentKey> evicted = new ArrayList<>(commit.behindReleasedCopy());
+        evicted.removeIf(this::isLost);
         for (Touch touch : commit.touched()) {
-            if (touch.evicted()) {
+            if (touch.evicted() && !isLost(touch.key())) {
                 evicted.add(touch.key());
                 if (SyncThreshold.UNCONFIRMED_EVICTIONS.isExceededBy(evicted.size())) {
                     break;
@@ -66,6 +67,17 @@ final class EvictionReporter {
             }
         }
         return evicted;
+    }
+
+    /**
+     * Returns whether the sender knows that our sets do not cover the document. Its eviction needs no report, because a gain
+     * brings it whole.
+     */
+    private boolean isLost(DocumentKey key) {
+        Access access = context.access();
+        return access.login().sets() != null
+                && !access.mayReceive(key)
+                && !access.isStillOfferedBy(context.remote(), key);
     }
 
     /** Returns the evictions from this position on, in order; at most one more than a session reports. Off the loop. */
@@ -84,18 +96,25 @@ final class EvictionReporter {
                 : all.stream().filter(eviction -> eviction.compareTo(from) >= 0).toList();
     }
 
+    /** Filters the result of {@link #evictedFrom}, unless that is truncated. */
+    List<EvictionPosition> withoutLost(List<EvictionPosition> all) {
+        return all.size() > SyncThreshold.RESUME_EVICTIONS.value()
+                ? all
+                : all.stream().filter(eviction -> !isLost(documentOf(eviction))).toList();
+    }
+
     /** Omits the documents that the remote peer may not read, since it must not learn their ids. */
     List<DocumentKey> revealable(List<DocumentKey> documents) {
-        Access access = context.access();
-        return documents.stream()
-                .filter(key -> access.mayRead(context.remote(), key))
-                .toList();
+        return documents.stream().filter(this::isRevealable).toList();
+    }
+
+    private boolean isRevealable(DocumentKey key) {
+        return context.access().mayRead(context.remote(), context.remote().presentPermissions(), key);
     }
 
     void addBacklog(List<EvictionPosition> evictions) {
-        Access access = context.access();
         evictions.stream()
-                .filter(eviction -> access.mayRead(context.remote(), documentOf(eviction)))
+                .filter(eviction -> isRevealable(documentOf(eviction)))
                 .forEach(backlog::add);
         backlog.forEach(eviction -> backlogCollections.add(documentOf(eviction).collection()));
     }
@@ -188,16 +207,37 @@ final class EvictionReporter {
             return;
         }
         unsent.addAll(documents);
+        markUnsent(documents, commit);
+    }
+
+    private void markUnsent(List<DocumentKey> documents, long commit) {
         documents.forEach(key -> unconfirmed.merge(
                 key,
                 new Eviction(UNSENT, commit),
                 (earlier, later) -> new Eviction(UNSENT, Math.min(earlier.commit, commit))));
     }
 
-    /** Sends the queued documents, in as many messages as they need. */
+    /**
+     * Reports the evictions of a commit that the remote peer's sets have not seen, once they show which ids it may learn. The
+     * resume token does not pass the evictions meanwhile.
+     */
+    void addWhenRevealable(List<DocumentKey> documents, long commit, Runnable flush) {
+        markUnsent(documents, commit);
+        context.session().whenRightsAreCurrent(() -> {
+            documents.stream().filter(key -> !isRevealable(key)).forEach(unconfirmed::remove);
+            add(revealable(documents), commit);
+            flush.run();
+        });
+    }
+
+    /** Sends the queued documents, in as many messages as they need. Those that we would only refuse stay queued. */
     void flush() {
-        List<DocumentKey> rest = unsent;
+        List<DocumentKey> queued = unsent;
+        List<DocumentKey> rest = new ArrayList<>();
         unsent = new ArrayList<>();
+        for (DocumentKey key : queued) {
+            (context.access().isStillOfferedBy(context.remote(), key) ? unsent : rest).add(key);
+        }
         while (!rest.isEmpty()) {
             List<DocumentKey> part = rest.subList(0, ListBudget.countFitting(context.config(), rest));
             rest = rest.subList(part.size(), rest.size());

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -166,6 +167,20 @@ final class IncomingSetAside {
             }
             setList(list().with(entries));
         }
+    }
+
+    /** Removes and returns the documents that were refused for lack of a right, and that pass the test. */
+    List<DocumentKey> takeForbidden(Predicate<DocumentKey> isPermitted) {
+        List<DocumentKey> due = new ArrayList<>();
+        list().documents().forEach((key, entry) -> {
+            if (entry.reason() == SetAsideReason.PERMISSION && isPermitted.test(key)) {
+                due.add(key);
+            }
+        });
+        if (!due.isEmpty()) {
+            setList(list().without(due));
+        }
+        return due;
     }
 
     /** Removes and returns the documents that are worth a retry now. A new refusal lists them again. */

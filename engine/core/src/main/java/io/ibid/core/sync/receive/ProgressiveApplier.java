@@ -75,7 +75,7 @@ final class ProgressiveApplier {
     /** Commits a batch if one is ready. */
     void applyNextBatch() {
         // Documents on their way from staging to the store would be missing from the response to HELD.
-        if (writer.isBusy() || held.isBusy()) {
+        if (writer.isBusy() || held.isBusy() || !context.areSetsApplied()) {
             return;
         }
         long batchBytesMin = batchBytesMin();

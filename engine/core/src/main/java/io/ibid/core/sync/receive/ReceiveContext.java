@@ -137,13 +137,28 @@ record ReceiveContext(
         submit(
                 head -> Change.NOTHING,
                 0,
-                decided -> session.event(() -> {
+                decided -> session.whenRightsAreCurrent(() -> {
                     if (decided instanceof Decided.Failed) { // unconfirmed writes may still be published
                         retryLater(() -> afterPendingWrites(then));
                     } else {
                         then.run();
                     }
                 }));
+    }
+
+    /**
+     * Returns whether the sets that the sender has published are in effect in the store. No resume token may be written before
+     * that, since it would claim the documents of a lost value.
+     */
+    boolean areSetsApplied() {
+        return !remote.publishesSets() || access().ownSets().isApplied();
+    }
+
+    /** Continues in an event of the session once the sets that have arrived so far {@linkplain #areSetsApplied are applied}. */
+    void afterSets(Runnable then) {
+        access().ownSets()
+                .whenApplied(
+                        failure -> session.event(failure == null ? then : () -> retryLater(() -> afterSets(then))));
     }
 
     /** Repeats a write that the storage has rejected, unless the session ends first. */
@@ -187,7 +202,7 @@ record ReceiveContext(
 
     /** Passes the task's result on in an event of the session, or ends the session if the task has failed. */
     <T> void continueWith(Task<T> task, Consumer<T> then) {
-        session.event(() -> {
+        session.whenRightsAreCurrent(() -> {
             if (task.failure == null) {
                 then.accept(Objects.requireNonNull(task.result));
             } else {

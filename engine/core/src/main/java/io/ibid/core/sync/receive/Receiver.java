@@ -1,5 +1,6 @@
 package io.ibid.core.sync.receive;
 
+import io.ibid.core.auth.Permissions;
 import io.ibid.core.env.CheckedPhase;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.store.Commit;
@@ -24,9 +25,11 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -103,6 +106,9 @@ public final class Receiver {
     private final ReceiveReconciliation reconciliation;
     private final AntiEntropy antiEntropy;
 
+    /** Null unless the sender publishes the sets of our login. */
+    private final @Nullable SetsFollower sets;
+
     private Phase phase = new Phase.Loading();
 
     /** Whether new subscriptions wait for RESUME_OK or the next unit; see {@link #onSubscriptionsChanged}. */
@@ -140,6 +146,7 @@ public final class Receiver {
         scheduler = new BackfillScheduler(context, queries, tokens, lanes);
         reconciliation = new ReceiveReconciliation(context, queries, key, precedence, lanes::isHeld);
         antiEntropy = new AntiEntropy(context, queries, tokens, reconciliation);
+        sets = remote.publishesSets() ? new SetsFollower(context, this::load) : null;
     }
 
     private Staging newStaging(CreditWindow credit) {
@@ -160,6 +167,14 @@ public final class Receiver {
         if (saver.isEnabled()) {
             context.registry().interrupted().discardFormerStores(context.remote());
         }
+        if (sets == null) {
+            load();
+        } else {
+            sets.start();
+        }
+    }
+
+    private void load() {
         if (mustAwaitEarlierSession()) {
             context.afterPendingWrites(this::prepareResume);
         } else {
@@ -257,7 +272,8 @@ public final class Receiver {
         context.<List<EvictionPosition>>scan(
                 snapshot,
                 () -> from.commit() <= head ? EvictionReporter.evictedFrom(from, snapshot) : List.of(),
-                evicted -> {
+                all -> {
+                    List<EvictionPosition> evicted = evictions.withoutLost(all);
                     tokens.noteEviction(evicted.isEmpty() ? 0 : head);
                     then.accept(evicted);
                 });
@@ -351,6 +367,10 @@ public final class Receiver {
     }
 
     // ---- messages of the sender
+
+    public void on(Message.Sets message) {
+        Objects.requireNonNull(sets).on(message.step());
+    }
 
     public void on(Message.Reset reset) {
         if (!(phase instanceof Phase.AwaitingResumeOk)) {
@@ -571,6 +591,22 @@ public final class Receiver {
         }
     }
 
+    /** Requests the documents that we have refused for lack of a right, if they pass the test now. */
+    public void retryForbidden(Predicate<DocumentKey> isPermitted) {
+        if (phase.isAfterResume()) {
+            sendForget(setAside.takeForbidden(isPermitted.and(context.access()::mayReceive)), context.head() + 1);
+        }
+    }
+
+    /** Handles a change of this peer's own sets or credential. A neighbour may have offered what is now permitted. */
+    public void onOwnRightsChanged(Permissions before) {
+        if (sets == null) {
+            retryForbidden(key -> !before.mayRead(key.collection(), key.id()));
+        } else {
+            sets.refreshCredentialIfOutdated();
+        }
+    }
+
     /**
      * Called when a write to the scratch storage has finished. Grants more credit, and continues the work that waited
      * for the write.
@@ -635,7 +671,7 @@ public final class Receiver {
             unit.onRemoteCommit();
         }
         if (commit.evicts() && !(phase instanceof Phase.Closed)) {
-            List<DocumentKey> evicted = EvictionReporter.evictedBy(commit);
+            List<DocumentKey> evicted = evictions.evictedBy(commit);
             if (!evicted.isEmpty()) {
                 lanes.forbidResume(NoResume.EVICTION);
                 offers.onEviction();
@@ -667,14 +703,20 @@ public final class Receiver {
                             FaultCode.BUSY,
                             "reconnecting to compare: more than " + SyncThreshold.UNCONFIRMED_EVICTIONS.value()
                                     + " documents were evicted");
-        } else {
+        } else if (context.session().areRightsCurrent()) {
             sendForget(evictions.revealable(evicted), commit);
+        } else {
+            evictions.addWhenRevealable(evicted, commit, this::flushEvictions);
         }
     }
 
     /** Sends FORGET, or only queues it before RESUME. The queue is flushed right after RESUME. */
     private void sendForget(List<DocumentKey> documents, long commit) {
         evictions.add(documents, commit);
+        flushEvictions();
+    }
+
+    private void flushEvictions() {
         if (phase.isAfterResume()) {
             evictions.flush();
         }
@@ -698,6 +740,9 @@ public final class Receiver {
         context.registry().sessionEnded(context.sender(), context.session(), transfer);
         unit.close();
         lanes.discardStaged();
+        if (sets != null) {
+            sets.close();
+        }
     }
 
     private InterruptedTransfer interrupt() {

@@ -1,5 +1,6 @@
 package io.ibid.core.sync.receive;
 
+import io.ibid.core.auth.SetMembers;
 import io.ibid.core.env.Env;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.storage.Batch;
@@ -29,6 +30,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** The state that all {@link Receiver}s of one database share, or that outlives their sessions. Loop only. */
 public final class ReceiverRegistry {
@@ -54,6 +56,9 @@ public final class ReceiverRegistry {
     private InitialSync initialSync = new InitialSync(InitialSync.Mode.AUTO, Long.MAX_VALUE);
 
     private boolean hasInterruptedBuild;
+
+    /** The part of the own sets that an interrupted session has received; null for none. */
+    private @Nullable SetMembers setsDraft;
 
     public ReceiverRegistry(
             Env env, SyncConfig config, Writer writer, TokenCache tokens, ProgressiveSync progressiveSync) {
@@ -307,5 +312,16 @@ public final class ReceiverRegistry {
         boolean had = hasInterruptedBuild;
         hasInterruptedBuild = false;
         return had;
+    }
+
+    void keepSetsDraft(SetMembers draft) {
+        setsDraft = draft;
+    }
+
+    @Nullable
+    SetMembers takeSetsDraft() {
+        SetMembers draft = setsDraft;
+        setsDraft = null;
+        return draft;
     }
 }

@@ -35,6 +35,8 @@ import org.jspecify.annotations.Nullable;
 final class UnitApplier {
 
     private enum Phase implements CheckedPhase<Phase> {
+        /** A CUT has closed the unit, but a change of the own sets that came before it is not applied yet. */
+        BEHIND_SETS,
 
         /**
          * A CUT has closed the unit. It waits for its writes to the scratch storage, for a progressive batch in
@@ -59,6 +61,7 @@ final class UnitApplier {
         @Override
         public boolean canBecome(Phase next) {
             return switch (this) {
+                case BEHIND_SETS -> next == SEALED;
                 case SEALED -> next == COMMITTING || next == DURABLE;
                 case COMMITTING -> next == DURABLE || next == MISSING_BASE || next == FAILED;
                 case DURABLE -> false;
@@ -79,7 +82,7 @@ final class UnitApplier {
         private final Supplier<EvictionPosition> unreported;
         private final Runnable onApplied;
         private final Runnable onAcknowledged;
-        private Phase phase = Phase.SEALED;
+        private Phase phase = Phase.BEHIND_SETS;
 
         /** How often the storage has rejected the unit. */
         private int failures;
@@ -174,15 +177,25 @@ final class UnitApplier {
             throw new ProtocolException("CUT at commit " + cut.commit() + " goes back from commit " + token.commit());
         }
         tokens.updateTags(cut.tags());
-        closed = new ClosedUnit(
+        ClosedUnit unit = new ClosedUnit(
                 cut,
                 () -> confirmsNoEviction
                         ? EvictionPosition.after(0)
                         : tokens.unreported(evictions.firstUnconfirmed(cut.forgetSeen())),
                 onApplied,
                 onAcknowledged);
+        closed = unit;
         lanes.closeUnit(cut, tokens.tags());
         prebuilder.onCut();
+        if (context.areSetsApplied()) {
+            seal(unit);
+        } else {
+            context.afterSets(() -> seal(unit));
+        }
+    }
+
+    private void seal(ClosedUnit unit) {
+        unit.transitionTo(Phase.SEALED);
         commitIfReady();
     }
 

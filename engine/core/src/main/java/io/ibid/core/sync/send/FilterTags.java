@@ -1,5 +1,6 @@
 package io.ibid.core.sync.send;
 
+import io.ibid.core.auth.Permissions;
 import io.ibid.core.auth.Rules;
 import io.ibid.core.relay.RelayPolicy;
 import io.ibid.core.sync.peer.Access;
@@ -10,6 +11,8 @@ import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;
 import io.ibid.core.threshold.SyncThreshold;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -27,8 +30,17 @@ final class FilterTags {
     /** The tag of a collection that a map of tags does not name. */
     private static final long UNRESTRICTED = 0;
 
+    /** The bits of a tag that hold a hash. The others keep it positive, and apart from the tags with a meaning. */
+    private static final long HASH_BITS = 0x3fff_ffff_ffff_fff8L;
+
     private final Access access;
     private final RemotePeer remote;
+
+    /** Null unless the session follows sets. */
+    private final @Nullable SetFilter sets;
+
+    /** The permissions that the {@link #readRules} stand for. */
+    private Permissions tagged;
 
     /**
      * The tags of the read rules for the collections that the remote peer has named, except those that it may read
@@ -42,9 +54,11 @@ final class FilterTags {
     /** The tags of the filter that has applied since the last check for opened collections. */
     private SortedMap<String, Long> applied;
 
-    FilterTags(Access access, RemotePeer remote) {
+    FilterTags(Access access, RemotePeer remote, @Nullable SetFilter sets) {
         this.access = access;
         this.remote = remote;
+        this.sets = sets;
+        this.tagged = remote.permissions();
         this.applied = current();
     }
 
@@ -65,6 +79,11 @@ final class FilterTags {
                     FaultCode.LIMIT, "the session names more than " + max + " restricted collections");
         }
         return tag == Rules.TAG_NONE;
+    }
+
+    /** Returns the {@linkplain #include included} collections that have a tag. */
+    Set<String> restricted() {
+        return readRules.keySet();
     }
 
     private long readRulesTag(String collection) {
@@ -100,7 +119,8 @@ final class FilterTags {
         }
         SortedMap<String, Long> changes = new TreeMap<>();
         for (String collection : differing(announced, now)) {
-            if (isSubscribed.test(collection)) {
+            // The outdated epoch of a cancelled subscription would cause a RESET in every later session.
+            if (isSubscribed.test(collection) || (sets != null && tag(announced, collection) > Rules.TAG_NONE)) {
                 changes.put(collection, tag(now, collection));
             }
         }
@@ -138,10 +158,16 @@ final class FilterTags {
         if (readRules.isEmpty() && access.scopes().byCollection().isEmpty()) {
             return Message.NO_TAGS;
         }
-        if (remote.remaining() != null) {
+        if (!tagged.equals(remote.permissions())) {
+            tagged = remote.permissions();
             readRules.replaceAll((collection, earlier) -> readRulesTag(collection));
         }
         SortedMap<String, Long> tags = new TreeMap<>(readRules);
+        if (sets != null) {
+            for (Map.Entry<String, Long> rules : readRules.entrySet()) {
+                tags.put(rules.getKey(), rules.getValue() ^ (sets.tagOf(rules.getKey()) & HASH_BITS));
+            }
+        }
         for (String collection : access.scopes().byCollection().keySet()) {
             if (!access.isInScope(remote, collection)) {
                 tags.put(collection, ResumeToken.TAG_OUT_OF_SCOPE);

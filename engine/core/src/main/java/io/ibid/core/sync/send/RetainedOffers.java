@@ -146,6 +146,16 @@ final class RetainedOffers {
         }
     }
 
+    /** Offers the copies that this peer's own login now permits. A neighbour was not asked about them, so it needs a scan. */
+    void onRightsGained(Permissions before, boolean isUnitInFlight) {
+        refused.keySet().stream()
+                .filter(key -> context.access().mayWriteTo(remote, key) && !before.mayWrite(key.collection(), key.id()))
+                .forEach(key -> queued.putIfAbsent(key, Step.START));
+        if (!remote.isServer()) {
+            restart(isUnitInFlight);
+        }
+    }
+
     boolean isCaughtUp() {
         return scan == Scan.CAUGHT_UP && queued.isEmpty();
     }
@@ -209,7 +219,7 @@ final class RetainedOffers {
             List<Copy> all = context.mayShare(key) ? retained.copies(key) : List.of();
             List<Copy> permitted =
                     all.stream().filter(this::isPermittedByAuthor).toList();
-            boolean mayWrite = context.access().loginMayWrite(key);
+            boolean mayWrite = context.access().mayWriteTo(remote, key);
             if (wanted != Step.START) {
                 send(key, wanted, permitted);
             } else if (mayWrite && !permitted.isEmpty()) {
@@ -231,11 +241,9 @@ final class RetainedOffers {
 
         /** If a salvage has lost the author, only the present login restricts the copy. */
         private Permissions permissionsOf(int number) {
-            return LoginTable.users(snapshot.image()).stream()
-                    .filter(user -> user.number() == number)
-                    .map(user -> Permissions.parse(user.permissions()))
-                    .findAny()
-                    .orElse(Permissions.ALL);
+            return LoginTable.user(snapshot.image().snapshot(), number) == null
+                    ? Permissions.ALL
+                    : LoginTable.permissionsOf(snapshot.image(), number);
         }
 
         /**

@@ -61,6 +61,9 @@ final class SendLane {
     /** Set when the lane is rewound to commit 0 or resumed, until no index helps or the shortlist is passed. */
     private @Nullable IndexedBackfill indexed;
 
+    /** Set from a change of sets until its documents are in the stream. The lane reports no checkpoint meanwhile. */
+    private @Nullable GainedDocuments gained;
+
     SendLane(SendContext context, BackfillOrder order, SendStream stream) {
         this.context = context;
         this.order = order;
@@ -243,11 +246,68 @@ final class SendLane {
 
     /** Returns whether no document is queued, partly sent, or still to be asked about. */
     boolean isDrained() {
-        return queuedDocuments() == 0 && stream.isFlushed() && candidates.isEmpty();
+        return queuedDocuments() == 0 && stream.isFlushed() && candidates.isEmpty() && gained == null;
     }
 
     private int queuedDocuments() {
         return queue == null ? 0 : queue.size();
+    }
+
+    // ---- gained documents
+
+    /** The tags change with a gain, and the checkpoints that are not reported yet would claim its documents. */
+    void onWidened(SetFilter filter, ServedSets.Shift shift) {
+        if (gained == null) {
+            gained = new GainedDocuments(context, filter, subscriptions);
+        }
+        gained.add(shift);
+        if (!shift.gained().isEmpty()) {
+            stream.restartScan(stream.baseline());
+            queue().clearSent(); // the narrower rights may have withheld these
+        }
+    }
+
+    boolean isLookingUp() {
+        return gained != null && gained.isLookingUp();
+    }
+
+    /** Returns whether the lane continues only once its HELD candidates are settled. */
+    boolean endsCandidatePage() {
+        return candidates.isFull() || (gained != null && gained.isExhausted());
+    }
+
+    /** Returns true once all gained documents are appended. The queue must be empty. */
+    private boolean appendGained(Published snapshot) {
+        for (int i = 0; gained != null; i++) {
+            GainedDocuments documents = gained;
+            if (stream.isFull() || SyncThreshold.CHANGE_SCAN_ENTRIES.isReachedBy(i) || documents.isLookingUp()) {
+                return false;
+            }
+            SendQueue.Item item = candidates.isFull() ? null : documents.poll(snapshot);
+            if (item != null) {
+                appendGained(item, snapshot.record(item.key()));
+            } else if (documents.isLookingUp() || !candidates.areSettled()) {
+                return false;
+            } else if (documents.isExhausted()) {
+                gained = null;
+            } else {
+                candidates.nextPage();
+            }
+        }
+        return true;
+    }
+
+    /** The remote peer may hold an older version of a document that no subscription selects now. */
+    private void appendGained(SendQueue.Item item, @Nullable Record record) {
+        String collection = item.key().collection();
+        if (record == null || !subscriptions.covers(collection)) {
+            return;
+        }
+        if (subscriptions.selects(collection, record)) {
+            append(item, record);
+        } else if (candidates.add(item.key())) {
+            append(new SendQueue.Stale(item.key()), record);
+        }
     }
 
     // ---- sending
@@ -269,6 +329,7 @@ final class SendLane {
         boolean isAtHead = !stream.isFull()
                 && appendQueued(snapshot)
                 && !subscriptions.isReconciling()
+                && appendGained(snapshot)
                 && checkpointDepartures(snapshot)
                 && scan(snapshot)
                 && queuedDocuments() == 0 // the scan queues departures once HELD was answered with a filter
@@ -290,7 +351,8 @@ final class SendLane {
     boolean isBlocked() {
         return !stream.maySend()
                 || (subscriptions.isReconciling() && queuedDocuments() == 0)
-                || (candidates.isFull() && !candidates.areSettled())
+                || isLookingUp()
+                || (endsCandidatePage() && !candidates.areSettled())
                 || (indexed != null && indexed.isWaiting());
     }
 

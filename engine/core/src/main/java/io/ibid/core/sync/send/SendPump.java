@@ -32,7 +32,7 @@ final class SendPump {
         /** The sender is not streaming yet. */
         NEW,
         IDLE,
-        /** The next step is queued on the loop. */
+        /** The next step is queued on the loop, or waits for the remote peer's sets. */
         SCHEDULED,
         CLOSED;
 
@@ -76,6 +76,9 @@ final class SendPump {
     private final DepartureTracker departures;
     private final HeldInquiry inquiry;
 
+    /** Null unless the session follows sets. */
+    private final @Nullable Widening widening;
+
     private Phase phase = Phase.NEW;
     private Heartbeat heartbeat = Heartbeat.NONE;
 
@@ -94,7 +97,9 @@ final class SendPump {
             SendLanes lanes,
             SendUnit unit,
             RetainedOffers retained,
-            ProgressiveSync progressiveSync) {
+            ProgressiveSync progressiveSync,
+            @Nullable SetFilter sets) {
+        this.widening = sets == null ? null : new Widening(context, sets, lanes);
         this.context = context;
         this.progressiveSync = progressiveSync;
         this.session = context.session();
@@ -125,12 +130,15 @@ final class SendPump {
             return;
         }
         phase = phase.transitionTo(Phase.SCHEDULED, this);
-        context.timers().after(0, () -> {
-            if (phase == Phase.SCHEDULED) {
-                phase = phase.transitionTo(Phase.IDLE, this);
-                session.event(this::step);
-            }
-        });
+        context.timers()
+                .after(
+                        0,
+                        () -> session.whenRightsAreCurrent(() -> {
+                            if (phase == Phase.SCHEDULED) {
+                                phase = phase.transitionTo(Phase.IDLE, this);
+                                step();
+                            }
+                        }));
     }
 
     private void wakeAfter(long delayMs) {
@@ -198,7 +206,11 @@ final class SendPump {
     void sendDeferredHeartbeat() {
         if (heartbeat != Heartbeat.NONE && phase != Phase.NEW && phase != Phase.CLOSED) {
             heartbeat = Heartbeat.ALLOWED;
-            step();
+            if (session.areRightsCurrent()) {
+                step();
+            } else {
+                wake();
+            }
         }
     }
 
@@ -209,6 +221,9 @@ final class SendPump {
      * unchecked commit.
      */
     private void step() {
+        if (!session.areRightsCurrent()) {
+            throw new AssertionError("a step would read a commit that the sets have not seen: " + session);
+        }
         if (departures.isOverrun()) {
             // The next session reads each document once, and finds the departures by HELD.
             session.fail(
@@ -216,14 +231,15 @@ final class SendPump {
                     "more than " + SyncThreshold.BACKLOG_COMMITS.value() + " commits wait to be looked at");
         } else if (departures.hasUnchecked() && lanes.withFullQueue().isEmpty()) {
             departures.checkSome();
-            if (session.isCrowded() && !departures.hasUnchecked()) {
-                step(); // a further iteration of the loop would wait for the checks of all other sessions
+            if ((session.isCrowded() || widening != null) && !departures.hasUnchecked()) {
+                step(); // a further iteration of the loop would wait for the checks of all other sessions, or for the
+                // sets
             } else {
                 wake();
             }
         } else if (SyncThreshold.LINK_QUEUE_BYTES.isExceededBy(session.queuedBytes())) {
             wakesOnDrain = true;
-        } else {
+        } else if (widening == null || followSets(widening)) {
             try (Published snapshot = context.published()) {
                 if (departures.hasUnchecked()) {
                     drainFullQueues(snapshot);
@@ -231,6 +247,24 @@ final class SendPump {
                     advanceLanes(snapshot);
                 }
             }
+        }
+    }
+
+    /** Announces the changes of the sets, and lets gains join an open unit. Returns false if the lanes must wait. */
+    private boolean followSets(Widening gains) {
+        boolean isLookingUp = gains.trackLookups();
+        if (!isLookingUp && !unit.isAwaitingResponse() && !inquiry.isPending()) {
+            gains.widenIfDue();
+        }
+        boolean isAnnounced = gains.announce();
+        wakesOnDrain |= !isAnnounced;
+        return isAnnounced && !isLookingUp;
+    }
+
+    /** See {@link Widening#deferUntilCut}. */
+    void deferGains() {
+        if (widening != null) {
+            widening.deferUntilCut();
         }
     }
 
@@ -281,7 +315,9 @@ final class SendPump {
             scannedUpTo = snapshot.commitId();
             unit.onLiveLaneAtHead(context.nowMs());
         }
-        closeUnitIfReady(snapshot, atHead, areRetainedOffered);
+        if (widening == null || !widening.trackLookups()) {
+            closeUnitIfReady(snapshot, atHead, areRetainedOffered);
+        }
     }
 
     // ---- the CUT
@@ -335,7 +371,8 @@ final class SendPump {
     private boolean askAboutCandidates(List<SendLane> atHead) {
         for (SendLane lane : lanes.all()) {
             HeldInquiry.Candidates candidates = lane.candidates();
-            if (!candidates.isEmpty() && (atHead.contains(lane) || candidates.isFull() || candidates.awaitsFilter())) {
+            if (!candidates.isEmpty()
+                    && (atHead.contains(lane) || lane.endsCandidatePage() || candidates.awaitsFilter())) {
                 inquiry.ask(lane);
                 return true;
             }
@@ -368,6 +405,7 @@ final class SendPump {
         SendStream live = lanes.live().stream();
         return unit.hasContent(live.sequence())
                 || !live.isFlushed()
+                || (widening != null && widening.awaitsCut())
                 || context.repairs().isWaitingForAck()
                 || context.setAside().awaitsCut()
                 || (context.evictions().awaitsCut() && context.remote().resumesTransfers())
@@ -436,6 +474,9 @@ final class SendPump {
         unit.onCut(cut, closesReopened, context.nowMs());
         heartbeat = Heartbeat.NONE;
         retained.onCut();
+        if (widening != null) {
+            widening.onCut();
+        }
         lanes.onCut(head, backfill);
         if (backfill != null) {
             lanes.assertPlacement(subscriptions.all());

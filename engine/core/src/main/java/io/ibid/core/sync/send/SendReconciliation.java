@@ -392,11 +392,11 @@ final class SendReconciliation {
 
     /** Runs the step as an event of the session, unless the run was cancelled meanwhile. */
     private void continueRun(Run run, Runnable step) {
-        if (current == run) {
-            context.session().event(() -> {
+        context.session().whenRightsAreCurrent(() -> {
+            if (current == run) {
                 step.run();
                 openQueued();
-            });
-        }
+            }
+        });
     }
 }

@@ -182,6 +182,9 @@ final class SendStream {
             // document.
             context.tags().include(record.key().collection());
             writeDigest(record, earlierWork);
+        } else if (offer.sendsStored() && isNeedlessDeletion(record, relay)) {
+            context.tags().include(record.key().collection());
+            context.setAside().clearUnlessRetained(record.key());
         } else if (offer.sendsStored()) {
             write(record, base, isDigest, offer.signedForm() == null ? offer.signature() : RelayPolicy.UNSIGNED);
             if (record.isTombstone() && relay.isForbidden(record.key())) {
@@ -218,6 +221,22 @@ final class SendStream {
                 && mayExistElsewhere(tombstone)) {
             writeDigest(tombstone, tombstone.vv());
         }
+    }
+
+    /**
+     * Returns whether a forbidden deletion has nothing to deliver. A server that publishes sets would refuse it, since it
+     * cannot tell whether this peer knows that the deletion is forbidden.
+     */
+    private boolean isNeedlessDeletion(Record record, RelayPolicy relay) {
+        return context.remote().publishesSets()
+                && record.isTombstone()
+                && relay.isForbidden(record.key())
+                && !mayExistElsewhere(record);
+    }
+
+    /** Called when this peer's own rights have changed. */
+    void dropRightsHistory() {
+        rightsHistory = null;
     }
 
     /** Returns whether another author has written the document, or earlier rights may have let it leave this device. */

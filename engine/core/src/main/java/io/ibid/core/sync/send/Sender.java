@@ -1,5 +1,6 @@
 package io.ibid.core.sync.send;
 
+import io.ibid.core.auth.Permissions;
 import io.ibid.core.env.CheckedPhase;
 import io.ibid.core.env.Logs;
 import io.ibid.core.query.SubscriptionQuery;
@@ -85,10 +86,21 @@ public final class Sender {
     private final SendReconciliation reconciliation;
     private final SendPump pump;
 
+    /** Null unless the session follows sets. */
+    private final @Nullable SetFilter sets;
+
     private Phase phase = Phase.AWAITING_RESUME;
     private ResumedDespiteEvictions resumedDespiteEvictions = ResumedDespiteEvictions.NONE;
 
-    public Sender(SyncHost host, SessionContext session, RemotePeer remote, SessionKey key, FrameWriter out) {
+    /** @param publisher null unless the remote peer follows its sets */
+    public Sender(
+            SyncHost host,
+            SessionContext session,
+            RemotePeer remote,
+            SessionKey key,
+            FrameWriter out,
+            @Nullable SetsPublisher publisher) {
+        this.sets = remote.publishesSets() ? new OwnWriteFilter(host.access().ownPermissions()) : publisher;
         this.host = host;
         this.session = session;
         this.remote = remote;
@@ -98,7 +110,7 @@ public final class Sender {
                 remote,
                 key,
                 out,
-                new FilterTags(host.access(), remote),
+                new FilterTags(host.access(), remote, sets),
                 new RemoteEvictions(),
                 new RepairQueue(this::submitShort, remote.storeId()),
                 new RemoteStaging(),
@@ -108,7 +120,7 @@ public final class Sender {
         this.subscriptions = new RemoteSubscriptions(context, host.queryCache(), host.routing());
         this.lanes = new SendLanes(context);
         this.retained = new RetainedOffers(context, lanes, host.deliveries());
-        this.pump = new SendPump(context, subscriptions, lanes, unit, retained, host.progressiveSync());
+        this.pump = new SendPump(context, subscriptions, lanes, unit, retained, host.progressiveSync(), sets);
         this.reconciliation = new SendReconciliation(context, subscriptions, lanes, pump);
     }
 
@@ -171,7 +183,17 @@ public final class Sender {
 
     // ---- SUBS and RESUME
 
+    public void on(Message.Sets message) {
+        if (!(sets instanceof SetsPublisher publisher)) {
+            throw new ProtocolException("SETS in a session that follows none");
+        }
+        publisher.on(message.step());
+    }
+
     public void on(Message.Subs subs) {
+        if (sets instanceof SetsPublisher publisher && publisher.isComparing()) {
+            throw new ProtocolException("SUBS before the sets are compared");
+        }
         try (Published snapshot = host.published()) {
             subscriptions.revise(subs, snapshot);
             lanes.removeSubscriptions(subs.removed());
@@ -314,6 +336,7 @@ public final class Sender {
     private void resume(SendLane lane, Message.BackfillOffer offer, int resumedBackfill, Published snapshot) {
         lane.resume(offer);
         unit.onLaneResumed();
+        pump.deferGains();
         if (hasTooManyEvictions(snapshot)) {
             resumedDespiteEvictions = ResumedDespiteEvictions.IN_FLIGHT;
         }
@@ -585,6 +608,19 @@ public final class Sender {
                 openLane(reopened, snapshot);
             }
             lanes.assertPlacement(subscriptions.all());
+        }
+        pump.wake();
+    }
+
+    /** Handles a change of this peer's own sets. A gain may permit what was withheld, or retained as refused. */
+    public void onOwnRightsChanged(Permissions before) {
+        Permissions own = host.access().ownPermissions();
+        lanes.all().forEach(lane -> lane.stream().dropRightsHistory());
+        if (sets instanceof OwnWriteFilter filter) {
+            filter.changeTo(own);
+        }
+        if (isResumed() && !own.members().minus(before.members()).isEmpty()) {
+            retained.onRightsGained(before, unit.isInFlight());
         }
         pump.wake();
     }

@@ -86,6 +86,10 @@ final class ChannelMultiplexer {
         handlers.forEach(SideChannel.Handler::drained);
     }
 
+    void onRightsChanged() {
+        handlers.forEach(SideChannel.Handler::onRightsChanged);
+    }
+
     void close() {
         List<SideChannel.Handler> open = handlers;
         handlers = List.of();
@@ -101,7 +105,7 @@ final class ChannelMultiplexer {
         @Override
         public Grant grant() {
             Grant grant = Objects.requireNonNull(session.remote()).grant();
-            return peer.remaining() == null ? grant : grant.withPermissions(peer.permissions());
+            return peer.rights() == null ? grant : grant.withPermissions(peer.presentPermissions());
         }
 
         @Override
@@ -167,12 +171,12 @@ final class ChannelMultiplexer {
 
         @Override
         public boolean mayRead(DocumentKey key) {
-            return host.access().mayRead(peer, key);
+            return host.access().mayRead(peer, peer.presentPermissions(), key);
         }
 
         @Override
         public boolean mayWrite(DocumentKey key) {
-            return host.access().mayWrite(peer, key);
+            return host.access().mayWrite(peer, peer.presentPermissions(), key);
         }
 
         @Override

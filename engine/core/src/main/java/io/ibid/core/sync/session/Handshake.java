@@ -1,12 +1,12 @@
 package io.ibid.core.sync.session;
 
 import io.ibid.core.auth.Grant;
+import io.ibid.core.auth.Login;
 import io.ibid.core.crdt.HybridClock;
 import io.ibid.core.env.Clock;
 import io.ibid.core.env.CredentialRejectedException;
 import io.ibid.core.env.Link;
 import io.ibid.core.env.Logs;
-import io.ibid.core.env.OutdatedTokenException;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.membership.Membership;
@@ -42,6 +42,9 @@ final class Handshake {
     private final byte[] nonce = new byte[Message.Hello.NONCE_BYTES];
     private final long hlc;
 
+    /** Whether our HELLO offers to follow the sets of our login, or else to publish those of a device. */
+    private final boolean offersSets;
+
     /** Null until the remote peer's HELLO has arrived. */
     private @Nullable RemoteHello received;
 
@@ -57,6 +60,10 @@ final class Handshake {
         this.host = host;
         this.link = link;
         this.hlc = HybridClock.at(host.env().clock().wallMs());
+        Login login = host.access().login();
+        this.offersSets = link.isDialler()
+                ? login.sets() != null && link.showsOwnLogin()
+                : host.config().isServer() && !login.authorities().isEmpty();
         host.env().randomness().fill(nonce);
     }
 
@@ -107,6 +114,7 @@ final class Handshake {
                 | Message.Hello.RENEWALS
                 | Message.Hello.LOSSES
                 | Message.Hello.OPENING_ACTORS
+                | (offersSets ? Message.Hello.FOLLOWS_SETS : 0)
                 | (link.exchangesCredential() ? Message.Hello.EXCHANGES : 0)
                 | (host.access().supportsSignedVersions(leadsUpstream()) ? Message.Hello.SIGNED_VERSIONS : 0)
                 | (host.access().login().authorities().isEmpty() ? 0 : Message.Hello.LOGINS)
@@ -141,28 +149,31 @@ final class Handshake {
                             + " are required");
         }
 
+        Grant grant = authenticate(hello.peerKey(), hello.isServer(), hello.credential());
+        boolean mayFollowSets = offersSets && grant.isServer() == link.isDialler();
         return new RemotePeer(
                 PeerKey.of(hello.peerKey()),
                 hello.storeId(),
-                authenticate(hello.peerKey(), hello.isServer(), hello.credential(), hello.capabilities()),
+                grant,
                 hello.isServer(),
                 hello.tombstoneTtlHours(),
-                hello.capabilities(),
+                mayFollowSets ? hello.capabilities() : hello.capabilities() & ~Message.Hello.FOLLOWS_SETS,
                 leadsUpstream());
     }
 
     /**
      * Returns the remote peer with its new grant, or null if that needs a new session. The user and the rights must be
      * the same, since both directions rely on them. The login must be a later one: then no known revocation covers it,
-     * and each RENEW costs its sender a login.
+     * and each RENEW costs its sender a login. A device that follows its sets also shows an exchanged token, which changes nothing.
      *
      * @throws ProtocolException if the credential is unacceptable
      */
     @Nullable
     RemotePeer validate(Message.Renew renew, RemotePeer remote) {
         Grant before = remote.grant();
-        Grant grant = authenticate(
-                remote.peerKey().bytes(), remote.claimsServer(), renew.credential(), remote.capabilities());
+        Grant shown = authenticate(remote.peerKey().bytes(), remote.claimsServer(), renew.credential());
+        Grant grant = remote.followsSets() ? shown.withPermissions(before.permissions()) : shown;
+        boolean isExchange = remote.followsSets() && grant.equals(before);
         boolean isRenewal = grant.issuedAtMs() > before.issuedAtMs()
                 && before.issuedAtMs() > 0
                 && grant.userId().equals(before.userId())
@@ -170,14 +181,12 @@ final class Handshake {
                 && grant.metadata().equals(before.metadata())
                 && grant.provider().equals(before.provider())
                 && grant.isServer() == before.isServer();
-        return isRenewal ? remote.with(grant) : null;
+        return isRenewal || isExchange ? remote.with(grant) : null;
     }
 
-    private Grant authenticate(byte[] peerKey, boolean claimsServer, byte[] credential, long capabilities) {
+    private Grant authenticate(byte[] peerKey, boolean claimsServer, byte[] credential) {
         try {
             return Grant.decode(link.authenticate(peerKey, claimsServer, credential));
-        } catch (OutdatedTokenException outdated) {
-            throw new ProtocolException(FaultCode.ofChangedRights(capabilities), String.valueOf(outdated.getMessage()));
         } catch (SetsUnavailableException unknown) {
             throw new ProtocolException(FaultCode.BUSY, Membership.UNAVAILABLE);
         } catch (CredentialRejectedException rejected) {

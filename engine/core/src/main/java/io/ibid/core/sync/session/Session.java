@@ -1,6 +1,7 @@
 package io.ibid.core.sync.session;
 
 import io.ibid.core.auth.Grant;
+import io.ibid.core.auth.Permissions;
 import io.ibid.core.env.CheckedPhase;
 import io.ibid.core.env.ConnectionFailure;
 import io.ibid.core.env.ConnectionFailure.Kind;
@@ -25,6 +26,7 @@ import io.ibid.core.sync.peer.RemotePeer;
 import io.ibid.core.sync.progress.PeerProgress;
 import io.ibid.core.sync.receive.Receiver;
 import io.ibid.core.sync.send.Sender;
+import io.ibid.core.sync.send.SetsPublisher;
 import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.sync.wire.FrameReader;
 import io.ibid.core.sync.wire.FrameWriter;
@@ -224,10 +226,10 @@ public final class Session implements Link.Handler, SessionContext {
 
     @Override
     public void received(byte[] frame) {
-        if (gate == null || gate.isOpen()) {
+        if (gate == null) {
             handle(frame);
-        } else if (!isEnded()) {
-            gate.holdIncoming(() -> handle(frame));
+        } else {
+            gate.whenOpen(() -> handle(frame));
         }
     }
 
@@ -338,6 +340,9 @@ public final class Session implements Link.Handler, SessionContext {
         if (!(message instanceof Message.Ping)) {
             noteTraffic(false);
         }
+        if (gate != null && phase instanceof Phase.Handshaking && !(message instanceof Message.Fault)) {
+            throw new ProtocolException(message.label() + " in the frame of HELLO");
+        }
         if (showsAdmission(message)) {
             endProbation();
         }
@@ -346,6 +351,11 @@ public final class Session implements Link.Handler, SessionContext {
             case Message.Fault m -> onFault(m);
             case Message.Ping m -> onPing(m);
             case Message.Renew m -> onRenew(m);
+            case Message.Sets m when followsOwnSets() -> receiver().on(m);
+            case Message.Sets m -> {
+                keepalive.restartHandshakeTimeout(nowMs());
+                sender().on(m);
+            }
             case Message.Subs m -> {
                 keepalive.restartHandshakeTimeout(nowMs());
                 sender().on(m);
@@ -391,14 +401,21 @@ public final class Session implements Link.Handler, SessionContext {
         remote = peer;
         requireUnexpiredGrant();
         Membership membership = membershipOf(peer, hello.credential());
+        if (membership != null) {
+            gate = new SetGate(
+                    this, host.env(), owner.setWatcher(), membership, peer, withRights -> admit(hello, withRights));
+        } else if (peer.followsSets()) {
+            fail(FaultCode.STOPPING, NEW_LOGIN); // the device has logged in again since it took this token
+        } else {
+            admit(hello, peer);
+        }
+    }
+
+    private void admit(Message.Hello hello, RemotePeer peer) {
+        remote = peer;
         owner.onHello(this, peer, hello.nonce());
         if (isEnded()) {
             return;
-        }
-        if (membership != null) {
-            gate = new SetGate(this, host.env().timers(), owner.setWatcher(), membership, peer);
-            peer = peer.narrowedTo(gate.remaining());
-            remote = peer;
         }
         handshake.compareClocks(hello, peer);
         if (owner.hasWorseLink(this, peer)) {
@@ -428,12 +445,19 @@ public final class Session implements Link.Handler, SessionContext {
 
     private void open(RemotePeer peer) {
         SessionKey key = handshake.sessionKey();
+        if (peer.publishesSets()) {
+            owner.endSetFollowers();
+        }
+        SetsPublisher publisher = gate == null ? null : gate.policy().publisher();
         Directions directions = new Directions(
-                new Sender(host, this, peer, key, out),
+                new Sender(host, this, peer, key, out, publisher),
                 new Receiver(host, owner.receivers(), this, peer, key, in),
                 host.progress(peer));
         phase = phase.transitionTo(new Phase.Open(directions), this);
 
+        if (publisher != null) {
+            publisher.start();
+        }
         receiver().start();
         if (owner.isInBackground()) {
             announcePowerProfile();
@@ -457,14 +481,13 @@ public final class Session implements Link.Handler, SessionContext {
     private void onRenew(Message.Renew renew) {
         RemotePeer renewed = handshake.validate(renew, Objects.requireNonNull(remote));
         Membership membership = renewed == null ? null : membershipOf(renewed, renew.credential());
-        if (renewed == null || (membership == null) != (gate == null)) {
+        if (renewed == null
+                || (membership == null) != (gate == null)
+                || (gate != null && !gate.tryRenew(Objects.requireNonNull(membership)))) {
             fail(FaultCode.STOPPING, NEW_LOGIN);
             return;
         }
         remote = renewed;
-        if (gate != null) {
-            gate.renew(Objects.requireNonNull(membership));
-        }
     }
 
     private void onPing(Message.Ping ping) {
@@ -487,7 +510,7 @@ public final class Session implements Link.Handler, SessionContext {
      * all of a short session.
      */
     int sideChannelAllowance() {
-        return isOpen() && sender().isStreaming() ? bulkAllowance() : 0;
+        return isOpen() && sender().isStreaming() && areRightsCurrent() ? bulkAllowance() : 0;
     }
 
     private void onFault(Message.Fault received) {
@@ -529,8 +552,45 @@ public final class Session implements Link.Handler, SessionContext {
         return !isOpen() || sender().isCatchingUp() || receiver().isCatchingUp();
     }
 
-    void onSetsChanged() {
-        fail(FaultCode.ofChangedRights(Objects.requireNonNull(remote).capabilities()), Membership.CHANGED);
+    @Override
+    public boolean areRightsCurrent() {
+        return gate == null || gate.isOpen();
+    }
+
+    @Override
+    public void whenRightsAreCurrent(Runnable body) {
+        if (gate == null) {
+            event(body);
+        } else {
+            gate.whenOpen(() -> event(body));
+        }
+    }
+
+    @Override
+    public void refreshCredential() {
+        link.refreshCredential();
+    }
+
+    /** Returns whether this peer follows the sets of its own login in this session. */
+    public boolean followsOwnSets() {
+        return isOpen() && Objects.requireNonNull(remote).publishesSets();
+    }
+
+    /** Called when this peer's own sets or its credential have changed, unless that restarts the session. */
+    public void onOwnRightsChanged(Permissions before) {
+        eventIfOpen(() -> {
+            sender().onOwnRightsChanged(before);
+            receiver().onOwnRightsChanged(before);
+            sideChannels.onRightsChanged();
+        });
+    }
+
+    void onRemoteRightsChanged() {
+        if (isOpen()) {
+            sender().wake();
+            sideChannels.onRightsChanged();
+            host.refreshStatus();
+        }
     }
 
     /** The cause may quote a document, so only the log names it. */
@@ -603,16 +663,7 @@ public final class Session implements Link.Handler, SessionContext {
     private void flush() {
         if (out.size() > 0 && !isEnded()) {
             keepalive.onFrameSent(nowMs());
-            transmit(out.take(), mayCompress());
-        }
-    }
-
-    /** Every frame but the final ERROR leaves through here. */
-    private void transmit(byte[] frame, boolean isCompressible) {
-        if (gate == null || gate.isOpen()) {
-            link.send(frame, isCompressible);
-        } else {
-            gate.holdOutgoing(frame, isCompressible);
+            link.send(out.take(), mayCompress());
         }
     }
 
@@ -652,12 +703,11 @@ public final class Session implements Link.Handler, SessionContext {
 
     @Override
     public long queuedBytes() {
-        long heldBytes = gate == null ? 0 : gate.queuedBytes();
-        if (heldBytes + link.queuedBytes() == 0) {
+        if (link.queuedBytes() == 0) {
             return 0;
         }
         awaitsDrain = true;
-        return heldBytes + link.queuedBytes(); // again, since the link may have emptied before it could see the flag
+        return link.queuedBytes(); // again, since the link may have emptied before it could see the flag
     }
 
     /** Sends a frame of a side channel. The channels are woken when their frames have left. */
@@ -668,7 +718,7 @@ public final class Session implements Link.Handler, SessionContext {
             }
             awaitsDrain = true;
             noteTraffic(true);
-            transmit(frame, false);
+            link.send(frame, false);
         }
     }
 
@@ -769,9 +819,6 @@ public final class Session implements Link.Handler, SessionContext {
         Message.Fault fault = new Message.Fault(code, text, retryAfterMs);
         String reason = code.label() + ": " + text;
         end(reason, fault);
-        if (gate != null && !gate.isOpen()) {
-            out.take(); // the queued messages are dropped with the held frames
-        }
         out.add(fault);
         link.send(out.take(), mayCompress());
         closeLink(reason);

@@ -52,6 +52,9 @@ public interface SessionHost {
      */
     void replaceWorseLinks(Session session, RemotePeer remote);
 
+    /** Ends the session in which this peer follows its own sets, if any, because another one takes that over. */
+    void endSetFollowers();
+
     /** Called when an ERROR was received or is about to be sent. */
     void onError(Session session, FaultCode code, String text, boolean isFromRemote);
 

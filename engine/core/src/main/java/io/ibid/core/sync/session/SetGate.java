@@ -1,12 +1,11 @@
 package io.ibid.core.sync.session;
 
-import io.ibid.core.auth.Permissions;
-import io.ibid.core.env.Timers;
+import io.ibid.core.env.CheckedPhase;
+import io.ibid.core.env.Env;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.membership.FilledSets;
 import io.ibid.core.membership.Membership;
-import io.ibid.core.membership.RemainingRights;
 import io.ibid.core.membership.SetWatch;
 import io.ibid.core.membership.SetWatcher;
 import io.ibid.core.store.Decided;
@@ -16,175 +15,166 @@ import io.ibid.core.store.change.Proposal;
 import io.ibid.core.store.decision.Decision;
 import io.ibid.core.store.decision.Head;
 import io.ibid.core.sync.peer.RemotePeer;
+import io.ibid.core.sync.send.SetsPublisher;
 import io.ibid.core.threshold.Ablation;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stands between the link and a session whose remote peer has permissions with sets. It has two rules:
+ * Keeps a session within the sets of its remote peer's login. It has two rules:
  *
  * <ul>
- *   <li>A frame of any channel, in either direction, passes once the sets have seen the commit that was the newest when
- *       the frame reached the gate. Later commits do not hold it back.
- *   <li>Received changes are decided only if the sets admit the permissions under the write lock.
+ *   <li>The session handles frames and reads documents for the peer only while its rights are those of the newest published
+ *       commit. While the sets are being evaluated, that work is held.
+ *   <li>Received changes are decided by the sets at the head, under the write lock.
  * </ul>
  *
- * The session of a new token has a grace period, in which only the loss of a right ends it. If changes outpace the
- * device, the session is <i>narrowing</i>: it spends that period with its {@link RemainingRights}, and survives losses too.
- *
- * <p>Held frames are bounded as the link's own are: outgoing ones count as queued, and an incoming one pauses the reading.
- * Loop only.
+ * The held work is bounded, because it pauses the reading of the link. Loop only.
  */
 final class SetGate implements SetWatch.Listener {
-    /** A device exchanges its token at most once a second, so the first step of the grace period delays no share. */
-    private static final long GRACE_STEP_MS = 500;
 
-    /** Further steps follow while the session has not caught up, as on a slow link. */
-    private static final long GRACE_MS_MAX = 30_000;
+    /** What a change of the sets does to a session. */
+    interface Policy {
+        /** Returns the remote peer with its changing rights. */
+        RemotePeer remote();
 
-    /** A narrowing session follows an attempt that failed, perhaps for lack of time. */
-    private static final long NARROWING_MS_MAX = 600_000;
+        /** Returns null unless the device follows the sets. */
+        default @Nullable SetsPublisher publisher() {
+            return null;
+        }
+
+        /** Applies the sets of the newest published commit, or ends the session. */
+        void onPublished(FilledSets sets);
+
+        /** Sets the rights for one unit, under the write lock. Returns false if the session must end instead. */
+        boolean tryApplyAtHead(FilledSets sets);
+
+        /** Called after a unit was decided, once the gate is open. */
+        void onDecided();
+
+        /** Continues under a new login. Returns false if that needs a new session. */
+        boolean tryRenew(Membership membership);
+
+        default void close() {}
+    }
+
+    private sealed interface Phase extends CheckedPhase<Phase> {
+        /** @param admit continues the handshake after the first evaluation */
+        record Evaluating(RemotePeer peer, Consumer<RemotePeer> admit) implements Phase {}
+
+        /** @param sets those that the policy has applied last */
+        record Enforcing(Policy policy, FilledSets sets) implements Phase {}
+
+        record Closed() implements Phase {}
+
+        @Override
+        default boolean canBecome(Phase next) {
+            return next instanceof Closed || (next instanceof Enforcing && !(this instanceof Closed));
+        }
+    }
 
     private final Session session;
-    private final Timers timers;
+    private final Env env;
     private final SetWatcher watcher;
-    private final ArrayDeque<HeldFrame> held = new ArrayDeque<>();
 
-    /** Null unless the session began as a narrowing one. */
-    private final @Nullable RemainingRights remaining;
+    /** Invariant: the link's reading is paused exactly while this has tasks. */
+    private final ArrayDeque<Runnable> held = new ArrayDeque<>(0);
 
+    private Phase phase;
     private SetWatch watch;
-    private long outgoingBytes;
-    private int incomingFrames;
 
-    /** Null outside the grace period. */
-    private Timers.@Nullable Timer grace;
-
-    private record HeldFrame(long commit, Runnable pass) {}
-
-    SetGate(Session session, Timers timers, SetWatcher watcher, Membership membership, RemotePeer peer) {
-        Permissions permissions = peer.grant().permissions();
+    SetGate(
+            Session session,
+            Env env,
+            SetWatcher watcher,
+            Membership membership,
+            RemotePeer peer,
+            Consumer<RemotePeer> admit) {
         this.session = session;
-        this.timers = timers;
+        this.env = env;
         this.watcher = watcher;
-        // A peer that does not understand refusals would take a refused change as delivered.
-        this.watch = peer.reportsRefusals()
-                ? watcher.watchNewSession(membership, permissions, this)
-                : watcher.watch(membership, permissions, this);
-        this.remaining = watch.remaining();
-        if (remaining != null || membership.awaitsSync(permissions)) {
-            endGraceAfter(remaining == null ? GRACE_MS_MAX : NARROWING_MS_MAX);
-            checkCatchUpLater();
+        this.phase = new Phase.Evaluating(peer, admit);
+        this.watch = watcher.follow(membership, this);
+    }
+
+    Policy policy() {
+        if (phase instanceof Phase.Enforcing enforcing) {
+            return enforcing.policy;
         }
+        throw new AssertionError("the gate has no rights to enforce in the phase " + phase.name() + ": " + session);
     }
 
-    @Nullable
-    RemainingRights remaining() {
-        return remaining;
-    }
-
-    /** A slow link may hold a whole transfer that neither direction shows, so a round trip must confirm the catch-up. */
-    private void checkCatchUpLater() {
-        Runnable confirm = () -> session.afterRoundTrip(() -> ifCaughtUp(this::onCaughtUp));
-        timers.after(GRACE_STEP_MS, () -> session.event(() -> ifCaughtUp(confirm)));
-    }
-
-    private void ifCaughtUp(Runnable next) {
-        if (grace == null || session.isEnded()) {
-            return;
-        }
-        if (session.isCatchingUp()) {
-            checkCatchUpLater();
-        } else {
-            next.run();
-        }
-    }
-
-    private void onCaughtUp() {
-        watch.membership().onSynced(watch.permissions());
-        endGraceAfter(0);
-    }
-
-    private void endGraceAfter(long delayMs) {
-        if (grace != null) {
-            grace.cancel();
-        }
-        grace = timers.after(delayMs, () -> {
-            grace = null;
-            if (needsNewToken()) {
-                onChanged();
-            } else if (watch.remaining() != null) {
-                renew(watch.membership());
-            }
-        });
-    }
-
-    /** Only a new session sends what was withheld and retries what was refused, also if the lost value has returned. */
-    private boolean needsNewToken() {
-        return grace == null && (watch.isOutdated() || (remaining != null && remaining.areNarrowed()));
-    }
-
-    /** Continues with an ordinary watch of these sets, whose login has the same permissions. */
-    void renew(Membership membership) {
-        watch.close();
-        membership.onSynced(watch.permissions());
-        watch = watcher.watch(membership, watch.permissions(), this);
-    }
-
+    /** Returns whether the session's rights are those of the newest published commit. */
     boolean isOpen() {
-        return (held.isEmpty() && watch.seenCommit() >= watcher.head()) || Ablation.UNGATEDSEND.isOn();
+        return phase instanceof Phase.Enforcing enforcing
+                && (enforcing.sets.equals(watch.current()) || Ablation.UNGATEDSEND.isOn());
     }
 
-    void holdOutgoing(byte[] frame, boolean isCompressible) {
-        outgoingBytes += frame.length;
-        held.add(new HeldFrame(watcher.head(), () -> {
-            outgoingBytes -= frame.length;
-            session.link().send(frame, isCompressible);
-        }));
-    }
-
-    void holdIncoming(Runnable handle) {
-        if (incomingFrames++ == 0) {
-            session.link().pauseReading();
-        }
-        held.add(new HeldFrame(watcher.head(), () -> {
-            handle.run();
-            if (--incomingFrames == 0) {
-                session.link().resumeReading();
+    /** Runs the task once the gate is open, which may be at once. Tasks keep their order. */
+    void whenOpen(Runnable task) {
+        if (held.isEmpty() && isOpen()) {
+            task.run();
+        } else if (!(phase instanceof Phase.Closed)) {
+            held.add(task);
+            if (held.size() == 1) {
+                session.link().pauseReading();
             }
-        }));
-    }
-
-    long queuedBytes() {
-        return outgoingBytes;
+        }
     }
 
     @Override
     public void onAdvanced() {
-        if (needsNewToken()) {
-            onChanged();
-            return;
+        FilledSets sets = watch.current();
+        if (sets == null || phase instanceof Phase.Closed) {
+            throw new AssertionError("a watch that is behind or closed reports its sets: " + session);
         }
+        session.event(() -> apply(sets));
         if (held.isEmpty()) {
             return;
         }
-        while (!held.isEmpty() && held.element().commit <= watch.seenCommit()) {
-            held.remove().pass.run();
+        while (!held.isEmpty() && isOpen()) {
+            held.remove().run();
         }
-        if (session.link().queuedBytes() == 0) {
-            session.drained(); // a link that has sent the frames at once need not report that
+        if (held.isEmpty()) {
+            session.link().resumeReading();
         }
     }
 
-    @Override
-    public void onChanged() {
-        session.onSetsChanged();
+    private void apply(FilledSets sets) {
+        if (phase instanceof Phase.Evaluating(RemotePeer peer, Consumer<RemotePeer> admit)) {
+            Policy policy = peer.followsSets()
+                    ? new FollowedRights(session, env, peer, sets)
+                    : new TokenRights(session, env.timers(), watch.membership(), peer, sets);
+            phase = phase.transitionTo(new Phase.Enforcing(policy, sets), session);
+            policy.onPublished(sets);
+            if (!session.isEnded()) {
+                admit.accept(policy.remote());
+            }
+        } else if (phase instanceof Phase.Enforcing(Policy policy, FilledSets before)) {
+            phase = phase.transitionTo(new Phase.Enforcing(policy, sets), session);
+            if (!sets.equals(before)) {
+                policy.onPublished(sets);
+            }
+            session.wakeSideChannels();
+        }
     }
 
     @Override
     public void onFailed(Throwable cause) {
         session.onSetsFailed(cause);
+    }
+
+    /** Continues with the sets of a new login. Returns false if that needs a new session. */
+    boolean tryRenew(Membership membership) {
+        if (!policy().tryRenew(membership)) {
+            return false;
+        }
+        if (!membership.equals(watch.membership())) {
+            watch.close();
+            watch = watcher.follow(membership, this);
+        }
+        return true;
     }
 
     /** See {@link Session#submitIfPermitted}. */
@@ -195,18 +185,18 @@ final class SetGate implements SetWatch.Listener {
 
     /** Drops the held frames, as a broken link would. Idempotent. */
     void close() {
+        if (phase instanceof Phase.Enforcing enforcing) {
+            enforcing.policy.close();
+        }
+        phase = phase.transitionTo(new Phase.Closed(), session);
         watch.close();
         held.clear();
-        if (grace != null) {
-            grace.cancel();
-        }
     }
 
     /** The head includes the commits that wait for their fsync, which no watch has seen yet. */
     private final class GatedWrite implements Decision {
         private final Membership membership = watch.membership();
-        private final Permissions permissions = watch.permissions();
-        private final @Nullable RemainingRights narrowing = watch.remaining();
+        private final Policy policy = policy();
         private final Decision decision;
         private final Consumer<Decided> done;
         private boolean isOutdated;
@@ -219,28 +209,18 @@ final class SetGate implements SetWatch.Listener {
         /** An empty change is reported only after the commit that has changed the sets, which a new token must see. */
         @Override
         public Proposal decide(Head head) {
-            if (Ablation.UNGATEDWRITE.isOn()) {
-                return decision.decide(head);
-            }
-            FilledSets present = membership.at(head.newest());
-            if (narrowing != null) {
-                narrowing.narrowAtHead(present);
-            } else {
-                isOutdated = !membership.admits(permissions, present);
-            }
+            isOutdated = !Ablation.UNGATEDWRITE.isOn() && !policy.tryApplyAtHead(membership.at(head.newest()));
             return isOutdated ? Change.NOTHING : decision.decide(head);
         }
 
         void report(Decided decided) {
             if (!isOutdated) {
                 done.accept(decided);
-                if (narrowing != null && needsNewToken()) {
-                    onChanged();
-                }
+                session.whenRightsAreCurrent(policy::onDecided);
                 return;
             }
             try {
-                onChanged();
+                TokenRights.endSession(session, policy.remote());
             } finally {
                 done.accept(new Decided.Failed(new IbidException(ErrorCode.PERMISSION_DENIED, Membership.CHANGED)));
             }

@@ -3,6 +3,7 @@ package io.ibid.core.sync.session;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toList;
 
+import io.ibid.core.auth.Permissions;
 import io.ibid.core.query.Criterion;
 import io.ibid.core.query.PredicateIndex;
 import io.ibid.core.query.SubscriptionQuery;
@@ -125,20 +126,23 @@ final class SubscriptionIndex {
         }
     }
 
-    private record Registration(List<SubscriptionQuery> queries, List<Member> members) {}
+    private record Registration(List<SubscriptionQuery> queries, Permissions permissions, List<Member> members) {}
 
     private final Map<String, Subscribers> byCollection = new TreeMap<>();
     private final Map<Session, Registration> bySession = new LinkedHashMap<>();
 
     /**
-     * Replaces the session's subscriptions, unless they are the same, and starts to count its {@link #skipped}
+     * Replaces the session's subscriptions, unless they and its rights are the same, and starts to count its {@link #skipped}
      * documents.
      */
     void put(Session session, List<SubscriptionQuery> queries) {
         Registration registration = bySession.get(session);
-        if (registration == null || !registration.queries.equals(queries)) {
+        Permissions permissions = Objects.requireNonNull(session.remote()).permissions();
+        if (registration == null
+                || !registration.queries.equals(queries)
+                || !registration.permissions.equals(permissions)) {
             remove(session);
-            registration = new Registration(queries, join(session, queries));
+            registration = new Registration(queries, permissions, join(session, queries));
             bySession.put(session, registration);
         }
         registration.members.forEach(member -> member.changesBefore = member.subscribers.changes);

@@ -84,7 +84,7 @@ final class LagCounter {
         if (recipient == null) {
             return true;
         }
-        if (!recipient.remote().grant().permissions().mayRead(key.collection(), key.id())) {
+        if (!recipient.remote().presentPermissions().mayRead(key.collection(), key.id())) {
             return false;
         }
         List<SubscriptionQuery> queries = recipient.queries().stream()

@@ -14,6 +14,7 @@ import io.ibid.core.store.read.SystemCollection;
 import io.ibid.core.sync.context.SyncHost;
 import io.ibid.core.sync.peer.Recipient;
 import io.ibid.core.sync.peer.RemotePeer;
+import io.ibid.core.sync.peer.RemoteRights;
 import io.ibid.core.sync.progress.PeerProgress;
 import io.ibid.core.sync.session.Session;
 import io.ibid.core.sync.subscription.Priority;
@@ -188,6 +189,7 @@ public final class SyncStatus {
                 host.config().peerKey(),
                 true,
                 host.access().login().grant(),
+                null,
                 host.subscriptions().queries());
     }
 
@@ -385,13 +387,22 @@ public final class SyncStatus {
     }
 
     /** One peer's permissions and subscriptions, for {@code system:peer_access}. Immutable. */
-    private record PeerAccess(PeerKey key, boolean isLocal, Grant grant, List<SubscriptionQuery> subscriptions) {
+    private record PeerAccess(
+            PeerKey key,
+            boolean isLocal,
+            Grant grant,
+            @Nullable RemoteRights rights,
+            List<SubscriptionQuery> subscriptions) {
 
         /** Returns the remote peer of an open session. */
         static PeerAccess of(Session session) {
             RemotePeer remote = Objects.requireNonNull(session.remote());
             return new PeerAccess(
-                    remote.peerKey(), false, remote.grant(), session.sender().queries());
+                    remote.peerKey(),
+                    false,
+                    remote.grant(),
+                    remote.rights(),
+                    session.sender().queries());
         }
 
         Value.Struct row() {
@@ -400,7 +411,7 @@ public final class SyncStatus {
                     .put("is_local", Value.of(isLocal))
                     .put("user_id", grant.userId().isEmpty() ? Value.NULL : Value.of(grant.userId()))
                     .put("expires_at", expiry())
-                    .put("permissions", grant.permissions().toValue())
+                    .put("permissions", (rights == null ? grant.permissions() : rights.credential()).toValue())
                     .put(
                             "subscriptions",
                             new Value.Array(subscriptions.stream()

@@ -200,6 +200,7 @@ public final class FrameReader {
             case SET_ASIDE -> SetAsideCodec.readSetAside(new ByteReader(in.blob()), budget);
             case STAGED -> ReuseCodec.readStaged(new ByteReader(in.blob()));
             case REUSE -> reuse();
+            case SETS -> new Message.Sets(SetsCodec.read(new ByteReader(in.blob()), budget));
             case RENEW -> new Message.Renew(in.blob());
             case PING -> new Message.Ping(flag(), in.fixed64());
             case ERROR ->

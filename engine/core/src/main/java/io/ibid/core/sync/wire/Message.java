@@ -101,6 +101,9 @@ public sealed interface Message {
         /** {@link Reset.Reason#RIGHTS} is understood. */
         public static final long PARTIAL_RESETS = 131_072;
 
+        /** A device follows the sets of its login by {@link Sets}, and a server lets it. */
+        public static final long FOLLOWS_SETS = 4_194_304;
+
         public static final int PEER_KEY_BYTES = 33;
         public static final int NONCE_BYTES = 16;
     }
@@ -533,6 +536,9 @@ public sealed interface Message {
             return "Renew[" + credential.length + " bytes]";
         }
     }
+
+    /** Both: one step by which a device follows the sets of its login. */
+    record Sets(SetsStep step) implements Message {}
 
     /** Both: a keepalive probe, or its reply with the same payload. */
     record Ping(boolean isReply, long payload) implements Message {

@@ -24,7 +24,8 @@ enum MessageType {
     SET_ASIDE(130),
     STAGED(138),
     REUSE(139),
-    RENEW(149);
+    RENEW(149),
+    SETS(150);
 
     /** Unknown types from this number on are skipped, so their body must be one blob. */
     static final int SKIPPABLE_FROM = 0x80;
@@ -112,6 +113,7 @@ enum MessageType {
             case Message.Staged m -> STAGED;
             case Message.Reuse m -> REUSE;
             case Message.Renew m -> RENEW;
+            case Message.Sets m -> SETS;
         };
     }
 }

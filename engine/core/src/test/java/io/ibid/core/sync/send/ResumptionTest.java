@@ -35,7 +35,11 @@ class ResumptionTest {
         Message.Resume resume = new Message.Resume(storeId, commit, chain, List.of(), Message.NO_TAGS, List.of());
         try (Published published = store.store.published()) {
             Message.Reset reset = Resumption.checkToken(
-                    resume, remote, List.of(), new FilterTags(new Access(remote.peerKey(), false), remote), published);
+                    resume,
+                    remote,
+                    List.of(),
+                    new FilterTags(new Access(remote.peerKey(), false), remote, null),
+                    published);
             return reset == null ? null : reset.reason();
         }
     }
