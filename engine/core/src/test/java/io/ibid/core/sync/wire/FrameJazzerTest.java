@@ -12,6 +12,7 @@ import io.ibid.testkit.FuzzTarget;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** An input is the frames of one session, each after its length. The entries that they carry must merge. */
@@ -19,7 +20,8 @@ class FrameJazzerTest implements FuzzTarget {
     @Override
     public List<byte[]> seeds() {
         List<byte[]> seeds = new ArrayList<>();
-        for (Message message : SampleMessages.all()) {
+        for (Message message : Stream.concat(SampleMessages.all().stream(), SampleMessages.sets().stream())
+                .toList()) {
             FrameWriter writer = new FrameWriter(SampleMessages.HLC);
             writer.add(SampleMessages.hello());
             ByteWriter session = new ByteWriter().blob(writer.take());

@@ -97,6 +97,13 @@ class FrameTest {
         }
     }
 
+    @Test
+    void each_step_of_sets_is_read_as_it_was_written() {
+        FrameWriter writer = greeting();
+        SampleMessages.sets().forEach(writer::add);
+        assertThat(read(greeted(), writer.take())).isEqualTo(SampleMessages.sets());
+    }
+
     /** REFUSED, and SET_ASIDE with and without a reason, as that release has written them. */
     @Test
     void the_bytes_of_the_messages_that_release_0_2_0_added_are_unchanged() {

@@ -10,9 +10,12 @@ import io.ibid.core.sync.reconcile.Item;
 import io.ibid.core.sync.reconcile.Range;
 import io.ibid.core.sync.reconcile.SortKey;
 import io.ibid.core.value.DocumentId;
+import io.ibid.core.value.MerkleSet;
 import io.ibid.core.value.Value;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** One of every kind of message, most of them twice: with little and with much in it. */
 final class SampleMessages {
@@ -116,5 +119,23 @@ final class SampleMessages {
                                         new Message.Checkpoint(99, null, 99, -1),
                                         tags,
                                         List.of(new Message.NeededDocument(key("cars", "e"), vector))))));
+    }
+
+    /** Returns each step of SETS. */
+    static List<Message> sets() {
+        MerkleSet jobs = MerkleSet.of(List.of(Value.of("roof"), Value.of(7)));
+        Value.Struct values = Value.Struct.EMPTY.with("mine", new Value.Array(jobs.values()));
+        SetsStep.State state = new SetsStep.State(jobs.hash(), MerkleSet.Hash.ZERO, 1_000);
+        return Stream.of(
+                        new SetsStep.Root(jobs.hash(), new TreeMap<>(Map.of("mine", jobs.hash())), state),
+                        new SetsStep.Request(4_096, List.of(new SetsStep.Wanted("mine", List.of(15, 0), 3))),
+                        new SetsStep.Response(List.of(
+                                new SetsStep.Content(jobs.bucket(List.of()).childHashes(), List.of()),
+                                new SetsStep.Content(List.of(), jobs.values()))),
+                        new SetsStep.Ready(5, values, Value.Struct.EMPTY),
+                        new SetsStep.Difference(values, Value.Struct.EMPTY, 6, null),
+                        new SetsStep.Difference(Value.Struct.EMPTY, values, 6, state))
+                .<Message>map(Message.Sets::new)
+                .toList();
     }
 }
