@@ -1,5 +1,7 @@
 package io.ibid.core.database;
 
+import io.ibid.core.auth.Permissions;
+
 import io.ibid.core.attachment.delivery.Destinations;
 import io.ibid.core.auth.Login;
 import io.ibid.core.env.PeerKey;
@@ -114,7 +116,11 @@ final class BlobDestinations implements Destinations {
 
     @Override
     public boolean mayWrite(DocumentKey document) {
-        return mayWrite.test(document);
+        return mayWrite.test(document); }
+
+@Override
+public boolean isBeyondCredential(DocumentKey document) { Permissions credential = login.get().grant().permissions();
+return mayWrite(document) && !credential.mayWrite(document.collection(), document.id());
     }
 
     @Override

@@ -191,7 +191,7 @@ public final class Database {
                 remoteQueries,
                 new Tunnels(circuits, presence::graph, revocations::find, env.clock(), env.timers(), env.offload()));
         Redelivery redelivery =
-                new Redelivery(config.sync().isServer(), env.timers(), store::published, writer, sync.deliveries());
+                new Redelivery(config.sync().isServer(), env.timers(), store::published, writer, sync.deliveries(), done -> ownSets().whenApplied(done));
         sync.deliveries().setKeeping(this::keeping);
         sync.deliveries().whenRolledBack(redelivery::onRollback);
         this.trimming =

@@ -1,5 +1,7 @@
 package io.ibid.core.database;
 
+import java.util.concurrent.atomic.AtomicLong;
+
 import io.ibid.core.auth.Login;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.env.Env;
@@ -107,10 +109,11 @@ final class LoginChanges {
     /**
      * One pass over the steps.
      *
-     * @param lastCommitMax bounds the former user's commits once the storage has failed. When it recovers, the next
-     *     user may write before the retry
+     * @param lastCommitMax bounds the former user's commits if the next user may write before the pass runs: behind a change
+     *     of sets, or after a failure of the storage
      */
-    private record Queued(long number, Rights rights, Kind kind, long lastCommitMax) {}
+    private record Queued(long number, Rights rights, Kind kind, AtomicLong lastCommitMax) {
+void limitTo(long commit) { long known = lastCommitMax.get(); if (commit < known && !lastCommitMax.compareAndSet(known, commit)) { limitTo(commit); } } }
 
     LoginChanges(Database database, Env env, DatabaseConfig config, Trimming trimming) {
         this.trimming = trimming;
@@ -133,8 +136,14 @@ final class LoginChanges {
                 login.equals(Login.NONE) ? null : userId, login.grant().permissions(), sets);
         if ((newest == null || !newest.isRenewedBy(rights)) && !login.grant().isServer()) {
             newest = rights;
-            enqueue(rights, Kind.LOGIN);
-        }
+enqueue(rights, Kind.LOGIN);
+if (queue.size() > 1 && queue.element().rights.sets != null) { markLastCommit(queue.getLast()); } } }
+
+/** Takes the place at the write lock that the pass would have without the changes of sets before it. */
+private void markLastCommit(Queued pass) {
+ database.writer().submit(head -> { pass.limitTo(head.commitId()); return Change.NOTHING; },
+ decided -> {}); // a failed storage also fails the running pass, which then sets the limit
+
     }
 
     /** Reports to the caller when the newest login has taken effect. */
@@ -194,7 +203,7 @@ final class LoginChanges {
             queue.add(merged);
             return;
         }
-        queue.add(new Queued(lastPass + 1, rights, kind, Long.MAX_VALUE));
+        queue.add(new Queued(lastPass + 1, rights, kind, new AtomicLong(Long.MAX_VALUE)));
         lastPass++;
         if (kind == Kind.LOGIN) {
             updateAdmission();
@@ -242,12 +251,12 @@ final class LoginChanges {
                 startNext();
             });
         } else if (rights.userId() == null) {
-            submit(head -> LoginDecision.logOut(head, next.lastCommitMax), decided -> finish());
+            submit(head -> LoginDecision.logOut(head, next.lastCommitMax.get()), decided -> finish());
         } else if (next.kind == Kind.LOGIN) {
             deliveries.expectRemotePeer();
             LoginDecision login = decisionFor(rights);
             boolean hasSynced = !database.sync().peers().all().isEmpty();
-            submitWithSets(rights, (head, sets) -> login.switchUser(head, hasSynced, next.lastCommitMax, sets), () -> {
+            submitWithSets(rights, (head, sets) -> login.switchUser(head, hasSynced, next.lastCommitMax.get(), sets), () -> {
                 database.readFailures().guard(database.sync().peers()::dropGoneDocuments);
                 updateAdmission();
                 evictForbidden(rights, login);
@@ -449,10 +458,7 @@ final class LoginChanges {
             failedAt = Math.max(now.commitId(), database.writer().lastCommit());
             isInEffect = queue.stream().allMatch(queued -> hidesNothing(queued.rights, now));
         }
-        for (int i = queue.size(); i > 0; i--) {
-            Queued queued = queue.remove();
-            queue.add(new Queued(queued.number, queued.rights, queued.kind, Math.min(queued.lastCommitMax, failedAt)));
-        }
+queue.forEach(queued -> queued.limitTo(failedAt));
         if (!hasWarned) {
             hasWarned = true;
             log.warn(

@@ -1,5 +1,9 @@
 package io.ibid.core.redelivery;
 
+import io.ibid.core.env.CoalescingTimer;
+import org.jspecify.annotations.Nullable;
+import java.util.function.Consumer;
+
 import io.ibid.core.channel.ChannelId;
 import io.ibid.core.channel.ChannelLink;
 import io.ibid.core.channel.SideChannel;
@@ -34,15 +38,18 @@ public final class Redelivery implements SideChannel {
     private final Supplier<Published> published;
     private final Writer writer;
     private final DeliveryStatus delivery;
+private final Consumer<Consumer<@Nullable Throwable>> whenRightsApplied;
     private final List<ServerLink> servers = new ArrayList<>();
 
+/** @param whenRightsApplied calls back with null once the store has the present rights, or with a failure */
     public Redelivery(
-            boolean isServer, Timers timers, Supplier<Published> published, Writer writer, DeliveryStatus delivery) {
+            boolean isServer, Timers timers, Supplier<Published> published, Writer writer, DeliveryStatus delivery, Consumer<Consumer<@Nullable Throwable>> whenRightsApplied) {
         this.isServer = isServer;
         this.timers = timers;
         this.published = published;
         this.writer = writer;
         this.delivery = delivery;
+this.whenRightsApplied = whenRightsApplied;
     }
 
     @Override
@@ -80,12 +87,21 @@ public final class Redelivery implements SideChannel {
     private final class ServerLink implements Handler {
         private final ChannelLink link;
         private final LossInquiry inquiry;
+private final CoalescingTimer recheck = new CoalescingTimer(timers, this::checkWithNewRights);
         private boolean hasFailed;
 
         ServerLink(ChannelLink link) {
             this.link = link;
             this.inquiry = new LossInquiry(link, published, writer);
         }
+
+/** A copy that is in doubt may have waited for the right to send it. */
+@Override
+public void onRightsChanged() { recheck.schedule(RETRY_MS); }
+
+private void checkWithNewRights() { whenRightsApplied.accept(failure -> {
+ if (!servers.contains(this)) { return; }
+ if (failure == null) { check(RedeliveryDecision.ALL_COMMITS); } else { recheck.schedule(RETRY_MS); } }); }
 
         void check(long intactUpTo) {
             RedeliveryDecision decision =
@@ -140,6 +156,7 @@ public final class Redelivery implements SideChannel {
         @Override
         public void closed() {
             servers.remove(this);
+recheck.cancel();
             inquiry.close();
         }
     }

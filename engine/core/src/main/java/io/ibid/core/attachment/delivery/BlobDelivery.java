@@ -82,7 +82,13 @@ public final class BlobDelivery implements DeliveryHooks {
     @Override
     public void disconnected(AttachmentPeer peer) {
         incoming.disconnected(peer);
-        outgoing.disconnected(peer);
+        outgoing.disconnected(peer); }
+
+@Override
+public void onRightsChanged(AttachmentPeer peer) { incoming.declineForbidden(peer); }
+
+@Override
+public void offerAgain() { outgoing.wake();
     }
 
     /**

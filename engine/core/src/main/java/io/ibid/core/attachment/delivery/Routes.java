@@ -58,7 +58,7 @@ final class Routes {
      * anyway.
      */
     List<AttachmentPeer> neighbours(DocumentKey document) {
-        if (destinations.isServer()) {
+        if (destinations.isServer() || destinations.isBeyondCredential(document)) {
             return List.of();
         }
         return fetches.peers().stream()

@@ -15,6 +15,11 @@ public interface DeliveryHooks {
 
     void disconnected(AttachmentPeer peer);
 
+void onRightsChanged(AttachmentPeer peer);
+
+/** Ends the backoff of declined offers. */
+void offerAgain();
+
     void on(AttachmentPeer peer, BlobMessage.Offer offer);
 
     void on(AttachmentPeer peer, BlobMessage.Receipt receipt);

@@ -85,11 +85,7 @@ public final class WriteRightsHistory {
                 : rows.changeTo(image, all);
     }
 
-    private static boolean hasLostValues(Image image) {
-        LoginTable.User present = LoginTable.present(image);
-        return !SetTable.former(image).isIntact()
-                || (present != null && present.setRules() != null && SetTable.state(image) == null);
-    }
+private static boolean hasLostValues(Image image) { return !SetTable.former(image).isIntact() || SetTable.isDamaged(image); }
 
     private static SidePut coverEverything() {
         return LoginTable.formerRights(new Value.Array(EVERYTHING));
