@@ -1,39 +1,40 @@
 package io.ibid.simulation;
 
-import java.util.stream.IntStream;
-import java.util.TreeSet;
-import io.ibid.core.store.read.Published;
-import java.util.Set;
-import io.ibid.core.auth.Grant;
-import io.ibid.core.auth.SetMembers;
-import java.util.function.Function;
-import io.ibid.core.store.image.Image;
-import io.ibid.core.auth.LoginSets;
-import io.ibid.core.threshold.Tuning;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.stream.Stream;
-import io.ibid.core.store.record.DocumentKey;
-import io.ibid.core.value.Json;
-import io.ibid.core.value.MerkleSet;
-import io.ibid.core.threshold.StoreThreshold;
-import io.ibid.core.auth.Permissions;
-import io.ibid.core.auth.HeldSets;
-import io.ibid.core.store.decision.WriteRightsHistory;
-import io.ibid.core.store.LocalState;
-import io.ibid.core.value.DocumentId;
-import io.ibid.core.store.image.LoginTable;
-import java.util.Arrays;
-import org.junit.jupiter.api.Test;
-import io.ibid.core.value.Value;
-import io.ibid.core.sync.peer.OwnSets;
-import io.ibid.core.database.Database;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.core.auth.Grant;
+import io.ibid.core.auth.HeldSets;
 import io.ibid.core.auth.Login;
+import io.ibid.core.auth.LoginSets;
+import io.ibid.core.auth.Permissions;
+import io.ibid.core.auth.SetMembers;
+import io.ibid.core.database.Database;
+import io.ibid.core.query.data.Target;
+import io.ibid.core.query.data.Typing;
+import io.ibid.core.store.LocalState;
+import io.ibid.core.store.decision.WriteRightsHistory;
+import io.ibid.core.store.image.Image;
+import io.ibid.core.store.image.LoginTable;
+import io.ibid.core.store.read.Published;
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.sync.peer.OwnSets;
+import io.ibid.core.threshold.StoreThreshold;
+import io.ibid.core.threshold.Tuning;
+import io.ibid.core.value.DocumentId;
+import io.ibid.core.value.Json;
+import io.ibid.core.value.MerkleSet;
+import io.ibid.core.value.Value;
 import io.ibid.simulation.machine.SimulatedPeer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -49,14 +50,21 @@ class OwnSetsTest {
     private String rule = BY_ID;
     private long serverMs;
 
-    OwnSetsTest() { lab.start(device, List.of()); }
+    OwnSetsTest() {
+        lab.start(device, List.of());
+    }
 
-    private Database database() { return Lab.process(device).database(); }
+    private Database database() {
+        return Lab.process(device).database();
+    }
 
-    private OwnSets sets() { return database().ownSets(); }
+    private OwnSets sets() {
+        return database().ownSets();
+    }
 
     private static SetMembers members(String... ids) {
-        return SetMembers.EMPTY.with("mine", MerkleSet.of(Stream.of(ids).map(Value::of).toList()));
+        return SetMembers.EMPTY.with(
+                "mine", MerkleSet.of(Stream.of(ids).map(Value::of).toList()));
     }
 
     private static Value.Struct rules(String text) {
@@ -67,40 +75,72 @@ class OwnSetsTest {
     private Login login(String user, List<String> truncated, String... ids) {
         String list = Json.write(new Value.Array(members(ids).of("mine").values()));
         Permissions credential = Permissions.parse(rules(rule.replace(":mine", list)));
-        return new Login(new Grant(user, credential, Value.Struct.EMPTY, false, 0, Grant.NEVER), List.of(), null,
+        return new Login(
+                new Grant(user, credential, Value.Struct.EMPTY, false, 0, Grant.NEVER),
+                List.of(),
+                null,
                 new LoginSets(Permissions.parseWithSets(rules(rule)).withMembers(members(ids)), truncated, ++serverMs));
     }
 
-    private Login complete(String user, String... ids) { return login(user, List.of(), ids); }
+    private Login complete(String user, String... ids) {
+        return login(user, List.of(), ids);
+    }
 
-    private Login truncated(String user, String... ids) { return login(user, List.of("mine"), ids); }
+    private Login truncated(String user, String... ids) {
+        return login(user, List.of("mine"), ids);
+    }
 
     private void logIn(Login login) {
         List<String> outcome = new ArrayList<>();
         database().setLogin(login, () -> outcome.add("applied"), failure -> outcome.add(failure.toString()));
-        for (int ms = 0; ms < 1_000 && outcome.isEmpty(); ms++) { lab.run(1); }
+        for (int ms = 0; ms < 1_000 && outcome.isEmpty(); ms++) {
+            lab.run(1);
+        }
         assertThat(outcome).containsExactly("applied");
     }
 
-    private void update(SetMembers members) { sets().update(new HeldSets(members, SetMembers.EMPTY, EPOCH, ++serverMs)); }
-
-    void apply(String... ids) { update(members(ids)); settle(); }
-
-    private void settle() { lab.run(200); assertThat(sets().isApplied()).isTrue(); }
-
-    private void write(String... ids) { lab.write(device, t -> Stream.of(ids).forEach(id -> Lab.insert(t, JOBS, id, "n", 1))); }
-
-    /** Ann holds the jobs a, b and c, and her credential only a. */
-    void startAsAnn() { logIn(truncated("ann", "a")); apply("a", "b", "c"); write("a", "b", "c"); }
-
-    private String shown() {
-        return String.join("", Stream.of("a", "b", "c", "d").filter(id -> Lab.knows(device, JOBS, id)).toList());
+    private void update(SetMembers members) {
+        sets().update(new HeldSets(members, SetMembers.EMPTY, EPOCH, ++serverMs));
     }
 
-    private void restart() { device.die(/* isPowerCut= */ true); lab.start(device, List.of()); }
+    void apply(String... ids) {
+        update(members(ids));
+        settle();
+    }
+
+    private void settle() {
+        lab.run(200);
+        assertThat(sets().isApplied()).isTrue();
+    }
+
+    private void write(String... ids) {
+        lab.write(device, t -> Stream.of(ids).forEach(id -> Lab.insert(t, JOBS, id, "n", 1)));
+    }
+
+    /** Ann holds the jobs a, b and c, and her credential only a. */
+    void startAsAnn() {
+        logIn(truncated("ann", "a"));
+        apply("a", "b", "c");
+        write("a", "b", "c");
+    }
+
+    private String shown() {
+        return String.join(
+                "",
+                Stream.of("a", "b", "c", "d")
+                        .filter(id -> Lab.knows(device, JOBS, id))
+                        .toList());
+    }
+
+    private void restart() {
+        device.die(/* isPowerCut= */ true);
+        lab.start(device, List.of());
+    }
 
     private <T> T read(Function<Image, T> reader) {
-        try (Published now = database().published()) { return reader.apply(now.image()); }
+        try (Published now = database().published()) {
+            return reader.apply(now.image());
+        }
     }
 
     boolean wasEverWritable(String id) {
@@ -117,6 +157,31 @@ class OwnSetsTest {
         assertThat(shown()).isEqualTo("acd");
         apply("a", "b");
         assertThat(shown()).isEqualTo("abcd");
+    }
+
+    @Test
+    void a_loss_finds_more_documents_than_one_search_holds_by_a_field_of_their_ids() {
+        rule = "_id.job IN :mine";
+        logIn(complete("ann", "a", "b"));
+        lab.write(
+                device,
+                t -> IntStream.range(0, 120)
+                        .forEach(i -> t.insert(
+                                JOBS,
+                                Value.Struct.EMPTY.with(
+                                        "_id",
+                                        Value.Struct.EMPTY
+                                                .with("job", Value.of(i < 110 ? "a" : "b"))
+                                                .with("n", Value.of(i))),
+                                Typing.FLEXIBLE,
+                                Target.Conflict.UPDATE,
+                                false)));
+        try (Tuning.Scope scope = Tuning.production()
+                .with(StoreThreshold.FORBIDDEN_EVICTION_DOCUMENTS, 2)
+                .install()) {
+            apply("b");
+        }
+        assertThat(read(image -> image.evictedAfter(0, 120)).size()).isEqualTo(110);
     }
 
     @Test
@@ -168,7 +233,8 @@ class OwnSetsTest {
         assertThat(shown()).isEmpty();
         assertThat(sets().held()).isEqualTo(HeldSets.NONE.changedTo(members("d"), serverMs));
         assertThat(read(image -> LoginTable.permissionsOf(image, 0)).members()).isEqualTo(members("a", "b"));
-        assertThat(Stream.of("a", "b", "c", "d", "e").filter(this::wasEverWritable)).containsExactly("a", "b", "c", "d");
+        assertThat(Stream.of("a", "b", "c", "d", "e").filter(this::wasEverWritable))
+                .containsExactly("a", "b", "c", "d");
 
         logIn(truncated("ann", "a"));
         assertThat(shown()).isEqualTo("a");
@@ -201,7 +267,9 @@ class OwnSetsTest {
         startAsAnn();
         Login saved = truncated("ann");
         Set<String> atRestart = new TreeSet<>();
-        try (Tuning.Scope scope = Tuning.production().with(StoreThreshold.FORBIDDEN_EVICTION_DOCUMENTS, 1).install()) {
+        try (Tuning.Scope scope = Tuning.production()
+                .with(StoreThreshold.FORBIDDEN_EVICTION_DOCUMENTS, 1)
+                .install()) {
             for (int us = 0; us < 6_000; us += 150) {
                 apply("a", "b", "c");
                 update(members());
@@ -235,7 +303,9 @@ class OwnSetsTest {
         startAsAnn();
         String namespace = "set values 0";
         LocalState.Update damage = new LocalState.Update();
-        database().localState().list(namespace).keySet().stream().filter(name -> !name.equals("digest")).forEach(name -> damage.remove(namespace, name));
+        database().localState().list(namespace).keySet().stream()
+                .filter(name -> !name.equals("digest"))
+                .forEach(name -> damage.remove(namespace, name));
         database().localState().update(damage, failure -> assertThat(failure).isNull());
         settle();
         restart();
@@ -281,18 +351,13 @@ class OwnSetsTest {
         String[] ids = IntStream.range(0, 100_000).mapToObj(i -> "job" + i).toArray(String[]::new);
         SetMembers all = members(ids).plus(members("x".repeat(64 << 10)));
         logIn(truncated("ann"));
-long t0=System.nanoTime(); //T
         update(all);
         settle();
-System.out.println("TT store "+(System.nanoTime()-t0)/1000000); //T
         write(Arrays.copyOf(ids, 35_000));
-for(int i=1;i<12;i++){ var b=java.lang.management.ManagementFactory.getThreadMXBean(); t0=b.getCurrentThreadCpuTime(); all=all.minus(members("job"+i)); update(all); settle(); System.out.println("TT loss "+(b.getCurrentThreadCpuTime()-t0)/1000000);} //T
         SetMembers rest = all.minus(members("job0"));
         update(rest);
         settle();
-t0=System.nanoTime(); //T
         restart();
-System.out.println("TT open "+(System.nanoTime()-t0)/1000000); //T
         logIn(truncated("ann"));
         assertThat(sets().held().members()).isEqualTo(rest);
         assertThat(Lab.knows(device, JOBS, "job0")).isFalse();

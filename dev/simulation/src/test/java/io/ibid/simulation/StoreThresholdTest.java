@@ -166,15 +166,17 @@ class StoreThresholdTest {
         }
     }
 
-@Test
-void too_many_former_values_of_sets_cover_every_document() {
- try (Tuning.Scope scope = install(StoreThreshold.FORMER_SET_BYTES, 100)) {
-  OwnSetsTest device = new OwnSetsTest();
-  device.startAsAnn();
-  device.apply("a", "b");
-  assertThat(device.wasEverWritable("d")).isFalse();
-  device.apply("a");
-  assertThat(device.wasEverWritable("d")).isTrue(); } }
+    @Test
+    void too_many_former_values_of_sets_cover_every_document() {
+        try (Tuning.Scope scope = install(StoreThreshold.FORMER_SET_BYTES, 100)) {
+            OwnSetsTest device = new OwnSetsTest();
+            device.startAsAnn();
+            device.apply("a", "b");
+            assertThat(device.wasEverWritable("d")).isFalse();
+            device.apply("a");
+            assertThat(device.wasEverWritable("d")).isTrue();
+        }
+    }
 
     @Test
     void the_list_of_undelivered_work_is_bounded() {

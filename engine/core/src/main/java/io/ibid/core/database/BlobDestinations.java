@@ -1,9 +1,8 @@
 package io.ibid.core.database;
 
-import io.ibid.core.auth.Permissions;
-
 import io.ibid.core.attachment.delivery.Destinations;
 import io.ibid.core.auth.Login;
+import io.ibid.core.auth.Permissions;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.mesh.Connection;
 import io.ibid.core.mesh.PresenceGraph;
@@ -116,11 +115,13 @@ final class BlobDestinations implements Destinations {
 
     @Override
     public boolean mayWrite(DocumentKey document) {
-        return mayWrite.test(document); }
+        return mayWrite.test(document);
+    }
 
-@Override
-public boolean isBeyondCredential(DocumentKey document) { Permissions credential = login.get().grant().permissions();
-return mayWrite(document) && !credential.mayWrite(document.collection(), document.id());
+    @Override
+    public boolean isBeyondCredential(DocumentKey document) {
+        Permissions credential = login.get().grant().permissions();
+        return mayWrite(document) && !credential.mayWrite(document.collection(), document.id());
     }
 
     @Override

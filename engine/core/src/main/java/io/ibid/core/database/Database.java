@@ -190,8 +190,13 @@ public final class Database {
         this.routedQueries = new RoutedQueries(
                 remoteQueries,
                 new Tunnels(circuits, presence::graph, revocations::find, env.clock(), env.timers(), env.offload()));
-        Redelivery redelivery =
-                new Redelivery(config.sync().isServer(), env.timers(), store::published, writer, sync.deliveries(), done -> ownSets().whenApplied(done));
+        Redelivery redelivery = new Redelivery(
+                config.sync().isServer(),
+                env.timers(),
+                store::published,
+                writer,
+                sync.deliveries(),
+                done -> ownSets().whenApplied(done));
         sync.deliveries().setKeeping(this::keeping);
         sync.deliveries().whenRolledBack(redelivery::onRollback);
         this.trimming =

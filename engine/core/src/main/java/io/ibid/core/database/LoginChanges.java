@@ -1,7 +1,5 @@
 package io.ibid.core.database;
 
-import java.util.concurrent.atomic.AtomicLong;
-
 import io.ibid.core.auth.Login;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.env.Env;
@@ -27,6 +25,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -113,7 +112,13 @@ final class LoginChanges {
      *     of sets, or after a failure of the storage
      */
     private record Queued(long number, Rights rights, Kind kind, AtomicLong lastCommitMax) {
-void limitTo(long commit) { long known = lastCommitMax.get(); if (commit < known && !lastCommitMax.compareAndSet(known, commit)) { limitTo(commit); } } }
+        void limitTo(long commit) {
+            long known = lastCommitMax.get();
+            if (commit < known && !lastCommitMax.compareAndSet(known, commit)) {
+                limitTo(commit);
+            }
+        }
+    }
 
     LoginChanges(Database database, Env env, DatabaseConfig config, Trimming trimming) {
         this.trimming = trimming;
@@ -136,14 +141,22 @@ void limitTo(long commit) { long known = lastCommitMax.get(); if (commit < known
                 login.equals(Login.NONE) ? null : userId, login.grant().permissions(), sets);
         if ((newest == null || !newest.isRenewedBy(rights)) && !login.grant().isServer()) {
             newest = rights;
-enqueue(rights, Kind.LOGIN);
-if (queue.size() > 1 && queue.element().rights.sets != null) { markLastCommit(queue.getLast()); } } }
+            enqueue(rights, Kind.LOGIN);
+            if (queue.size() > 1 && queue.element().rights.sets != null) {
+                markLastCommit(queue.getLast());
+            }
+        }
+    }
 
-/** Takes the place at the write lock that the pass would have without the changes of sets before it. */
-private void markLastCommit(Queued pass) {
- database.writer().submit(head -> { pass.limitTo(head.commitId()); return Change.NOTHING; },
- decided -> {}); // a failed storage also fails the running pass, which then sets the limit
-
+    /** Takes the place at the write lock that the pass would have without the changes of sets before it. */
+    private void markLastCommit(Queued pass) {
+        database.writer()
+                .submit(
+                        head -> {
+                            pass.limitTo(head.commitId());
+                            return Change.NOTHING;
+                        },
+                        decided -> {}); // a failed storage also fails the running pass, which then sets the limit
     }
 
     /** Reports to the caller when the newest login has taken effect. */
@@ -256,11 +269,12 @@ private void markLastCommit(Queued pass) {
             deliveries.expectRemotePeer();
             LoginDecision login = decisionFor(rights);
             boolean hasSynced = !database.sync().peers().all().isEmpty();
-            submitWithSets(rights, (head, sets) -> login.switchUser(head, hasSynced, next.lastCommitMax.get(), sets), () -> {
-                database.readFailures().guard(database.sync().peers()::dropGoneDocuments);
-                updateAdmission();
-                evictForbidden(rights, login);
-            });
+            submitWithSets(
+                    rights, (head, sets) -> login.switchUser(head, hasSynced, next.lastCommitMax.get(), sets), () -> {
+                        database.readFailures().guard(database.sync().peers()::dropGoneDocuments);
+                        updateAdmission();
+                        evictForbidden(rights, login);
+                    });
         } else {
             LoginDecision login = decisionFor(rights);
             submitWithSets(rights, login::updateSets, () -> evictForbidden(rights, login));
@@ -312,7 +326,10 @@ private void markLastCommit(Queued pass) {
         } else if (sweep.needsSearch()) {
             env.offload().run(() -> search(sweep), unlessFailed(again));
         } else if (sweep.needsStep()) {
-            submit(sweep::step, decided -> again.run());
+            submit(sweep::step, decided -> {
+                sweep.blobs().forEach(database.attachments()::discard);
+                again.run();
+            });
         } else if (sweep.hasLosses()) {
             log.debug("Evicted {} documents whose values have left this device's sets", sweep.evicted());
             submitWithSets(rights, sweep::end, () -> restore(login.restore()));
@@ -458,7 +475,7 @@ private void markLastCommit(Queued pass) {
             failedAt = Math.max(now.commitId(), database.writer().lastCommit());
             isInEffect = queue.stream().allMatch(queued -> hidesNothing(queued.rights, now));
         }
-queue.forEach(queued -> queued.limitTo(failedAt));
+        queue.forEach(queued -> queued.limitTo(failedAt));
         if (!hasWarned) {
             hasWarned = true;
             log.warn(

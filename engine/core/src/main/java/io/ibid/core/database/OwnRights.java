@@ -99,7 +99,9 @@ final class OwnRights implements OwnSets {
         if (login.equals(Login.NONE)) {
             phase = phase == Phase.BEFORE_FIRST_LOGIN ? phase : Phase.LOGGED_OUT;
         } else {
-if (phase == Phase.REOPENED && !login.grant().userId().equals(userId)) { phase = Phase.LOGGED_OUT; }
+            if (phase == Phase.REOPENED && !login.grant().userId().equals(userId)) {
+                phase = Phase.LOGGED_OUT;
+            }
             sets = next == null ? null : setsFor(login.grant().userId(), next);
             salvaged = SetMembers.EMPTY;
             userId = login.grant().userId();

@@ -192,7 +192,7 @@ public final class SmallPeerInfo {
                 .put("store", documents(figures))
                 .put("local_subscriptions", subscriptions(source))
                 .put("permissions", grant.permissions().toValue())
-.put("permission_sets", setSizes())
+                .put("permission_sets", setSizes())
                 .put("recent_errors", figures.getOrDefault("recent_errors", Value.Array.EMPTY))
                 .put("peer_metadata", fitted(Json.parse(self.metadata())))
                 .put("identity_service_metadata", fitted(grant.metadata()))
@@ -200,11 +200,17 @@ public final class SmallPeerInfo {
                 .build();
     }
 
-/** Returns the number of values in each set, of which the credential's permissions may show only a part. */
-private Value setSizes() {
- Value.Struct.Builder sizes = Value.Struct.builder();
- database.sync().access().ownPermissions().members().bySet().forEach((name, set) -> sizes.put(name, Value.of(set.size())));
- return sizes.build(); }
+    /** Returns the number of values in each set, of which the credential's permissions may show only a part. */
+    private Value setSizes() {
+        Value.Struct.Builder sizes = Value.Struct.builder();
+        database.sync()
+                .access()
+                .ownPermissions()
+                .members()
+                .bySet()
+                .forEach((name, set) -> sizes.put(name, Value.of(set.size())));
+        return sizes.build();
+    }
 
     /** Metadata that is too deep for a field must not keep the whole document from being written. */
     private static Value fitted(Value metadata) {

@@ -1,12 +1,9 @@
 package io.ibid.core.redelivery;
 
-import io.ibid.core.env.CoalescingTimer;
-import org.jspecify.annotations.Nullable;
-import java.util.function.Consumer;
-
 import io.ibid.core.channel.ChannelId;
 import io.ibid.core.channel.ChannelLink;
 import io.ibid.core.channel.SideChannel;
+import io.ibid.core.env.CoalescingTimer;
 import io.ibid.core.env.Logs;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.env.Timers;
@@ -20,7 +17,9 @@ import io.ibid.core.store.read.Published;
 import io.ibid.core.value.MalformedException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
@@ -38,18 +37,23 @@ public final class Redelivery implements SideChannel {
     private final Supplier<Published> published;
     private final Writer writer;
     private final DeliveryStatus delivery;
-private final Consumer<Consumer<@Nullable Throwable>> whenRightsApplied;
+    private final Consumer<Consumer<@Nullable Throwable>> whenRightsApplied;
     private final List<ServerLink> servers = new ArrayList<>();
 
-/** @param whenRightsApplied calls back with null once the store has the present rights, or with a failure */
+    /** @param whenRightsApplied calls back with null once the store has the present rights, or with a failure */
     public Redelivery(
-            boolean isServer, Timers timers, Supplier<Published> published, Writer writer, DeliveryStatus delivery, Consumer<Consumer<@Nullable Throwable>> whenRightsApplied) {
+            boolean isServer,
+            Timers timers,
+            Supplier<Published> published,
+            Writer writer,
+            DeliveryStatus delivery,
+            Consumer<Consumer<@Nullable Throwable>> whenRightsApplied) {
         this.isServer = isServer;
         this.timers = timers;
         this.published = published;
         this.writer = writer;
         this.delivery = delivery;
-this.whenRightsApplied = whenRightsApplied;
+        this.whenRightsApplied = whenRightsApplied;
     }
 
     @Override
@@ -87,7 +91,7 @@ this.whenRightsApplied = whenRightsApplied;
     private final class ServerLink implements Handler {
         private final ChannelLink link;
         private final LossInquiry inquiry;
-private final CoalescingTimer recheck = new CoalescingTimer(timers, this::checkWithNewRights);
+        private final CoalescingTimer recheck = new CoalescingTimer(timers, this::checkWithNewRights);
         private boolean hasFailed;
 
         ServerLink(ChannelLink link) {
@@ -95,13 +99,24 @@ private final CoalescingTimer recheck = new CoalescingTimer(timers, this::checkW
             this.inquiry = new LossInquiry(link, published, writer);
         }
 
-/** A copy that is in doubt may have waited for the right to send it. */
-@Override
-public void onRightsChanged() { recheck.schedule(RETRY_MS); }
+        /** A copy that is in doubt may have waited for the right to send it. */
+        @Override
+        public void onRightsChanged() {
+            recheck.schedule(RETRY_MS);
+        }
 
-private void checkWithNewRights() { whenRightsApplied.accept(failure -> {
- if (!servers.contains(this)) { return; }
- if (failure == null) { check(RedeliveryDecision.ALL_COMMITS); } else { recheck.schedule(RETRY_MS); } }); }
+        private void checkWithNewRights() {
+            whenRightsApplied.accept(failure -> {
+                if (!servers.contains(this)) {
+                    return;
+                }
+                if (failure == null) {
+                    check(RedeliveryDecision.ALL_COMMITS);
+                } else {
+                    recheck.schedule(RETRY_MS);
+                }
+            });
+        }
 
         void check(long intactUpTo) {
             RedeliveryDecision decision =
@@ -156,7 +171,7 @@ private void checkWithNewRights() { whenRightsApplied.accept(failure -> {
         @Override
         public void closed() {
             servers.remove(this);
-recheck.cancel();
+            recheck.cancel();
             inquiry.close();
         }
     }

@@ -1,7 +1,5 @@
 package io.ibid.server.auth;
 
-import java.util.concurrent.CopyOnWriteArrayList;
-
 import static io.ibid.server.auth.ShopFixture.rows;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -154,40 +152,52 @@ final class RefusalsTest {
         assertDenied("INSERT INTO jobs DOCUMENTS ({'_id': 1})");
     }
 
-@Test
-void writes_can_be_forbidden_between_a_logout_and_the_next_login() {
- String lock = "ALTER SYSTEM SET logged_out_writes = 'FAIL'";
- List<String> seen = new CopyOnWriteArrayList<>(List.of("nothing"));
- try (var observer = app.getStore().registerObserver("SELECT may_write('jobs', _id) AS may FROM jobs WHERE _id = 1",
-     result -> { seen.add(result.getItems().getFirst().getJsonString()); })) {
-   app.getAuth().logout();
-   Wait.until(() -> seen.getLast().contains("true"));
-   run(lock);
-   Wait.until(() -> seen.getLast().contains("false"));
-   logIn("ann", "true", "_id == 1");
-   Wait.until(() -> seen.getLast().contains("true"));
-   app.getAuth().logout();
-   Wait.until(() -> seen.getLast().contains("false"));
- }
- restart(folder);
- run(lock);
- List.of("UPDATE jobs APPLY minutes INCREMENT BY 1", "UPDATE jobs APPLY CHANGES FROM {'price': 90} TO {'price': 1} WHERE _id = 1",
-   "INSERT INTO jobs DOCUMENTS ({'price': 1})", "INSERT INTO jobs INITIAL DOCUMENTS ({'_id': 3})").forEach(this::assertDenied);
- assertThatThrownBy(() -> transaction("DELETE FROM jobs WHERE _id = 1")).hasMessageContaining("nobody is logged in, and logged_out_writes is 'FAIL'");
- run("ALTER SYSTEM SET user_collection_sync_scopes = {'drafts': 'LocalPeerOnly'}");
- run("INSERT INTO drafts DOCUMENTS ({'_id': 1})");
- run("EVICT FROM jobs WHERE _id = 2");
+    @Test
+    void writes_can_be_forbidden_between_a_logout_and_the_next_login() {
+        String lock = "ALTER SYSTEM SET logged_out_writes = 'FAIL'";
+        AtomicReference<String> seen = observe("SELECT may_write('jobs', _id) AS may FROM jobs WHERE _id = 1");
+        app.getAuth().logout();
+        await(seen, "[{may:true}]");
+        run(lock);
+        await(seen, "[{may:false}]");
+        logIn("ann", "true", "_id == 1");
+        await(seen, "[{may:true}]");
+        app.getAuth().logout();
+        await(seen, "[{may:false}]");
+        restart(folder);
+        run(lock);
+        List.of(
+                        "UPDATE jobs APPLY minutes INCREMENT BY 1",
+                        "UPDATE jobs APPLY CHANGES FROM {'price': 90} TO {'price': 1} WHERE _id = 1",
+                        "INSERT INTO jobs DOCUMENTS ({'price': 1})",
+                        "INSERT INTO jobs INITIAL DOCUMENTS ({'_id': 3})")
+                .forEach(this::assertDenied);
+        assertThatThrownBy(() -> transaction("DELETE FROM jobs WHERE _id = 1"))
+                .hasMessageContaining("nobody is logged in, and logged_out_writes is 'FAIL'");
+        run("ALTER SYSTEM SET user_collection_sync_scopes = {'drafts': 'LocalPeerOnly'}");
+        run("INSERT INTO drafts DOCUMENTS ({'_id': 1})");
+        run("EVICT FROM jobs WHERE _id = 2");
 
- logIn("ben", "true", "_id == 2");
- restart(folder);
- run(lock);
- run("UPDATE jobs SET done = true WHERE _id = 1"); // forbidden_writes only warns
- app.getStore().transaction(transaction -> {
-    transaction.execute("INSERT INTO jobs DOCUMENTS ({'_id': 4})").toCompletableFuture().join().close();
-    app.getAuth().logout();
-    return transaction.execute("DELETE FROM jobs").thenApply(result -> new DittoTransaction.Result.Commit<>("deleted"));
- }).handle((result, failure) -> assertThat(failure).hasMessageContaining("nobody is logged in")).toCompletableFuture().join();
-}
+        logIn("ben", "true", "_id == 2");
+        restart(folder);
+        run(lock);
+        run("UPDATE jobs SET done = true WHERE _id = 1"); // forbidden_writes only warns
+        app.getStore()
+                .transaction(transaction -> {
+                    transaction
+                            .execute("INSERT INTO jobs DOCUMENTS ({'_id': 4})")
+                            .toCompletableFuture()
+                            .join()
+                            .close();
+                    app.getAuth().logout();
+                    return transaction
+                            .execute("DELETE FROM jobs")
+                            .thenApply(result -> new DittoTransaction.Result.Commit<>("deleted"));
+                })
+                .handle((result, failure) -> assertThat(failure).hasMessageContaining("nobody is logged in"))
+                .toCompletableFuture()
+                .join();
+    }
 
     @Test
     void random_statements_leave_nothing_refused() {

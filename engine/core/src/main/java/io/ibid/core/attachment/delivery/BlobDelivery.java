@@ -82,13 +82,17 @@ public final class BlobDelivery implements DeliveryHooks {
     @Override
     public void disconnected(AttachmentPeer peer) {
         incoming.disconnected(peer);
-        outgoing.disconnected(peer); }
+        outgoing.disconnected(peer);
+    }
 
-@Override
-public void onRightsChanged(AttachmentPeer peer) { incoming.declineForbidden(peer); }
+    @Override
+    public void onRightsChanged(AttachmentPeer peer) {
+        incoming.declineForbidden(peer);
+    }
 
-@Override
-public void offerAgain() { outgoing.wake();
+    @Override
+    public void offerAgain() {
+        outgoing.wake();
     }
 
     /**

@@ -37,8 +37,8 @@ public interface Destinations {
     /** Returns whether this peer's own login may change the document. */
     boolean mayWrite(DocumentKey document);
 
-/** Returns whether the user may write the document, but the credential that neighbours check lacks that right. */
-boolean isBeyondCredential(DocumentKey document);
+    /** Returns whether the user may write the document, but the credential that neighbours check lacks that right. */
+    boolean isBeyondCredential(DocumentKey document);
 
     /** Returns, for each other peer of the mesh that has a path to a server, the number of relays between the two. */
     SortedMap<PeerKey, Integer> relaysToServer();

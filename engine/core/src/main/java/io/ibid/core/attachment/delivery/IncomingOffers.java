@@ -184,12 +184,20 @@ final class IncomingOffers {
         }
     }
 
-/** Ends the uploads that a server has accepted only because the remote peer could write their documents. */
-void declineForbidden(AttachmentPeer peer) {
- for (Accepted each : destinations.isServer() ? all() : List.<Accepted>of()) {
-  if (each.peer == peer && !peer.link().mayWrite(each.offer.document()) && !isReferenced(each.offer)) { finish(each, Outcome.DECLINED); } } }
+    /** Ends the uploads that a server has accepted only because the remote peer could write their documents. */
+    void declineForbidden(AttachmentPeer peer) {
+        for (Accepted each : destinations.isServer() ? all() : List.<Accepted>of()) {
+            if (each.peer == peer && !peer.link().mayWrite(each.offer.document()) && !isReferenced(each.offer)) {
+                finish(each, Outcome.DECLINED);
+            }
+        }
+    }
 
-private boolean isReferenced(Offer offer) { try (Published now = published.get()) { return now.refersTo(offer.document(), offer.id()); } }
+    private boolean isReferenced(Offer offer) {
+        try (Published now = published.get()) {
+            return now.refersTo(offer.document(), offer.id());
+        }
+    }
 
     private void declineStalled() {
         for (Accepted each : all()) {

@@ -1,10 +1,9 @@
 package io.ibid.core.attachment.fetch;
 
-import io.ibid.core.env.CoalescingTimer;
-
 import io.ibid.core.attachment.store.Inventory;
 import io.ibid.core.channel.ChannelLink;
 import io.ibid.core.channel.SideChannel;
+import io.ibid.core.env.CoalescingTimer;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.threshold.ChannelThreshold;
 import java.util.Collections;
@@ -18,13 +17,13 @@ import org.jspecify.annotations.Nullable;
  * {@link Fetches}, and offers and receipts to the {@link DeliveryHooks}. Loop only.
  */
 public final class AttachmentPeer implements SideChannel.Handler {
-/** One retry covers all changes of rights within this time. */
-private static final long RETRY_DELAY_MS = 500;
+    /** One retry covers all changes of rights within this time. */
+    private static final long RETRY_DELAY_MS = 500;
 
     private final ChannelLink link;
     private final Fetches fetches;
     private final Inventory inventory;
-private final CoalescingTimer retry;
+    private final CoalescingTimer retry;
     /** Created at the first request, because most remote peers never send one. */
     private @Nullable AttachmentSender sender;
 
@@ -39,7 +38,7 @@ private final CoalescingTimer retry;
         this.link = link;
         this.fetches = fetches;
         this.inventory = inventory;
-this.retry = new CoalescingTimer(inventory.env.timers(), this::retryDenied);
+        this.retry = new CoalescingTimer(inventory.env.timers(), this::retryDenied);
     }
 
     private AttachmentSender sender() {
@@ -141,18 +140,26 @@ this.retry = new CoalescingTimer(inventory.env.timers(), this::retryDenied);
         }
     }
 
-@Override
-public void onRightsChanged() {
- if (sender != null) { sender.onRightsChanged(); }
- fetches.delivery().onRightsChanged(this);
- if (fetches.delivery().isServer(link)) { retry.schedule(RETRY_DELAY_MS); }
-}
+    @Override
+    public void onRightsChanged() {
+        if (sender != null) {
+            sender.onRightsChanged();
+        }
+        fetches.delivery().onRightsChanged(this);
+        if (fetches.delivery().isServer(link)) {
+            retry.schedule(RETRY_DELAY_MS);
+        }
+    }
 
-/** The server may now grant the requests and accept the offers that it has denied. */
-private void retryDenied() { fetches.wantAgain(this); fetches.delivery().offerAgain(); }
+    /** The server may now grant the requests and accept the offers that it has denied. */
+    private void retryDenied() {
+        fetches.wantAgain(this);
+        fetches.delivery().offerAgain();
+    }
 
-@Override
-public void closed() { retry.cancel();
+    @Override
+    public void closed() {
+        retry.cancel();
         if (sender != null) {
             sender.close();
         }

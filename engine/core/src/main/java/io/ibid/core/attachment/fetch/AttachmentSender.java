@@ -254,18 +254,22 @@ final class AttachmentSender {
 
     // ---- responses
 
-/** Stops sending the blobs that the remote peer may no longer have. The NONE makes it give up a chunk that has begun. */
-void onRightsChanged() {
- served = null;
- Set<AttachmentId> inFlight = new TreeSet<>();
- ready.forEach(next -> inFlight.add(next.chunk.id()));
- if (piece != null && piece.rest() > 0) { inFlight.add(piece.chunk.id()); }
- inFlight.removeIf(this::isAllowed);
- ready.removeIf(next -> inFlight.contains(next.chunk.id()));
- if (piece != null && inFlight.contains(piece.chunk.id())) { piece = null; }
- inFlight.forEach(this::reject);
- pump();
-}
+    /** Stops sending the blobs that the remote peer may no longer have. The NONE makes it give up a chunk that has begun. */
+    void onRightsChanged() {
+        served = null;
+        Set<AttachmentId> inFlight = new TreeSet<>();
+        ready.forEach(next -> inFlight.add(next.chunk.id()));
+        if (piece != null && piece.rest() > 0) {
+            inFlight.add(piece.chunk.id());
+        }
+        inFlight.removeIf(this::isAllowed);
+        ready.removeIf(next -> inFlight.contains(next.chunk.id()));
+        if (piece != null && inFlight.contains(piece.chunk.id())) {
+            piece = null;
+        }
+        inFlight.forEach(this::reject);
+        pump();
+    }
 
     void drained() {
         pump();
@@ -434,10 +438,10 @@ void onRightsChanged() {
                 return;
             }
             phase = phase.transitionTo(Phase.IDLE, this);
-if (served == null && !isAllowed(id)) {
-reject(id); // the rights have changed during the read
-} else if (failure == null) {
- then.run();
+            if (served == null && !isAllowed(id)) {
+                reject(id); // the rights have changed during the read
+            } else if (failure == null) {
+                then.run();
             } else {
                 LOG.error("The attachment {} cannot be read for {}: {}", id, link.peerKey(), failure.getMessage());
                 reject(id);

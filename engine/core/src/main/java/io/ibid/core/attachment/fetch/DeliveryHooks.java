@@ -15,10 +15,10 @@ public interface DeliveryHooks {
 
     void disconnected(AttachmentPeer peer);
 
-void onRightsChanged(AttachmentPeer peer);
+    void onRightsChanged(AttachmentPeer peer);
 
-/** Ends the backoff of declined offers. */
-void offerAgain();
+    /** Ends the backoff of declined offers. */
+    void offerAgain();
 
     void on(AttachmentPeer peer, BlobMessage.Offer offer);
 

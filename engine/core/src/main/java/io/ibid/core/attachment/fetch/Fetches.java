@@ -139,8 +139,10 @@ public final class Fetches {
         }
     }
 
-/** Repeats the WANTs that no source serves. */
-void wantAgain(AttachmentPeer peer) { byId.values().stream().filter(fetch -> fetch.needsWant(peer)).toList().forEach(fetch -> want(peer, fetch)); }
+    /** Repeats the WANTs that no source serves. */
+    void wantAgain(AttachmentPeer peer) {
+        byId.values().stream().filter(fetch -> fetch.needsWant(peer)).toList().forEach(fetch -> want(peer, fetch));
+    }
 
     void renewWant(AttachmentPeer peer, AttachmentId id) {
         Fetch fetch = byId.get(id);

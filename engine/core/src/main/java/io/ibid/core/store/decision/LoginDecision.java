@@ -153,9 +153,9 @@ public final class LoginDecision {
         List<SidePut> puts = new ArrayList<>(sets.forPresentUser(image, swept));
         ReadRules rules = LoginTable.readRules(image);
         if (rules != null && rules.isSwept() && !permissions.readsEverything() && sets.needsFullSweep(image)) {
-// With lost rows, nothing tells which of the user's own documents were readable.
-long since = SetTable.isDamaged(image) ? image.head().commit() : rules.since();
-puts.add(new ReadRules(rules.rules(), since, false).put());
+            // With lost rows, nothing tells which of the user's own documents were readable.
+            long since = SetTable.isDamaged(image) ? image.head().commit() : rules.since();
+            puts.add(new ReadRules(rules.rules(), since, false).put());
         }
         return puts;
     }

@@ -8,15 +8,19 @@ import io.ibid.core.store.image.ChangeEntry;
 import io.ibid.core.store.image.ChangeScan;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.LoginTable;
+import io.ibid.core.store.image.References;
 import io.ibid.core.store.image.SetTable;
 import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.read.IdLookup;
 import io.ibid.core.store.read.Published;
+import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.threshold.StoreThreshold;
+import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.MerkleSet;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
@@ -32,6 +36,7 @@ public final class LossSweep {
     private final LoginDecision login;
     private final DeliveryStatus delivery;
     private final ArrayDeque<DocumentKey> found = new ArrayDeque<>();
+    private final SortedSet<AttachmentId> blobs = new TreeSet<>();
     private SetMembers lost = SetMembers.EMPTY;
     private boolean affectsReading;
     private boolean hasFoundAll;
@@ -78,17 +83,18 @@ public final class LossSweep {
                 affectsReading = true;
                 IdLookup lookup = IdLookup.ofValues(now, collection, rules, lost);
                 hasFoundAll = lookup == null
-                        ? scanWhile(now, collection, collect)
+                        ? scanWhile(now, collection, IdLookup.filterOfValues(rules, lost), collect)
                         : lookup.scanWhile(record -> collect.test(record.key()));
             }
         }
     }
 
     /** Scans the change index, which is smaller than the documents. */
-    private static boolean scanWhile(Published now, String collection, Predicate<DocumentKey> visitor) {
+    private static boolean scanWhile(
+            Published now, String collection, Predicate<DocumentId> filter, Predicate<DocumentKey> visitor) {
         try (ChangeScan scan = now.changes(new TreeSet<>(List.of(collection)), 0, null)) {
             for (ChangeEntry entry = scan.next(); entry != null; entry = scan.next()) {
-                if (!entry.evicted() && !visitor.test(entry.key())) {
+                if (!entry.evicted() && filter.test(entry.key().id()) && !visitor.test(entry.key())) {
                     return false;
                 }
             }
@@ -112,15 +118,22 @@ public final class LossSweep {
 
     public Change step(Head head) {
         HoldingRights rights = new HoldingRights(head.image(), login.newestRights());
+        blobs.clear();
         Transaction transaction = login.transaction(head);
         for (int read = 0; needsStep() && !StoreThreshold.FORBIDDEN_EVICTION_DOCUMENTS.isReachedBy(read); read++) {
             ChangeEntry entry = head.newest().lastChange(found.remove());
             if (entry != null && !rights.covers(entry.key())) {
                 login.hide(transaction, entry);
                 evicted++;
+                blobs.addAll(References.of(head.record(entry.key())));
             }
         }
         return transaction.seal();
+    }
+
+    /** Returns the blobs of the documents that the last step has evicted. */
+    public List<AttachmentId> blobs() {
+        return List.copyOf(blobs);
     }
 
     public boolean hasLosses() {

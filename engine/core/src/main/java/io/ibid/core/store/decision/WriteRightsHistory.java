@@ -85,7 +85,9 @@ public final class WriteRightsHistory {
                 : rows.changeTo(image, all);
     }
 
-private static boolean hasLostValues(Image image) { return !SetTable.former(image).isIntact() || SetTable.isDamaged(image); }
+    private static boolean hasLostValues(Image image) {
+        return !SetTable.former(image).isIntact() || SetTable.isDamaged(image);
+    }
 
     private static SidePut coverEverything() {
         return LoginTable.formerRights(new Value.Array(EVERYTHING));

@@ -70,8 +70,11 @@ public final class SetTable {
         return encode(state).equals(fields) && unswept(image).isIntact() ? state : null;
     }
 
-/** Returns whether rows of the present user's sets are lost. */
-public static boolean isDamaged(Image image) { LoginTable.User user = LoginTable.present(image); return user != null && user.setRules() != null && state(image) == null; }
+    /** Returns whether rows of the present user's sets are lost. */
+    public static boolean isDamaged(Image image) {
+        LoginTable.User user = LoginTable.present(image);
+        return user != null && user.setRules() != null && state(image) == null;
+    }
 
     /** Returns the writes that give the user, who is or becomes the present one, this state. Null stands for no sets. */
     public static List<SidePut> changeTo(Image image, int user, @Nullable State next) {

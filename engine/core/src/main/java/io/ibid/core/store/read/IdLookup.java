@@ -94,6 +94,24 @@ public final class IdLookup {
         return byValues != null ? byValues : of(snapshot, collection, rules);
     }
 
+    /** Returns a test for a scan in place of {@link #ofValues}. It passes a superset, and is cheaper than the rules. */
+    public static Predicate<DocumentId> filterOfValues(List<SetCondition> rules, SetMembers values) {
+        List<Criterion> criteria = new ArrayList<>();
+        for (SetCondition rule : rules) {
+            List<List<Criterion>> alternatives = rule.decidedBy(values::of).idCriteria();
+            if (alternatives.isEmpty()) {
+                return id -> true;
+            }
+            criteria.addAll(alternatives.getFirst());
+        }
+        List<IdFieldRanges> fields = criteria.stream()
+                .map(Criterion::path)
+                .distinct()
+                .map(path -> IdFieldRanges.of(path, criteria))
+                .toList();
+        return id -> fields.stream().anyMatch(field -> field.contains(id));
+    }
+
     /**
      * Returns the fields that each need an index before the documents that the rules cover can be looked up. Returns
      * null if no index can serve one of the rules. If a rule could use one of several fields, the last one is named,
