@@ -10,6 +10,7 @@ import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
+import io.ibid.simulation.machine.PowerCutStorage;
 import io.ibid.simulation.machine.SimulatedPeer;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Attachments follow the rights that change within a session. */
+/** Attachments and redelivery follow the rights that change within a session. */
 @Tag("slow")
 class FollowedAttachmentsTest {
     private static final byte[] PHOTO = AttachmentLab.bytes(8 * AttachmentLab.CHUNK);
@@ -147,6 +148,30 @@ class FollowedAttachmentsTest {
         lab.run(TRANSFER_MS);
         assertThat(AttachmentLab.read(server, blob.id())).isEqualTo(PHOTO);
         assertThat(AttachmentLab.attachments(device).totals().count()).isZero();
+    }
+
+    @Test
+    void an_evicted_change_that_the_server_has_lost_is_sent_again_after_a_gain() {
+        lab.write(server, t -> Lab.insert(t, "members", "guest", "photo", "p", "role", "guest"));
+        PowerCutStorage backup = server.disk().copy(1);
+        share();
+        lab.run(500);
+        shops.put(device, "p", "mine");
+        lab.unsubscribe(device, AttachmentLab.ALL_PHOTOS);
+        lab.run(2_000);
+        lab.write(device, t -> Lab.evict(t, PHOTOS, "p"));
+        unshare();
+        lab.run(500);
+        server.die(/* isPowerCut= */ false);
+        server.restore(backup, /* isNoticed= */ true);
+        lab.start(server, List.of());
+        FollowedSetsTest.membershipAt(server);
+        lab.run(60_000);
+        assertThat(Shops.text(server, "p")).isEqualTo("nothing");
+
+        share();
+        lab.run(3_000);
+        assertThat(Shops.text(server, "p")).isEqualTo("mine");
     }
 
     @Test
