@@ -58,7 +58,7 @@ class CoreArchitectureTest {
         IMPORTS.put("replication", List.of("store", "storage", "value", "env"));
         IMPORTS.put("live", List.of("store", "query", "value", "env"));
         IMPORTS.put("auth", List.of("query", "value", "env"));
-        IMPORTS.put("membership", List.of("auth", "store", "query", "value", "env"));
+        IMPORTS.put("membership", List.of("auth", "store", "query", "list", "value", "env"));
         IMPORTS.put("attachment", List.of("auth", "channel", "store", "storage", "value", "env"));
         IMPORTS.put("channel", List.of("auth", "store", "crdt", "value", "env"));
         IMPORTS.put(

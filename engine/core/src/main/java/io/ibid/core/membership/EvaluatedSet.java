@@ -1,176 +1,90 @@
 package io.ibid.core.membership;
 
+import io.ibid.core.auth.SetMembers;
 import io.ibid.core.query.ColumnQuery;
 import io.ibid.core.query.data.Row;
-import io.ibid.core.query.data.Source;
-import io.ibid.core.threshold.SyncThreshold;
-import io.ibid.core.threshold.TransportThreshold;
 import io.ibid.core.value.DocumentId;
-import io.ibid.core.value.Json;
+import io.ibid.core.value.MerkleSet;
 import io.ibid.core.value.Value;
-import io.ibid.core.value.ValueOrder;
-import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The first values of one set on one snapshot, each with the document that gives it its place. So one changed document
- * suffices to tell whether the set may have changed. Immutable.
+ * One set in one state of the store. {@link SetUpdate} derives the next one, which shares most of its memory. Immutable.
+ *
+ * @param bound the query with the values of the earlier sets, and with the time
+ * @param overflows whether values were dropped at the server's limit
+ * @param lacksReferences whether references were dropped at their limit; each value still has its first one
+ * @param documentsRead the cost of the last run of the whole query
  */
-final class EvaluatedSet {
-    private static final int SORT_KEY_BYTES = 128;
+record EvaluatedSet(
+        SetQuery query,
+        ColumnQuery bound,
+        SetReferences references,
+        RankedMembers members,
+        MerkleSet values,
+        boolean overflows,
+        boolean lacksReferences,
+        long documentsRead) {
+    private static final int QUERY_BYTES = 4_096;
+    private static final int MEMBER_BYTES = 256;
+    private static final int SKIPPED_EXAMPLES = 3;
 
-    /** A value of this size is never skipped, however many rules name the set. */
-    private static final int ORDINARY_VALUE_BYTES = 128;
-
-    /** A larger value is skipped if its copies would take more than this part of the permissions. */
-    private static final int LARGEST_VALUE_SHARE = 8;
-
-    /** Values break ties, so the order depends neither on the plan nor on the server. */
-    private static final Comparator<Element> ORDER = (a, b) -> {
-        int order = Arrays.compareUnsigned(a.sortKey.bytes(), b.sortKey.bytes());
-        return order != 0 ? order : ValueOrder.compare(a.value, b.value);
-    };
-
-    /** @param bytes what one copy of the value adds to the JSON of the permissions */
-    record Element(Value value, int bytes, Value.Binary sortKey, DocumentId document) {}
-
-    private final ColumnQuery query;
-    private final int uses;
-    private final TreeSet<Element> elements = new TreeSet<>(ORDER);
-    private final Map<Value, Element> byValue = new TreeMap<>(ValueOrder.TOTAL);
-    private final Map<DocumentId, Element> byDocument = new TreeMap<>();
-    private final long documentsRead;
-    private long bytes;
-    private long skipped;
-
-    /** @param uses how often the rules name the set */
-    EvaluatedSet(ColumnQuery query, int uses, Source source) {
-        this.query = query;
-        this.uses = uses;
-        this.documentsRead = query.forEachMatch(source, this::add, () -> skipped = 0);
-        elements.forEach(element -> byDocument.put(element.document, element));
-    }
-
-    /** Keeps the elements that fit, and the first one that does not. */
-    private void add(Row row) {
-        Element element = elementOf(row);
-        if (element == null) {
-            skipped++;
-        } else if (isImprovedBy(element)) {
-            Element later = byValue.get(element.value);
-            if (later != null) {
-                remove(later);
-            }
-            elements.add(element);
-            byValue.put(element.value, element);
-            bytes += element.bytes;
-            while (exceedsLimits(elements.size() - 1, bytes - elements.last().bytes)) {
-                remove(elements.last());
-            }
+    EvaluatedSet {
+        if (members.size() != values.size()) {
+            throw new AssertionError("the set " + query.name() + " has " + members.size() + " members, but "
+                    + values.size() + " values");
         }
     }
 
-    private void remove(Element element) {
-        elements.remove(element);
-        byValue.remove(element.value);
-        bytes -= element.bytes;
-    }
-
-    private static boolean exceedsLimits(int count, long totalBytes) {
-        return SyncThreshold.SET_VALUES.isExceededBy(count)
-                || TransportThreshold.PERMISSIONS_BYTES.isExceededBy(totalBytes);
-    }
-
-    private boolean isImprovedBy(Element element) {
-        Element rival = byValue.get(element.value);
-        if (rival == null && overflows()) {
-            rival = elements.last();
-        }
-        return rival == null || ORDER.compare(element, rival) < 0;
-    }
-
-    /** Returns null if the document's value is skipped. */
-    private @Nullable Element elementOf(Row row) {
-        Value value = query.column(row);
-        if (!fitsRule(value, 0)) {
-            return null;
-        }
-        // The rule is a string itself, so the literal is escaped twice. A comma takes the place of the two quotes.
-        int size = Placeholders.jsonBytes(Value.of(Json.write(value))) - 1;
-        boolean crowdsOut = size > ORDINARY_VALUE_BYTES
-                && (long) size * uses > TransportThreshold.PERMISSIONS_BYTES.value() / LARGEST_VALUE_SHARE;
-        return SyncThreshold.SET_VALUE_BYTES.isExceededBy(size) || crowdsOut
-                ? null
-                : new Element(value, size, new Value.Binary(query.sortKey(row, SORT_KEY_BYTES)), row.documentId());
-    }
-
-    /** Returns whether an id can hold the value, and a literal can state it. */
-    private static boolean fitsRule(Value value, int level) {
-        return switch (value) {
-            case Value.Array(List<Value> parts) ->
-                mayNest(level) && parts.stream().allMatch(part -> fitsRule(part, level + 1));
-            case Value.Struct parts ->
-                mayNest(level) && IntStream.range(0, parts.size()).allMatch(i -> fitsRule(parts.value(i), level + 1));
-            case Value.Text text -> DocumentId.isShortText(text);
-            default -> value instanceof Value.Int || value instanceof Value.Bool;
-        };
-    }
-
-    private static boolean mayNest(int level) {
-        return !SyncThreshold.SET_VALUE_LEVELS.isReachedBy(level);
+    static EvaluatedSet unevaluated(SetQuery query) {
+        return new EvaluatedSet(
+                query,
+                query.compiled(),
+                SetReferences.EMPTY,
+                RankedMembers.EMPTY,
+                MerkleSet.EMPTY,
+                /* overflows= */ false,
+                /* lacksReferences= */ false,
+                0);
     }
 
     /**
-     * Returns whether the set must be evaluated again, now that the document has this content.
+     * Returns whether the set needs an update, now that the document has this content.
      *
      * @param row null if the document is absent or a husk
      */
     boolean isAffectedBy(DocumentId document, @Nullable Row row) {
-        Element now = row != null && query.matches(row) ? elementOf(row) : null;
-        Element before = byDocument.get(document);
-        return before != null ? !before.equals(now) : now != null && isImprovedBy(now);
+        return !List.copyOf(query.referencesOf(bound, row, given -> {})).equals(references.of(document));
     }
 
-    /** Returns whether the set has more values than {@link #elements}. */
-    boolean overflows() {
-        return exceedsLimits(elements.size(), bytes);
+    /** Returns how many documents any change of the time makes the set read. */
+    long polledDocuments() {
+        return lacksReferences && bound.readsClock()
+                ? documentsRead
+                : references.ofRole(SetReference.POLLED).size();
     }
 
-    /** Returns the elements in the set's order. */
-    List<Element> elements() {
-        return List.copyOf(overflows() ? elements.headSet(elements.last()) : elements);
+    SetValues describe(SetMembers credential) {
+        List<SetReference> skipped = references.ofRole(SetReference.SKIPPED);
+        return new SetValues(
+                query.name(),
+                query.text(),
+                bound.collection(),
+                members.values(),
+                query.uses() == 0 ? members.size() : credential.of(query.name()).size(),
+                members.size() - members.eligible().size(),
+                overflows,
+                skipped.size(),
+                skipped.stream()
+                        .limit(SKIPPED_EXAMPLES)
+                        .map(example -> new SetValues.SkippedDocument(
+                                example.document(), ((Value.Text) example.value()).value()))
+                        .toList());
     }
 
-    /** Returns the documents whose change can remove a value. Any other document can only add one. */
-    Set<DocumentId> documents() {
-        return byDocument.keySet();
-    }
-
-    ColumnQuery query() {
-        return query;
-    }
-
-    int uses() {
-        return uses;
-    }
-
-    long skipped() {
-        return skipped;
-    }
-
-    long documentsRead() {
-        return documentsRead;
-    }
-
-    /** Estimates the heap size, with the copies in the compiled rules. */
+    /** Estimates the heap size. */
     long memoryBytes() {
-        return 2_048 + 512L * elements.size() + 4 * bytes;
+        return QUERY_BYTES + references.memoryBytes() + (long) MEMBER_BYTES * members.size();
     }
 }

@@ -6,7 +6,6 @@ import io.ibid.core.auth.SetMembers;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.ColumnQuery;
 import io.ibid.core.query.data.Row;
-import io.ibid.core.query.data.Typing;
 import io.ibid.core.store.image.ChangeEntry;
 import io.ibid.core.store.image.ChangeScan;
 import io.ibid.core.store.read.Published;
@@ -14,100 +13,149 @@ import io.ibid.core.store.read.ReadSettings;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.threshold.SyncThreshold;
-import io.ibid.core.threshold.TransportThreshold;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.MerkleSet;
 import io.ibid.core.value.Value;
-import io.ibid.core.value.ValueOrder;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The sets of one login on one snapshot, and the permissions that they give. It holds no snapshot. Immutable. */
 public final class FilledSets {
     /** A concurrent edit of a deleted membership leaves a husk, which must not bring the access back. */
-    private static final ReadSettings WITHOUT_HUSKS = new ReadSettings(true);
+    static final ReadSettings WITHOUT_HUSKS = new ReadSettings(true);
 
-    private final List<EvaluatedSet> evaluated = new ArrayList<>();
-    private final List<SetValues> sets = new ArrayList<>();
-    private final SortedSet<String> collections = new TreeSet<>();
-    private final Permissions permissions;
+    /** The heap that a byte of a credential takes once it is compiled, roughly. */
+    private static final int HEAP_PER_CREDENTIAL_BYTE = 8;
+
+    private final PermissionsTemplate template;
+    private final List<EvaluatedSet> evaluated;
+    private final CredentialSets credential;
     private final Permissions full;
-    private final Published.Position position;
+    private final long updates;
 
-    FilledSets(PermissionsTemplate template, Value.Struct loginArguments, Published snapshot) {
-        this.position = snapshot.position();
-        Value.Struct arguments = loginArguments;
+    private FilledSets(
+            PermissionsTemplate template,
+            List<EvaluatedSet> evaluated,
+            CredentialSets credential,
+            Permissions rules,
+            long updates) {
+        this.updates = updates;
+        this.template = template;
+        this.evaluated = evaluated;
+        this.credential = credential;
+        TreeMap<String, MerkleSet> bySet = new TreeMap<>();
+        named().forEach(set -> bySet.put(set.query().name(), set.values()));
+        this.full = rules.withMembers(new SetMembers(bySet));
+    }
+
+    /** Compiles and runs the queries. */
+    static FilledSets evaluate(
+            PermissionsTemplate template, Value.Struct login, Published snapshot, long clockMs, SetBudget budget) {
+        List<EvaluatedSet> sets = new ArrayList<>();
+        Value.Struct arguments = login;
         for (SetDefinition definition : template.sets()) {
-            EvaluatedSet set = evaluate(template, definition, arguments, snapshot);
-            evaluated.add(set);
-            collections.add(set.query().collection());
-            arguments = arguments.with(
-                    definition.name(),
-                    new Value.Array(set.elements().stream()
-                            .map(EvaluatedSet.Element::value)
-                            .toList()));
+            try {
+                sets.add(EvaluatedSet.unevaluated(new SetQuery(template, definition, arguments)));
+            } catch (IbidException failure) {
+                throw unavailable(definition.name(), failure);
+            }
+            arguments = arguments.with(definition.name(), Value.Array.EMPTY);
         }
-        long freeBytes =
-                TransportThreshold.PERMISSIONS_BYTES.value() - Placeholders.jsonBytes(template.fill(name -> List.of()));
-        List<List<Value>> kept = Truncation.fit(evaluated, freeBytes);
-        for (int i = 0; i < kept.size(); i++) {
-            SetDefinition definition = template.sets().get(i);
-            EvaluatedSet set = evaluated.get(i);
-            List<Value> values = kept.get(i);
-            boolean isTruncated =
-                    set.overflows() || values.size() < set.elements().size();
-            sets.add(new SetValues(
-                    definition.name(),
-                    template.queryOf(definition),
-                    set.query().collection(),
-                    values,
-                    values.size(), 0, isTruncated, set.skipped(), List.of()));
+        return new FilledSets(template, sets, new CredentialSets(template, sets, null), template.withSetParameters(), 0)
+                .update(new SetUpdate.Transition(0, 0, snapshot, clockMs, budget), null);
+    }
+
+    /**
+     * Returns the sets at a snapshot and a time; this object if nothing differs.
+     *
+     * @param known a state that has these sets
+     */
+    FilledSets advance(Published.Position known, Published snapshot, long clockMs, SetBudget budget) {
+        return update(
+                new SetUpdate.Transition(updates, known.commit(), snapshot, clockMs, budget),
+                changesAfter(known, snapshot, budget));
+    }
+
+    /** Returns the changed documents by collection; null if they are unknown, or if the queries read fewer. */
+    private @Nullable Map<String, List<DocumentId>> changesAfter(
+            Published.Position known, Published snapshot, SetBudget budget) {
+        if (snapshot.position().equals(known)) {
+            return Map.of();
         }
-        this.permissions = fill(template, sortedValues());
-        SetMembers members = SetMembers.EMPTY;
-        for (int i = 0; i < sets.size(); i++) {
-            if (evaluated.get(i).uses() > 0) {
-                members = members.with(
-                        sets.get(i).name(), MerkleSet.of(sets.get(i).values()));
+        if (!snapshot.listsChangesAfter(known)) {
+            return null;
+        }
+        Map<String, List<DocumentId>> changed = new TreeMap<>();
+        evaluated.forEach(set -> changed.put(set.bound().collection(), new ArrayList<>()));
+        long excess = -documentsRead();
+        try (ChangeScan changes = snapshot.changes(new TreeSet<>(changed.keySet()), known.commit(), null)) {
+            for (ChangeEntry change = changes.next(); change != null; change = changes.next()) {
+                if (SyncThreshold.SET_CHECKED_CHANGES.isExceededBy(++excess)) {
+                    return null;
+                }
+                budget.spend(1);
+                Objects.requireNonNull(changed.get(change.key().collection()))
+                        .add(change.key().id());
             }
         }
-        this.full = template.withSetParameters().withMembers(members);
+        return changed;
     }
 
-    static Permissions fill(PermissionsTemplate template, Map<String, List<Value>> values) {
-        return Permissions.parse(template.fill(name -> Objects.requireNonNull(values.get(name))));
-    }
-
-    /** Returns the values of each set by its name, as the rules list them. */
-    Map<String, List<Value>> sortedValues() {
-        Map<String, List<Value>> sorted = new TreeMap<>();
-        for (SetValues set : sets) {
-            sorted.put(
-                    set.name(), set.values().stream().sorted(ValueOrder.TOTAL).toList());
+    @SuppressWarnings("ReferenceEquality") // an unchanged set is the same object
+    private FilledSets update(SetUpdate.Transition transition, @Nullable Map<String, List<DocumentId>> changed) {
+        Map<String, EvaluatedSet> updated = new LinkedHashMap<>();
+        boolean differs = false;
+        boolean keepsCredential = true;
+        for (EvaluatedSet set : evaluated) {
+            String name = set.query().name();
+            try {
+                SetUpdate update =
+                        new SetUpdate(set, transition, earlier -> Objects.requireNonNull(updated.get(earlier)));
+                EvaluatedSet next = changed == null
+                        ? update.evaluate()
+                        : update.apply(changed.getOrDefault(set.bound().collection(), List.of()));
+                updated.put(name, next);
+                differs |= next != set;
+                List<SetMember> moved = update.moved();
+                keepsCredential &=
+                        moved != null && moved.stream().noneMatch(member -> credential.dependsOn(name, member));
+            } catch (IbidException failure) {
+                throw unavailable(name, failure);
+            }
         }
-        return sorted;
+        List<EvaluatedSet> sets = List.copyOf(updated.values());
+        return differs
+                ? new FilledSets(
+                        template,
+                        sets,
+                        keepsCredential ? credential : new CredentialSets(template, sets, credential),
+                        full,
+                        updates + 1)
+                : this;
     }
 
-    private static EvaluatedSet evaluate(
-            PermissionsTemplate template, SetDefinition set, Value.Struct arguments, Published snapshot) {
-        try {
-            ColumnQuery query = new ColumnQuery(template.queryOf(set), arguments);
-            return new EvaluatedSet(query, template.uses(set), snapshot.source(WITHOUT_HUSKS));
-        } catch (IbidException failure) {
-            throw new SetsUnavailableException("the set \"" + set.name() + "\"", failure);
-        }
+    private static SetsUnavailableException unavailable(String set, IbidException failure) {
+        return new SetsUnavailableException("the set \"" + set + "\"", failure);
     }
 
-    /** Returns the filled rules. Their lists are sorted, so the same values in another order give equal permissions. */
+    /** Returns the sets that rules name. */
+    private Stream<EvaluatedSet> named() {
+        return evaluated.stream().filter(set -> set.query().uses() > 0);
+    }
+
+    /** Returns the rules of the credential, which the first call compiles. Equal values give equal permissions. */
     public Permissions permissions() {
-        return permissions;
+        return credential.permissions();
     }
 
     /** Returns the rules with all values of the sets that they name. */
@@ -117,106 +165,113 @@ public final class FilledSets {
 
     /** Returns the values that the credential holds. */
     public SetMembers credentialMembers() {
-        return full.members();
+        return credential.members();
     }
 
     /** @param evaluatedAtMs the wall time before the snapshot was taken */
     public LoginSets forLogin(long evaluatedAtMs) {
         return new LoginSets(
                 full.withMembers(credentialMembers()),
-                sets.stream()
-                        .filter(SetValues::isTruncated)
-                        .map(SetValues::name)
-                        .toList(),
+                namesOf(SetValues::isTruncated, named()),
+                namesOf(SetValues::exceedsLimit, evaluated.stream()),
+                namesOf(set -> set.skipped() > 0, evaluated.stream()),
                 evaluatedAtMs);
     }
 
-    public List<SetValues> sets() {
-        return List.copyOf(sets);
+    private List<String> namesOf(Predicate<SetValues> test, Stream<EvaluatedSet> sets) {
+        return sets.map(set -> set.describe(credentialMembers()))
+                .filter(test)
+                .map(SetValues::name)
+                .toList();
     }
 
     /**
-     * Returns whether no value of the same login's earlier sets is missing. A set stands only after a positive IN, so no
+     * Returns the sets as they would be if some documents had other content.
+     *
+     * @param snapshot a state that has these sets
+     * @param rows returns null for a document that is absent or a husk
+     */
+    public FilledSets assuming(
+            Published snapshot, SortedSet<DocumentKey> changed, Function<DocumentKey, @Nullable Row> rows) {
+        long clockMs =
+                evaluated.stream().mapToLong(set -> set.bound().clockMs()).max().orElse(0);
+        return update(
+                new SetUpdate.Transition(
+                        updates, snapshot.commitId(), snapshot, clockMs, SetBudget.unlimited(), changed, rows),
+                Map.of());
+    }
+
+    /**
+     * Returns whether a new version of a document gives a set a value that the old one does not, at {@code fromMs} or later.
+     * If the times cannot be told, it returns true.
+     */
+    public boolean givesMore(String collection, @Nullable Row before, Row after, long fromMs) {
+        return evaluated.stream()
+                .anyMatch(set -> set.bound().collection().equals(collection)
+                        && new WideningCheck(set, before, after, fromMs).widens());
+    }
+
+    /** Describes each set. The cost does not grow with the values. */
+    public List<SetValues> sets() {
+        return evaluated.stream().map(set -> set.describe(credentialMembers())).toList();
+    }
+
+    /**
+     * Returns whether the full rights lack no value of the same login's earlier ones. A set stands only after a positive IN, so no
      * right has then ended.
      */
     public boolean includes(FilledSets earlier) {
-        for (int i = 0; i < sets.size(); i++) {
-            if (!new LinkedHashSet<>(sets.get(i).values())
-                    .containsAll(earlier.sets.get(i).values())) {
-                return false;
-            }
-        }
-        return true;
+        return earlier.full.members().minus(full.members()).isEmpty();
     }
 
-    /** Returns up to {@code max} husks that would give the set a value if they were inserted again. It runs a query. */
-    public List<DocumentId> skippedHusks(String set, Published snapshot, int max) {
-        ColumnQuery query = evaluated.get(sets.stream().map(SetValues::name).toList().indexOf(set)).query();
-        List<DocumentId> husks = new ArrayList<>();
-        query.forEachMatch(snapshot.source(new ReadSettings(false)), row -> {
-            if (husks.size() < max && rowOf(snapshot, new DocumentKey(query.collection(), row.documentId())) == null) {
-                husks.add(row.documentId());
+    /** Returns up to {@code max} husks that meet the condition of a set. It runs a query. */
+    public List<DocumentId> skippedHusks(String name, Published snapshot, int max) {
+        ColumnQuery query = evaluated.stream()
+                .filter(set -> set.query().name().equals(name))
+                .findFirst()
+                .orElseThrow()
+                .bound();
+        SortedSet<DocumentId> husks = new TreeSet<>();
+        query.forEachCandidate(snapshot.source(ReadSettings.SHOWN), () -> {}, id -> {
+            Record record = snapshot.record(new DocumentKey(query.collection(), id));
+            if (husks.size() < max
+                    && record != null
+                    && !record.isVisible(WITHOUT_HUSKS.hideHusks())
+                    && query.matches(record.row())) {
+                husks.add(id);
             }
-        }, husks::clear);
-        return husks;
+        });
+        return List.copyOf(husks);
     }
 
     /** Estimates the heap size, for a cache. */
     public long memoryBytes() {
-        return evaluated.stream().mapToLong(EvaluatedSet::memoryBytes).sum();
+        return evaluated.stream().mapToLong(EvaluatedSet::memoryBytes).sum()
+                + HEAP_PER_CREDENTIAL_BYTE * credentialMembers().bytes();
     }
 
     List<EvaluatedSet> evaluated() {
         return evaluated;
     }
 
-    /** Returns the state on which the sets were evaluated. */
-    Published.Position position() {
-        return position;
+    long polledDocuments() {
+        return evaluated.stream().mapToLong(EvaluatedSet::polledDocuments).sum();
     }
 
+    boolean readsClock() {
+        return evaluated.stream().anyMatch(set -> set.bound().readsClock());
+    }
+
+    /** Estimates the cost of running the queries. */
     long documentsRead() {
-        return evaluated.stream().mapToLong(EvaluatedSet::documentsRead).sum();
+        return evaluated.stream()
+                .mapToLong(set -> Math.max(set.documentsRead(), set.members().size()))
+                .sum();
     }
 
-    /**
-     * Returns true if the change index proves that the snapshot has the same sets.
-     *
-     * @param known a state that has these sets
-     * @param extraChanges how many changed documents may be read beyond {@link SyncThreshold#SET_CHECKED_CHANGES}
-     */
-    boolean holdAt(Published snapshot, Published.Position known, long extraChanges) {
-        if (snapshot.position().equals(known)) {
-            return true;
-        }
-        if (!snapshot.listsChangesAfter(known)) {
-            return false;
-        }
-        try (ChangeScan changes = snapshot.changes(collections, known.commit(), null)) {
-            long read = 0;
-            for (ChangeEntry change = changes.next(); change != null; change = changes.next()) {
-                if (SyncThreshold.SET_CHECKED_CHANGES.isExceededBy(++read - extraChanges)
-                        || areAffectedBy(change.key(), rowOf(snapshot, change.key()))) {
-                    return false;
-                }
-            }
-            return true;
-        }
-    }
-
-    /** @param row see {@link #rowOf} */
-    boolean areAffectedBy(DocumentKey key, @Nullable Row row) {
-        for (EvaluatedSet set : evaluated) {
-            if (set.query().collection().equals(key.collection()) && set.isAffectedBy(key.id(), row)) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    /** Returns the document as sets see it; null if it is absent or a husk. */
-    static @Nullable Row rowOf(Published snapshot, DocumentKey key) {
+    /** Returns null if the document is absent or a husk. */
+    static @Nullable Record recordOf(Published snapshot, DocumentKey key) {
         Record record = snapshot.record(key);
-        return record != null && record.isVisible(WITHOUT_HUSKS.hideHusks()) ? record.row(Typing.FLEXIBLE) : null;
+        return record != null && record.isVisible(WITHOUT_HUSKS.hideHusks()) ? record : null;
     }
 }

@@ -5,12 +5,16 @@ import io.ibid.core.auth.Permissions;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.store.read.Published;
+import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.Value;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sets of one login. It remembers its last evaluation, and repeats that only if a changed document affects it.
+ * The sets of one login. It remembers them for a few recent states, and derives those of another state from the changes.
  * Thread-safe.
  */
 public final class Membership {
@@ -33,22 +37,34 @@ public final class Membership {
         Membership find(PeerKey device, Grant grant, byte[] credential);
     }
 
-    /** Sets, and a state that is known to have them. */
-    record Verified(FilledSets sets, Published.Position position) {}
+    /** The head, the published state and the snapshots of requests are a few commits apart. */
+    private static final int RECENT_STATES = 8;
 
-    /** @param isRetry whether the token replaces one under which no session has synced */
-    private record Issued(FilledSets sets, boolean isRetry) {}
+    /** The steps in which {@code clock()} moves. The coarse one and the watcher's tick stay below a minute together. */
+    private static final long FINE_CLOCK_MS = 1_000;
+
+    private static final long COARSE_CLOCK_MS = 30_000;
+
+    /** Sets, and a state that is known to have them. */
+    private record Verified(FilledSets sets, Published.Position position) {}
 
     private final PermissionsTemplate template;
     private final Value.Struct arguments;
+    private final LongSupplier wallMs;
+    private final IssuedCredential issued = new IssuedCredential();
 
-    /** Every value is true for its own position, so a race between two threads can only cost time. */
-    private volatile @Nullable Verified newest;
+    /** The latest result comes first. Each is true for its own position, so a race between two threads can only cost time. */
+    private volatile List<Verified> recent = List.of();
 
-    /** The sets of the newest token, until a session has synced under them. A race can only cost an exchange. */
-    private volatile @Nullable Issued issued;
+    /** The state that a watch has reached, which no number of later heads displaces. */
+    private volatile @Nullable Verified followed;
 
-    /** @param nowMs the time of the login */
+    /** The value of {@code clock()}, which all states share. */
+    private volatile long clockMs;
+
+    private volatile Consumer<FilledSets> onChanged = sets -> {};
+
+    /** Creates the sets of a login for which the time stands still. */
     public Membership(PermissionsTemplate template, String user, long nowMs) {
         this(template, user, nowMs, () -> nowMs);
     }
@@ -57,58 +73,128 @@ public final class Membership {
     public Membership(PermissionsTemplate template, String user, long loginMs, LongSupplier wallMs) {
         this.template = template;
         this.arguments = SetDefinition.arguments(user, loginMs);
+        this.wallMs = wallMs;
     }
 
     public PermissionsTemplate template() {
         return template;
     }
 
+    /** Sets the listener for each new result. It runs on any thread, also on the loop and under the write lock. */
+    public void whenChanged(Consumer<FilledSets> listener) {
+        onChanged = listener;
+    }
+
     /**
-     * Returns the sets in any state of any store, including the head under the write lock. It may run queries, so the
-     * loop calls it only within the budget of {@link NarrowingWatches}.
+     * Returns the sets at the present time in any state of any store, including the head under the write lock. It may run
+     * queries, so the loop uses a {@link SetWatch} instead.
      *
      * @throws SetsUnavailableException if a set cannot be evaluated
      */
     public FilledSets at(Published snapshot) {
+        return derive(baseFor(snapshot.position()), snapshot, SetBudget.unlimited());
+    }
+
+    /** Like {@link #at}, but returns null for a first evaluation, and if the budget does not suffice. */
+    @Nullable
+    FilledSets tryAt(Published snapshot, SetBudget budget) {
+        Verified base = baseFor(snapshot.position());
         try {
-            Verified known = newest;
-            FilledSets sets = known != null && holds(known, snapshot)
-                    ? known.sets
-                    : new FilledSets(template, arguments, snapshot);
-            remember(new Verified(sets, snapshot.position()));
-            return sets;
+            return base == null ? null : derive(base, snapshot, budget);
+        } catch (SetBudget.ExhaustedException tooLong) {
+            return null;
+        }
+    }
+
+    private FilledSets derive(@Nullable Verified base, Published snapshot, SetBudget budget) {
+        FilledSets sets;
+        try {
+            long nowMs = advanceClock(base);
+            sets = base == null
+                    ? FilledSets.evaluate(template, arguments, snapshot, nowMs, budget)
+                    : base.sets.advance(base.position, snapshot, nowMs, budget);
         } catch (SetsUnavailableException named) {
             throw named;
         } catch (IbidException failure) {
             throw new SetsUnavailableException("the sets", failure);
         }
+        remember(
+                new Verified(sets, snapshot.position()),
+                budget.spent() > sets.documentsRead() / 2 + SyncThreshold.SET_LOOP_STEPS.value());
+        if (base == null || !base.sets.equals(sets)) {
+            onChanged.accept(sets);
+        }
+        return sets;
     }
+
+    private long advanceClock(@Nullable Verified base) {
+        long nowMs = wallMs.getAsLong();
+        long elapsedMs = Math.abs(nowMs - clockMs);
+        if (base == null
+                || elapsedMs >= COARSE_CLOCK_MS
+                || (elapsedMs >= FINE_CLOCK_MS
+                        && !SyncThreshold.SET_POLLED_DOCUMENTS.isExceededBy(base.sets.polledDocuments()))) {
+            clockMs = nowMs;
+        }
+        return clockMs;
+    }
+
+    /** Returns the newest known state that is not after the wanted one. */
+    private @Nullable Verified baseFor(Published.Position wanted) {
+        Verified best = null;
+        for (Verified known : recent) {
+            best = isBetter(known, best, wanted) ? known : best;
+        }
+        Verified watched = followed;
+        return watched != null && isBetter(watched, best, wanted) ? watched : best;
+    }
+
+    private static boolean isBetter(Verified known, @Nullable Verified best, Published.Position wanted) {
+        return (wanted.equals(known.position) || wanted.isAfter(known.position))
+                && (best == null || known.position.isAfter(best.position));
+    }
+
+    /** @param isRebuilt whether the result shares little memory with the others, so that only one of those stays */
+    private void remember(Verified result, boolean isRebuilt) {
+        List<Verified> kept = new ArrayList<>(List.of(result));
+        for (Verified known : recent) {
+            if (kept.size() < (isRebuilt ? 2 : RECENT_STATES) && !known.position.equals(result.position)) {
+                kept.add(known);
+            }
+        }
+        recent = kept;
+    }
+
+    void onFollowed(FilledSets sets, Published.Position position) {
+        Verified known = followed;
+        if (known == null || (!known.position.equals(position) && !known.position.isAfter(position))) {
+            followed = new Verified(sets, position);
+        }
+    }
+
+    // ---- devices before 0.6.0
 
     /** Records the sets of a new token. It may then sync once although they change, so that changes cannot starve a device. */
     public void onIssued(FilledSets sets) {
-        issued = new Issued(sets, issued != null);
+        issued.onIssued(sets);
     }
 
     /** Returns the permissions of the newest token; null once a session has synced under them. */
     public @Nullable Permissions awaitingSync() {
-        Issued token = issued;
-        return token == null ? null : token.sets.permissions();
+        return issued.awaitingSync();
     }
 
     public boolean awaitsSync(Permissions permissions) {
         return permissions.equals(awaitingSync());
     }
 
-    /** Estimates the heap size of the newest token's sets, unless they are the given ones. */
+    /** Estimates the heap size of the newest token's sets, beyond what they share with the given ones. */
     public long issuedBytesBeside(FilledSets counted) {
-        Issued token = issued;
-        return token == null || token.sets.equals(counted) ? 0 : token.sets.memoryBytes();
+        return issued.bytesBeside(counted);
     }
 
     public void onSynced(Permissions permissions) {
-        if (awaitsSync(permissions)) {
-            issued = null;
-        }
+        issued.onSynced(permissions);
     }
 
     /**
@@ -116,31 +202,12 @@ public final class Membership {
      * synced, or it has lost a value already. Otherwise returns null.
      */
     public @Nullable FilledSets outpacedSets(Permissions permissions) {
-        Issued token = issued;
-        Verified known = newest;
-        if (token == null || !token.sets.permissions().equals(permissions)) {
-            return null;
-        }
-        return token.isRetry || (known != null && !known.sets.includes(token.sets)) ? token.sets : null;
+        List<Verified> known = recent;
+        return issued.outpacedSets(permissions, known.isEmpty() ? null : known.getFirst().sets);
     }
 
     /** Returns whether a session may use all of these permissions under the present sets. */
     public boolean admits(Permissions permissions, FilledSets present) {
-        Issued token = issued;
-        return permissions.equals(present.permissions())
-                || (token != null && permissions.equals(token.sets.permissions()) && present.includes(token.sets));
-    }
-
-    /** Reads about as many changes as a new evaluation would read documents, at most. */
-    private static boolean holds(Verified known, Published snapshot) {
-        Published.Position from = known.position.isAfter(snapshot.position()) ? known.sets.position() : known.position;
-        return known.sets.holdAt(snapshot, from, known.sets.documentsRead());
-    }
-
-    void remember(Verified verified) {
-        Verified known = newest;
-        if (known == null || !known.position.isAfter(verified.position)) {
-            newest = verified;
-        }
+        return issued.admits(permissions, present);
     }
 }

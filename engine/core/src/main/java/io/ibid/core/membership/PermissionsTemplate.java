@@ -5,10 +5,12 @@ import static io.ibid.core.membership.Placeholders.invalid;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.auth.SetMembers;
 import io.ibid.core.error.NearestName;
+import io.ibid.core.query.data.Row;
 import io.ibid.core.threshold.TransportThreshold;
 import io.ibid.core.value.Value;
 import io.ibid.core.value.ValueOrder;
 import java.util.List;
+import java.util.SortedSet;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -19,11 +21,17 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PermissionsTemplate {
     private static final String SETS = "sets";
+    private static final int SETS_BEFORE_060 = 8;
 
     private final Value.Struct source;
     private final List<SetDefinition> sets;
     private final TemplateCheck check;
     private final ClaimValues claims;
+
+    /** These two are computed at their first use. Racing threads compute equal ones. */
+    private volatile @Nullable Permissions withSetParameters;
+
+    private volatile int bytesWithEmptySets;
 
     private PermissionsTemplate(
             Value.Struct source, List<SetDefinition> sets, TemplateCheck check, Value.Struct claims) {
@@ -46,6 +54,9 @@ public final class PermissionsTemplate {
      */
     public static PermissionsTemplate parse(Value.Struct permissions) {
         List<SetDefinition> sets = SetDefinition.parseAll(permissions.get(SETS));
+        if (!sets.isEmpty()) {
+            requireFitsToken(Placeholders.jsonBytes(permissions)); // bounds the sets before they are compiled
+        }
         TemplateCheck check = new TemplateCheck(sets, rulesOf(permissions));
         return new PermissionsTemplate(permissions, sets, check, Value.Struct.EMPTY).requireFitsToken();
     }
@@ -81,13 +92,16 @@ public final class PermissionsTemplate {
 
     /** A token carries the template only if it has sets. */
     private PermissionsTemplate requireFitsToken() {
-        int bytes = hasSets() ? Placeholders.jsonBytes(toValue()) : 0;
+        requireFitsToken(hasSets() ? Placeholders.jsonBytes(toValue()) : 0);
+        return this;
+    }
+
+    private static void requireFitsToken(int bytes) {
         if (TransportThreshold.PERMISSIONS_BYTES.isExceededBy(bytes)) {
             throw invalid(
                     "invalid permissions: their sets, rules and claims have " + bytes + " bytes, and the limit is "
                             + TransportThreshold.PERMISSIONS_BYTES.value() + "; use fewer or shorter ones");
         }
-        return this;
     }
 
     /**
@@ -109,6 +123,24 @@ public final class PermissionsTemplate {
         return List.copyOf(check.claims());
     }
 
+    /** Returns whether a server before 0.6.0 rejects the template. */
+    public boolean needs060() {
+        return sets.size() > SETS_BEFORE_060
+                || check.readsClock()
+                || GivenValue.partsOf(source.get(SETS)).stream()
+                        .anyMatch(set -> ((Value.Struct) set).indexOf("flatten") >= 0);
+    }
+
+    /** Returns the collections that the sets read. */
+    public SortedSet<String> collections() {
+        return check.collections();
+    }
+
+    /** Returns whether two versions of a document differ in a field that a set reads. */
+    public boolean readsDifference(String collection, Row a, Row b) {
+        return SetQuery.differIn(check.readOf(collection), a, b);
+    }
+
     public boolean hasSets() {
         return !sets.isEmpty();
     }
@@ -120,11 +152,29 @@ public final class PermissionsTemplate {
 
     /** Returns the rules as a credential states them, with sorted lists. The values must fit into one. */
     public Permissions filledWith(SetMembers members) {
-        return Permissions.parse(fill(set -> members.of(set).values().stream().sorted(ValueOrder.TOTAL).toList()));
+        return Permissions.parse(fill(set ->
+                members.of(set).values().stream().sorted(ValueOrder.TOTAL).toList()));
     }
 
     /** Returns the rules with the claims filled in, and with each set as an empty parameter. */
     public Permissions withSetParameters() {
+        Permissions known = withSetParameters;
+        if (known == null) {
+            known = compileWithSetParameters();
+            withSetParameters = known;
+        }
+        return known;
+    }
+
+    /** Returns the size of the JSON of {@link #withEmptySets}. */
+    int bytesWithEmptySets() {
+        if (bytesWithEmptySets == 0) {
+            bytesWithEmptySets = Placeholders.jsonBytes(fill(set -> List.of()));
+        }
+        return bytesWithEmptySets;
+    }
+
+    private Permissions compileWithSetParameters() {
         Placeholders.Values values =
                 (name, isList) -> check.setNames().contains(name) ? Value.MISSING : claims.get(name, isList);
         return Permissions.parseWithSets(

@@ -5,7 +5,6 @@ import static io.ibid.core.membership.Placeholders.invalid;
 import com.google.re2j.Pattern;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.function.Truth;
-import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.Value;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -15,11 +14,12 @@ import java.util.Map;
  * One element of a template's {@code sets}.
  *
  * @param query may have placeholders for claims
+ * @param flattens whether the set takes the elements of an array
  */
-record SetDefinition(String name, String query) {
+record SetDefinition(String name, String query, boolean flattens) {
     private static final Pattern NAME = Pattern.compile("[A-Za-z_][A-Za-z0-9_]*");
-    private static final String USER = "user";
-    private static final String NOW = "now";
+    static final String USER = "user";
+    static final String NOW = "now";
 
     /** Checks the form of the list and the names, but not the queries. */
     static List<SetDefinition> parseAll(Value sets) {
@@ -29,20 +29,17 @@ record SetDefinition(String name, String query) {
         if (!(sets instanceof Value.Array(List<Value> elements))) {
             throw invalid("invalid permissions: sets must be an array of objects with a name and a query");
         }
-        if (SyncThreshold.PERMISSION_SETS.isExceededBy(elements.size())) {
-            throw invalid("invalid permissions: they have " + elements.size() + " sets, and the limit is "
-                    + SyncThreshold.PERMISSION_SETS.value());
-        }
         Map<String, SetDefinition> byName = new LinkedHashMap<>();
         for (Value element : elements) {
             if (!(element instanceof Value.Struct fields
-                    && fields.size() == 2
+                    && fields.size() == (fields.get("flatten") instanceof Value.Bool ? 3 : 2)
                     && fields.get("name") instanceof Value.Text(String name)
                     && fields.get("query") instanceof Value.Text(String query))) {
                 throw invalid("invalid permissions: sets[" + byName.size()
-                        + "] must have the strings name and query, and no other field");
+                        + "] must have the strings name and query, and no other field than the boolean flatten");
             }
-            SetDefinition set = new SetDefinition(name, query);
+            SetDefinition set =
+                    new SetDefinition(name, query, fields.get("flatten").equals(Value.TRUE));
             if (!NAME.matches(name) || name.equals(USER) || name.equals(NOW)) {
                 throw set.rejected(
                         "its name must consist of letters, digits and _, and may not begin with a digit, or be user or now");

@@ -1,5 +1,6 @@
 package io.ibid.core.membership;
 
+import io.ibid.core.query.ColumnQuery;
 import io.ibid.core.query.Criterion;
 import io.ibid.core.query.PredicateIndex;
 import io.ibid.core.query.access.FieldUse;
@@ -7,11 +8,10 @@ import io.ibid.core.query.data.Row;
 import io.ibid.core.query.function.Truth;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
-import io.ibid.core.value.DocumentId;
+import io.ibid.core.store.record.Record;
 import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,22 +19,23 @@ import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the watches whose sets a changed document may affect: those to which it has given a value, and those whose
- * criteria it meets now. Loop only.
+ * Finds the watches whose sets a changed document may affect: those whose criteria it has met or meets now. Loop only.
  */
 final class SetIndex {
     private final TreeMap<String, OfCollection> byCollection = new TreeMap<>();
-    private final Map<SetWatch, List<Indexed>> byWatch = new LinkedHashMap<>();
+    private final Map<SetWatch, List<Indexing>> byWatch = new LinkedHashMap<>();
 
-    private record Indexed(
-            SetWatch watch, EvaluatedSet set, @Nullable List<Criterion> criteria) {}
+    /** @param set the set's position in the template */
+    private record Indexed(SetWatch watch, int set) {}
+
+    private record Indexing(ColumnQuery query, @Nullable List<Criterion> criteria) {}
 
     private static final class OfCollection {
         private final PredicateIndex<Indexed> byCriteria = new PredicateIndex<>();
-        private final Map<DocumentId, List<Indexed>> byDocument = new LinkedHashMap<>();
 
         /** How many sets read each field, other than the id. */
         private final Map<Path, Integer> fieldReaders = new TreeMap<>();
@@ -43,8 +44,7 @@ final class SetIndex {
         private int sets;
 
         /** @param change 1 for an added set, and -1 for a removed one */
-        void count(EvaluatedSet set, int change) {
-            FieldUse read = set.query().read();
+        void count(FieldUse read, int change) {
             sets += change;
             wholeReaders += read.whole() ? change : 0;
             for (Path path : read.paths()) {
@@ -68,21 +68,27 @@ final class SetIndex {
         }
     }
 
-    void add(SetWatch watch, FilledSets sets) {
-        List<Indexed> all = new ArrayList<>();
-        for (EvaluatedSet set : sets.evaluated()) {
-            OfCollection index = byCollection.computeIfAbsent(set.query().collection(), name -> new OfCollection());
-            Indexed indexed = new Indexed(watch, set, selective(set.query().criteria(), index.byCriteria));
-            index.count(set, 1);
-            index.byCriteria.add(indexed, indexed.criteria);
-            for (DocumentId document : set.documents()) {
-                index.byDocument
-                        .computeIfAbsent(document, id -> new ArrayList<>(1))
-                        .add(indexed);
+    /** Indexes a set again only if an earlier set that it names has changed. */
+    void put(SetWatch watch, FilledSets sets) {
+        List<Indexing> all = byWatch.computeIfAbsent(watch, added -> new ArrayList<>());
+        for (int i = 0; i < sets.evaluated().size(); i++) {
+            ColumnQuery query = sets.evaluated().get(i).bound();
+            Indexed indexed = new Indexed(watch, i);
+            if (i == all.size()) {
+                all.add(add(indexed, query));
+            } else if (!query.differsOnlyInTime(all.get(i).query)) {
+                drop(indexed, all.get(i));
+                all.set(i, add(indexed, query));
             }
-            all.add(indexed);
         }
-        byWatch.put(watch, all);
+    }
+
+    private Indexing add(Indexed indexed, ColumnQuery query) {
+        OfCollection index = byCollection.computeIfAbsent(query.collection(), name -> new OfCollection());
+        List<Criterion> criteria = selective(query.criteria(), index.byCriteria);
+        index.count(query.read(), 1);
+        index.byCriteria.add(indexed, criteria);
+        return new Indexing(query, criteria);
     }
 
     /** Avoids a test such as {@code ended IS MISSING}, which few sets may share but most documents meet. */
@@ -99,22 +105,19 @@ final class SetIndex {
     }
 
     void remove(SetWatch watch) {
-        for (Indexed indexed : byWatch.getOrDefault(watch, List.of())) {
-            String collection = indexed.set.query().collection();
-            OfCollection index = Objects.requireNonNull(byCollection.get(collection));
-            index.byCriteria.remove(indexed, indexed.criteria);
-            for (DocumentId document : indexed.set.documents()) {
-                index.byDocument.computeIfPresent(document, (id, sets) -> {
-                    sets.remove(indexed);
-                    return sets.isEmpty() ? null : sets;
-                });
-            }
-            index.count(indexed.set, -1);
-            if (index.sets == 0) {
-                byCollection.remove(collection);
-            }
+        List<Indexing> all = byWatch.remove(watch);
+        for (int i = 0; all != null && i < all.size(); i++) {
+            drop(new Indexed(watch, i), all.get(i));
         }
-        byWatch.remove(watch);
+    }
+
+    private void drop(Indexed indexed, Indexing indexing) {
+        OfCollection index = Objects.requireNonNull(byCollection.get(indexing.query.collection()));
+        index.byCriteria.remove(indexed, indexing.criteria);
+        index.count(indexing.query.read(), -1);
+        if (index.sets == 0) {
+            byCollection.remove(indexing.query.collection());
+        }
     }
 
     void clear() {
@@ -131,28 +134,30 @@ final class SetIndex {
     }
 
     /**
-     * Adds the watches that the document affects in this state.
+     * Visits the watches that are in step at {@code before}, and that the change of a document affects.
      *
-     * @param before a state at which all indexed sets hold; null if none is at hand
      * @return the number of sets that were tested
      */
-    int findAffected(@Nullable Published before, Published state, DocumentKey key, Collection<SetWatch> affected) {
+    int forEachAffected(Published before, Published after, DocumentKey key, Consumer<SetWatch> visitor) {
         OfCollection index = byCollection.get(key.collection());
         if (index == null) {
             return 0;
         }
-        Row row = FilledSets.rowOf(state, key);
-        List<Indexed> candidates = new ArrayList<>(index.byDocument.getOrDefault(key.id(), List.of()));
-        boolean isHeld = !candidates.isEmpty();
-        if (isHeld && before != null && index.areAlike(FilledSets.rowOf(before, key), row)) {
+        Row was = rowOf(before, key);
+        Row is = rowOf(after, key);
+        if (index.areAlike(was, is)) {
             return 0; // so the edit of a job costs the same, however many users have it
         }
-        index.byCriteria.find(null, row, candidates::add);
-        for (Indexed indexed : candidates) {
-            if (indexed.set.isAffectedBy(key.id(), row)) {
-                affected.add(indexed.watch);
+        return index.byCriteria.find(was, is, indexed -> {
+            if (indexed.watch.phase() instanceof SetWatch.InStep(FilledSets sets)
+                    && sets.evaluated().get(indexed.set).isAffectedBy(key.id(), is)) {
+                visitor.accept(indexed.watch);
             }
-        }
-        return candidates.size();
+        });
+    }
+
+    private static @Nullable Row rowOf(Published state, DocumentKey key) {
+        Record record = FilledSets.recordOf(state, key);
+        return record == null ? null : record.row();
     }
 }

@@ -1,94 +1,65 @@
 package io.ibid.core.membership;
 
-import io.ibid.core.auth.Permissions;
-import io.ibid.core.store.read.Published;
-import java.util.Objects;
+import io.ibid.core.env.Timers;
 import org.jspecify.annotations.Nullable;
 
-/** Follows one login's sets through the commits, for as long as they {@linkplain Membership#admits admit} its permissions. Loop only. */
+/** Follows one login's sets through the commits and the time. Loop only. */
 public final class SetWatch {
 
-    /** Called on the loop. The watch is closed before {@link #onChanged} and {@link #onFailed}. */
+    /** Called on the loop, in a task of the watcher's own. */
     public interface Listener {
-        /** Called when {@link SetWatch#seenCommit} may have grown after it was behind. */
+        /** Called when {@link SetWatch#current} has sets again, which may be other ones. */
         default void onAdvanced() {}
 
-        /** Called when the sets no longer admit the permissions. */
-        default void onChanged() {}
-
-        /** Called when the sets cannot be evaluated. */
+        /** Called when the sets cannot be evaluated. The watch is closed. */
         void onFailed(Throwable cause);
     }
 
+    /** In each phase, {@code evaluations} counts the runs on a worker since the watch was last in step. */
+    sealed interface WatchPhase {}
+
+    /** The sets are indexed, and hold wherever the watcher has examined the changes. */
+    record InStep(FilledSets sets) implements WatchPhase {}
+
+    /** The loop will try to update the sets. */
+    record AwaitingLoop(int evaluations) implements WatchPhase {}
+
+    record AwaitingWorker(int evaluations) implements WatchPhase {}
+
+    record OnWorker(int evaluations) implements WatchPhase {}
+
+    record Unwatched() implements WatchPhase {}
+
     private final SetWatcher watcher;
     private final Membership membership;
-    private final @Nullable Permissions permissions;
     private final Listener listener;
-    private final @Nullable RemainingRights remaining;
+    private WatchPhase phase = new AwaitingLoop(0);
 
-    /** Null until the first evaluation has given the expected permissions. */
-    private Membership.@Nullable Verified verified;
+    /** The timer of the next update for {@code clock()}; null unless the watch is in step and its sets call that. */
+    private Timers.@Nullable Timer tick;
 
-    /** Whether the sets are in the watcher's index, so that they hold wherever the watcher has got to. */
-    private boolean isIndexed;
-
-    SetWatch(
-            SetWatcher watcher,
-            Membership membership,
-            @Nullable Permissions permissions,
-            Listener listener,
-            @Nullable RemainingRights remaining) {
+    SetWatch(SetWatcher watcher, Membership membership, Listener listener) {
         this.watcher = watcher;
         this.membership = membership;
-        this.permissions = permissions;
         this.listener = listener;
-        this.remaining = remaining;
-    }
-
-    /** Returns the newest commit at which the sets are known to admit the permissions, or -1 if there is none yet. */
-    public long seenCommit() {
-        return verified == null ? -1 : seenSince(verified.position()).commit();
-    }
-
-    private Published.Position seenSince(Published.Position own) {
-        return isIndexed && watcher.examined().isAfter(own) ? watcher.examined() : own;
-    }
-
-    /** Returns the membership, which then needs to read only the changes after {@link #seenCommit}. */
-    public Membership membership() {
-        if (verified != null) {
-            membership.remember(new Membership.Verified(verified.sets(), seenSince(verified.position())));
-        }
-        return membership;
-    }
-
-    public Permissions permissions() {
-        return Objects.requireNonNull(permissions);
-    }
-
-    boolean admits(FilledSets sets) {
-        return permissions == null || membership.admits(permissions, sets);
     }
 
     /** Returns the sets at the newest published commit, or null while the watch is behind. */
     public @Nullable FilledSets current() {
-        return verified != null && seenCommit() >= watcher.head() ? verified.sets() : null;
+        shareProgress();
+        return phase instanceof InStep(FilledSets sets) && !watcher.hasBacklog() ? sets : null;
     }
 
-    void reportAdvance() {
-        if (permissions != null || current() != null) {
-            listener.onAdvanced();
+    public Membership membership() {
+        shareProgress();
+        return membership;
+    }
+
+    /** Spares the membership the changes that the watcher has examined. */
+    private void shareProgress() {
+        if (phase instanceof InStep(FilledSets sets)) {
+            membership.onFollowed(sets, watcher.examined());
         }
-    }
-
-    /** Returns null unless a loss narrows the rights, instead of ending the watch. */
-    public @Nullable RemainingRights remaining() {
-        return remaining;
-    }
-
-    /** Returns whether the sets give other permissions by now. */
-    public boolean isOutdated() {
-        return verified != null && !verified.sets().permissions().equals(permissions);
     }
 
     /** Idempotent. */
@@ -100,19 +71,26 @@ public final class SetWatch {
         return listener;
     }
 
-    void onVerified(Membership.Verified newest, boolean hasEnteredIndex) {
-        verified = newest;
-        isIndexed = hasEnteredIndex;
+    WatchPhase phase() {
+        return phase;
     }
 
-    boolean isIndexed() {
-        return isIndexed;
-    }
-
-    /** Stops {@link #seenCommit} where it is. */
-    void onLeftIndex() {
-        if (verified != null) {
-            onVerified(new Membership.Verified(verified.sets(), seenSince(verified.position())), false);
+    void enter(WatchPhase next) {
+        boolean isLegal = switch (next) {
+            case InStep entered -> phase instanceof AwaitingLoop;
+            case AwaitingLoop entered -> !(phase instanceof Unwatched);
+            case AwaitingWorker entered -> phase instanceof AwaitingLoop;
+            case OnWorker entered -> phase instanceof AwaitingWorker;
+            case Unwatched entered -> true;
+        };
+        if (!isLegal) {
+            throw new AssertionError("a watch cannot go from " + phase + " to " + next);
         }
+        shareProgress();
+        if (tick != null) {
+            tick.cancel();
+        }
+        tick = next instanceof InStep(FilledSets sets) && sets.readsClock() ? watcher.scheduleTick(this) : null;
+        phase = next;
     }
 }

@@ -1,59 +1,72 @@
 package io.ibid.core.membership;
 
-import io.ibid.core.auth.Permissions;
 import io.ibid.core.env.Logs;
 import io.ibid.core.env.Offload;
 import io.ibid.core.env.Timers;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.membership.SetWatch.AwaitingLoop;
+import io.ibid.core.membership.SetWatch.AwaitingWorker;
+import io.ibid.core.membership.SetWatch.InStep;
+import io.ibid.core.membership.SetWatch.OnWorker;
+import io.ibid.core.membership.SetWatch.Unwatched;
 import io.ibid.core.store.Commit;
 import io.ibid.core.store.change.Touch;
 import io.ibid.core.store.image.ChangeEntry;
 import io.ibid.core.store.image.ChangeScan;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.threshold.Ablation;
 import io.ibid.core.threshold.SyncThreshold;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Examines each commit once for all watches, and evaluates only the sets that it affects. A watch is in the
- * {@link SetIndex}, or waits for its evaluation, or is being evaluated off the loop. Each evaluation advances its watch,
- * so no stream of commits can starve one. Loop only.
+ * Examines each commit once for all watches, and updates only the sets that it affects. The loop makes a short update, and
+ * a worker a long one. The loop's budgets grow while commits outpace the work, so they can starve no watch. Loop only.
  */
 public final class SetWatcher {
     private static final Logger log = Logs.of(SetWatcher.class);
+
+    /** Each outpaced round multiplies a budget by 2 to this power, for at most so many rounds. */
+    private static final int GROWTH_BITS = 3;
+
+    private static final int GROWING_ROUNDS = 12;
+
+    /** What each update counts in a task of the loop, beside its steps. */
+    private static final int UPDATE_STEPS = 32;
 
     private final Timers timers;
     private final Offload offload;
     private final Supplier<Published> published;
     private final SetIndex index = new SetIndex();
     private final Set<SetWatch> watches = new LinkedHashSet<>();
-    private final Set<SetWatch> waiting = new LinkedHashSet<>();
-    private final Set<SetWatch> evaluating = new LinkedHashSet<>();
-    private final NarrowingWatches narrowing = new NarrowingWatches();
 
-    /** The newest published commit. */
-    private long head;
+    /** Invariant: each queue has exactly the watches in the phase of its name. */
+    private final Set<SetWatch> awaitingLoop = new LinkedHashSet<>();
 
-    /** The state up to which all changes were tested against the index. It is behind only during a backlog. */
+    private final Set<SetWatch> awaitingWorker = new LinkedHashSet<>();
+
+    /** The state at which the sets of all watches that are in step hold. It is the newest one, except during a backlog. */
     private Published.Position examined;
 
     private @Nullable Backlog backlog;
+    private boolean isTurnScheduled;
+    private int busyWorkers;
+    private long head;
     private long evaluations;
 
     /**
-     * Changes that are too many for one task of the loop. They are read from the change index of one snapshot.
+     * Changes that are too many for one task of the loop. They are read from the change index of {@code after}.
      *
-     * @param commit with {@code document}, the last entry that was examined
+     * @param last the last entry that was examined
+     * @param round how many backlogs have directly preceded this one
      */
     private record Backlog(
-            Published snapshot, long commit, @Nullable DocumentKey document) {}
+            Published before, Published after, @Nullable ChangeEntry last, int round) {}
 
     /** @param published opens the newest durable state, which the caller closes */
     public SetWatcher(Timers timers, Offload offload, Supplier<Published> published) {
@@ -68,38 +81,17 @@ public final class SetWatcher {
 
     /** Starts a watch that no change ends. It never calls the listener from within this call. */
     public SetWatch follow(Membership membership, SetWatch.Listener listener) {
-        return watch(membership, null, listener);
-    }
-
-    /** Starts to check that the sets give these permissions. It never calls the listener from within this call. */
-    public SetWatch watch(Membership membership, @Nullable Permissions permissions, SetWatch.Listener listener) {
-        SetWatch watch = new SetWatch(this, membership, permissions, listener, null);
+        SetWatch watch = new SetWatch(this, membership, listener);
         watches.add(watch);
-        waiting.add(watch);
-        startEvaluations();
+        awaitLoop(watch, 0);
         return watch;
     }
 
-    /** Like {@link #watch}, but if changes outpace the device, a loss only narrows {@link SetWatch#remaining}. */
-    public SetWatch watchNewSession(Membership membership, Permissions permissions, SetWatch.Listener listener) {
-        FilledSets issued = membership.outpacedSets(permissions);
-        if (issued != null) {
-            RemainingRights remaining = new RemainingRights(membership.template(), issued);
-            SetWatch watch = new SetWatch(this, membership, permissions, listener, remaining);
-            try (Published newest = published.get()) {
-                if (narrowing.tryAdd(watch, issued, newest)) {
-                    return watch;
-                }
-            }
-        }
-        return watch(membership, permissions, listener);
-    }
-
     void remove(SetWatch watch) {
-        narrowing.remove(watch);
-        watch.onLeftIndex();
+        watch.enter(new Unwatched());
         index.remove(watch);
-        waiting.remove(watch);
+        awaitingLoop.remove(watch);
+        awaitingWorker.remove(watch);
         watches.remove(watch);
     }
 
@@ -108,7 +100,7 @@ public final class SetWatcher {
         return head;
     }
 
-    /** Returns how often a watch was checked off the loop, since the database was opened. */
+    /** Returns how often a watch was brought up to date, since the database was opened. */
     public long evaluations() {
         return evaluations;
     }
@@ -117,12 +109,15 @@ public final class SetWatcher {
         return examined;
     }
 
+    boolean hasBacklog() {
+        return backlog != null;
+    }
+
     // ---- finding the affected watches
 
-    /** Called for each published commit, before any other part can send its content. */
+    /** Called for each published commit, before any other part can send its content. It calls no listener. */
     public void onCommit(Commit commit) {
         head = commit.id();
-        narrowing.onCommit(commit.after());
         if (backlog != null) {
             return;
         }
@@ -130,7 +125,8 @@ public final class SetWatcher {
             if (!isWatched(commit) || (!commit.isLarge() && tryExamine(commit))) {
                 examined = commit.after().position();
             } else {
-                continueLater(new Backlog(commit.after().acquire(), examined.commit(), null));
+                backlog = new Backlog(commit.before().acquire(), commit.after().acquire(), null, 0);
+                scheduleTurn();
             }
         } catch (IbidException failure) {
             restartAfter(failure);
@@ -158,59 +154,58 @@ public final class SetWatcher {
     }
 
     /** Wakes the watches that the document affects, and returns the cost of that in tests. */
-    private int examine(@Nullable Published before, Published state, DocumentKey key) {
-        List<SetWatch> affected = new ArrayList<>();
-        int tests = index.findAffected(before, state, key, affected);
-        for (SetWatch watch : affected) {
-            if (watch.isIndexed() && watch.seenCommit() < state.commitId()) {
-                watch.onLeftIndex();
-                index.remove(watch);
-                waiting.add(watch);
-            }
-        }
-        startEvaluations();
-        return 1 + tests;
+    private int examine(Published before, Published after, DocumentKey key) {
+        return 1 + index.forEachAffected(before, after, key, watch -> awaitLoop(watch, 0));
     }
 
-    private void continueLater(Backlog rest) {
-        backlog = rest;
-        timers.after(0, () -> {
-            if (rest.equals(backlog)) {
-                try {
-                    examineSlice(rest);
-                } catch (IbidException failure) {
-                    restartAfter(failure);
+    private void examineBacklog() {
+        long tests = 0;
+        while (backlog != null) {
+            Backlog slice = backlog;
+            if (!slice.after.listsChangesAfter(examined)) {
+                restart();
+                return;
+            }
+            try (ChangeScan changes = slice.last == null
+                    ? slice.after.changes(index.collections(), examined.commit(), null)
+                    : slice.after.changes(index.collections(), slice.last.commit(), slice.last.key())) {
+                for (ChangeEntry change = changes.next(); change != null; change = changes.next()) {
+                    tests += examine(slice.before, slice.after, change.key());
+                    if (SyncThreshold.SET_TURN_TESTS.isReachedBy(tests / growth(slice.round))) {
+                        backlog = new Backlog(slice.before, slice.after, change, slice.round);
+                        return;
+                    }
                 }
             }
-        });
+            examined = slice.after.position();
+            replaceBacklog(
+                    examined.commit() < head
+                            ? new Backlog(slice.after.acquire(), published.get(), null, slice.round + 1)
+                            : null);
+        }
     }
 
-    private void examineSlice(Backlog slice) {
-        Published snapshot = slice.snapshot;
-        if (!snapshot.listsChangesAfter(examined)) {
-            restart();
+    private void continueBacklog() {
+        if (backlog == null) {
             return;
         }
-        try (ChangeScan changes = snapshot.changes(index.collections(), slice.commit, slice.document)) {
-            long tests = 0;
-            for (ChangeEntry change = changes.next(); change != null; change = changes.next()) {
-                tests += examine(null, snapshot, change.key());
-                if (SyncThreshold.SET_TURN_TESTS.isReachedBy(tests)) {
-                    continueLater(new Backlog(snapshot, change.commit(), change.key()));
-                    return;
-                }
-            }
+        try {
+            examineBacklog();
+        } catch (IbidException failure) {
+            restartAfter(failure);
         }
-        examined = snapshot.position();
-        dropBacklog();
-        if (examined.commit() < head) {
-            continueLater(new Backlog(published.get(), examined.commit(), null));
+        if (backlog != null) {
+            return;
         }
         for (SetWatch watch : List.copyOf(watches)) {
-            if (watch.isIndexed()) {
-                watch.reportAdvance();
+            if (watch.current() != null) {
+                watch.listener().onAdvanced();
             }
         }
+    }
+
+    private static long growth(int rounds) {
+        return 1L << (GROWTH_BITS * Math.min(rounds, GROWING_ROUNDS));
     }
 
     private void restartAfter(IbidException failure) {
@@ -223,92 +218,139 @@ public final class SetWatcher {
 
     /** Checks every watch anew, because changes may have been missed. Idempotent. */
     public void restart() {
-        narrowing.endAll();
-        dropBacklog();
-        watches.forEach(SetWatch::onLeftIndex);
+        replaceBacklog(null);
+        awaitingWorker.clear();
+        isTurnScheduled = false;
+        for (SetWatch watch : watches) {
+            if (!(watch.phase() instanceof OnWorker)) {
+                awaitLoop(watch, 0);
+            }
+        }
         index.clear();
         try (Published newest = published.get()) {
             examined = newest.position();
             head = newest.commitId();
         }
-        watches.stream().filter(watch -> !evaluating.contains(watch)).forEach(waiting::add);
-        startEvaluations();
     }
 
-    private void dropBacklog() {
-        if (backlog != null) {
-            backlog.snapshot.close();
-            backlog = null;
+    private void replaceBacklog(@Nullable Backlog next) {
+        Backlog ended = backlog;
+        backlog = next;
+        if (ended != null) {
+            ended.before.close();
+            ended.after.close();
         }
     }
 
     /** Called after the loop has ended. */
     public void close() {
-        dropBacklog();
+        replaceBacklog(null);
     }
 
-    // ---- evaluating
+    // ---- updating
 
-    private void startEvaluations() {
-        while (!waiting.isEmpty() && !SyncThreshold.SET_CONCURRENT_EVALUATIONS.isReachedBy(evaluating.size())) {
-            SetWatch watch = waiting.iterator().next();
-            Evaluation evaluation = new Evaluation(watch);
-            offload.run(evaluation::run, evaluation::done);
-            waiting.remove(watch);
-            evaluating.add(watch);
+    Timers.Timer scheduleTick(SetWatch watch) {
+        return timers.after(SyncThreshold.SET_CLOCK_TICK_MS.startTimer(), () -> {
+            SyncThreshold.SET_CLOCK_TICK_MS.expired();
+            awaitLoop(watch, 0);
+        });
+    }
+
+    private void awaitLoop(SetWatch watch, int outdatedEvaluations) {
+        watch.enter(new AwaitingLoop(outdatedEvaluations));
+        awaitingLoop.add(watch);
+        scheduleTurn();
+    }
+
+    private void scheduleTurn() {
+        if (!isTurnScheduled && (backlog != null || !awaitingLoop.isEmpty())) {
+            // A short update precedes the sessions' own tasks, which would hide a missing gate.
+            timers.after(Ablation.UNGATEDSEND.isOn() ? 50 : 0, this::runTurn);
+            isTurnScheduled = true;
+        }
+    }
+
+    private void runTurn() {
+        isTurnScheduled = false;
+        try {
+            continueBacklog();
+            long steps = 0;
+            while (backlog == null && !awaitingLoop.isEmpty() && !SyncThreshold.SET_TURN_TESTS.isReachedBy(steps)) {
+                steps += UPDATE_STEPS + updateOnLoop(awaitingLoop.iterator().next());
+            }
+        } finally {
+            scheduleTurn();
+        }
+    }
+
+    /** Returns the steps that the attempt has taken. */
+    private long updateOnLoop(SetWatch watch) {
+        if (!(watch.phase() instanceof AwaitingLoop(int outdated))) {
+            throw new AssertionError("the loop's queue has a watch that is " + watch.phase());
+        }
+        awaitingLoop.remove(watch);
+        SetBudget budget = new SetBudget(SyncThreshold.SET_LOOP_STEPS.value() * growth(outdated));
+        FilledSets sets;
+        try (Published newest = published.get()) {
+            if (!newest.position().equals(examined)) {
+                restart(); // a salvage has replaced the state without a commit
+                return 0;
+            }
+            sets = watch.membership().tryAt(newest, budget);
+        } catch (IbidException failure) {
+            fail(watch, failure);
+            return budget.spent();
+        }
+        if (sets == null) {
+            watch.enter(new AwaitingWorker(outdated));
+            awaitingWorker.add(watch);
+            startWorkers();
+        } else {
             evaluations++;
+            index.put(watch, sets);
+            watch.enter(new InStep(sets));
+            watch.listener().onAdvanced();
+        }
+        return budget.spent();
+    }
+
+    private void startWorkers() {
+        while (!awaitingWorker.isEmpty() && !SyncThreshold.SET_CONCURRENT_EVALUATIONS.isReachedBy(busyWorkers)) {
+            SetWatch watch = awaitingWorker.iterator().next();
+            if (!(watch.phase() instanceof AwaitingWorker(int outdated))) {
+                throw new AssertionError("the workers' queue has a watch that is " + watch.phase());
+            }
+            Membership membership = watch.membership();
+            OnWorker working = new OnWorker(outdated);
+            offload.run(() -> updateOffLoop(membership), failure -> onWorkerDone(watch, failure));
+            busyWorkers++;
+            awaitingWorker.remove(watch);
+            watch.enter(working);
         }
     }
 
-    private final class Evaluation {
-        private final SetWatch watch;
-        private final Membership membership;
-        private Membership.@Nullable Verified result;
-
-        Evaluation(SetWatch watch) {
-            this.watch = watch;
-            this.membership = watch.membership();
+    private void updateOffLoop(Membership membership) {
+        try (Published snapshot = published.get()) {
+            membership.onFollowed(membership.at(snapshot), snapshot.position());
         }
+    }
 
-        /** Runs off the loop. */
-        void run() {
-            try (Published snapshot = published.get()) {
-                result = new Membership.Verified(membership.at(snapshot), snapshot.position());
-            }
+    private void onWorkerDone(SetWatch watch, @Nullable Throwable failure) {
+        if (--busyWorkers < 0) {
+            throw new AssertionError("more evaluations of sets have ended than have begun");
         }
-
-        void done(@Nullable Throwable failure) {
-            boolean isWanted = evaluating.remove(watch) && watches.contains(watch);
-            startEvaluations();
-            if (!isWanted) {
-                return;
-            }
-            if (result == null) {
-                watch.close();
-                watch.listener().onFailed(Objects.requireNonNull(failure));
-            } else if (!watch.admits(result.sets())) {
-                watch.close();
-                watch.listener().onChanged();
+        if (watch.phase() instanceof OnWorker(int outdated)) {
+            if (failure == null) {
+                awaitLoop(watch, outdated + 1);
             } else {
-                catchUp(result);
-                watch.reportAdvance();
+                fail(watch, failure);
             }
         }
+        startWorkers();
+    }
 
-        /** Returns the watch to the index, unless the commits during its evaluation need another one. */
-        private void catchUp(Membership.Verified verified) {
-            try (Published newest = published.get()) {
-                if (verified.sets().holdAt(newest, verified.position(), 0)) {
-                    index.add(watch, verified.sets());
-                    watch.onVerified(new Membership.Verified(verified.sets(), newest.position()), true);
-                    return;
-                }
-            } catch (IbidException failure) {
-                log.debug("Cannot read the newest changes, so the next evaluation reports the failure", failure);
-            }
-            watch.onVerified(verified, false);
-            waiting.add(watch);
-            startEvaluations();
-        }
+    private void fail(SetWatch watch, Throwable cause) {
+        remove(watch);
+        watch.listener().onFailed(cause);
     }
 }

@@ -6,6 +6,7 @@ import io.ibid.core.auth.Permissions;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.ColumnQuery;
+import io.ibid.core.query.access.FieldUse;
 import io.ibid.core.query.syntax.Expression;
 import io.ibid.core.query.syntax.Parser;
 import io.ibid.core.query.syntax.QueryException;
@@ -17,6 +18,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** Validates a template by filling it with samples, and records how it uses its placeholders. Immutable. */
@@ -29,6 +32,11 @@ final class TemplateCheck {
 
     private final Set<String> claims = new TreeSet<>();
     private final Set<String> requiredClaims = new TreeSet<>();
+
+    /** What the sets read of each collection. */
+    private final TreeMap<String, FieldUse> reads = new TreeMap<>();
+
+    private boolean readsClock;
 
     TemplateCheck(List<SetDefinition> sets, Value.Struct rules) {
         sets.forEach(set -> uses.put(set.name(), 0));
@@ -63,7 +71,9 @@ final class TemplateCheck {
             }
             return sample(name, isList);
         });
-        ColumnQuery unused = new ColumnQuery(text, arguments);
+        ColumnQuery compiled = new ColumnQuery(text, arguments);
+        reads.merge(compiled.collection(), compiled.read(), FieldUse::and);
+        readsClock |= compiled.readsClock();
         NegatedLists negated = NegatedLists.of(ColumnQuery.parse(text));
         for (String set : uses.keySet()) {
             if (negated.hasParameter(set)) {
@@ -123,6 +133,18 @@ final class TemplateCheck {
             value = new Value.Array(List.of(value));
         }
         return value;
+    }
+
+    SortedSet<String> collections() {
+        return new TreeSet<>(reads.keySet());
+    }
+
+    FieldUse readOf(String collection) {
+        return reads.getOrDefault(collection, FieldUse.NOTHING);
+    }
+
+    boolean readsClock() {
+        return readsClock;
     }
 
     int uses(String set) {

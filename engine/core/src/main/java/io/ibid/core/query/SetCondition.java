@@ -59,7 +59,7 @@ public final class SetCondition implements IdCondition {
         return argumentsOf(setsOf(condition), name -> MerkleSet.EMPTY);
     }
 
-    private static SortedSet<String> setsOf(Expression condition) {
+    static SortedSet<String> setsOf(Expression condition) {
         SortedSet<String> names = new TreeSet<>();
         Trees.any(condition, node -> {
             if (node instanceof Expression.Parameter parameter) {
@@ -79,8 +79,12 @@ public final class SetCondition implements IdCondition {
 
     public SetCondition with(Function<String, MerkleSet> values) {
         Value.Struct next = argumentsOf(sets, values);
-        long bytes = sets.stream().map(values).mapToLong(MerkleSet::bytes).sum();
-        return new SetCondition(text, where, sets, next, filter.withArguments(next, STEPS_PER_BYTE * bytes));
+        long steps = stepsFor(sets.stream().map(values).toList());
+        return new SetCondition(text, where, sets, next, filter.withArguments(next, steps));
+    }
+
+    static long stepsFor(Collection<MerkleSet> sets) {
+        return STEPS_PER_BYTE * sets.stream().mapToLong(MerkleSet::bytes).sum();
     }
 
     /** Returns a condition with empty sets, in which each test that names one of these sets is TRUE. */
@@ -115,8 +119,12 @@ public final class SetCondition implements IdCondition {
 
     /** See {@link SubscriptionQuery#criteria}. It reads no set that is too large for them. */
     public List<List<Criterion>> criteria() {
+        return criteriaOf(where, text, arguments);
+    }
+
+    static List<List<Criterion>> criteriaOf(Expression where, String text, Value.Struct arguments) {
         return new Criteria(part -> {
-                    Value value = constant(part);
+                    Value value = ConditionFilter.constant(part, text, arguments);
                     boolean isLong = value instanceof Value.Array(List<Value> elements)
                             && QueryThreshold.CONDITION_CRITERIA.isExceededBy(elements.size());
                     return isLong ? null : value;

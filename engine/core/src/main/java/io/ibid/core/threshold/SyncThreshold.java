@@ -343,20 +343,30 @@ public enum SyncThreshold implements Threshold {
     /** Time after which {@code doctor} gives up on a peer that does not respond. */
     DOCTOR_TIMEOUT_MS(Range.limit(45_000)),
 
-    /** Sets in one login's permissions. */
-    PERMISSION_SETS(Range.limit(8)),
-    /** Values of one set. Further ones are dropped in the set's order. */
-    SET_VALUES(Range.limit(4_096)),
-    /** Size of a set's value in the JSON of the permissions. A larger value is skipped. */
-    SET_VALUE_BYTES(Range.limit(1_024)),
+    /** Values of one set at the server. Further ones are dropped in the set's order. */
+    SET_VALUES(Range.limit(250_000)),
+    /** Size of one set's values at the server, as a credential would state them. Further ones are dropped likewise. */
+    SET_BYTES(Range.limit(32 << 20)),
+    /** Heap for what one set remembers of its documents. Beyond it, a removal may run the set's query again. */
+    SET_REFERENCE_BYTES(Range.limit(256 << 20)),
+    /** Size of a set's value as JSON. A larger value is skipped. */
+    SET_VALUE_BYTES(Range.limit(64 << 10)),
+    /** Values of one set in a credential. */
+    SET_CREDENTIAL_VALUES(Range.limit(4_096)),
+    /** Size of a set's value in the JSON of a credential. A larger value counts only towards the server. */
+    SET_CREDENTIAL_VALUE_BYTES(Range.limit(1_024)),
+    /** Documents and values that the loop handles to update one login's sets. A worker makes a longer update. */
+    SET_LOOP_STEPS(Range.tunable(256, 1, 8)),
+    /** Time between two updates of a session's sets that call {@code clock()}. */
+    SET_CLOCK_TICK_MS(Range.limit(10_000)),
+    /** Documents that a login's sets may test again at every change of the time. With more, their clock moves in coarse steps. */
+    SET_POLLED_DOCUMENTS(Range.limit(64)),
     /** Nested objects and arrays in a set's value. A deeper value is skipped. */
     SET_VALUE_LEVELS(Range.limit(8)),
-    /** Changed documents that are read to show that a login's sets are the same. After more, the sets are evaluated. */
+    /** Changed documents that an update of sets may read beyond the cost of their queries. After more, those run. */
     SET_CHECKED_CHANGES(Range.tunable(256, 1, 4)),
     /** Changed documents and tests of sets in one task of the loop. Later tasks examine the rest. */
     SET_TURN_TESTS(Range.tunable(2_048, 1, 8)),
-    /** Documents that the loop may read after one commit, for the sets of all narrowing sessions. */
-    SET_NARROWING_DOCUMENTS(Range.limit(32_768)),
     /** Logins whose sets the watcher evaluates at the same time. */
     SET_CONCURRENT_EVALUATIONS(Range.tunable(2, 1, 1));
 

@@ -17,7 +17,7 @@ public enum ThresholdGroup {
     SYNC(SyncThreshold.values()[0]),
     RELAY(SyncThreshold.SIGNED_BATCH_VERSIONS),
     DIAGNOSIS(SyncThreshold.REJECTION_REPORTED_MS),
-    MEMBERSHIP(SyncThreshold.PERMISSION_SETS),
+    MEMBERSHIP(SyncThreshold.SET_VALUES),
     CHANNEL(ChannelThreshold.values()[0]),
     ROUTE(ChannelThreshold.ROUTE_HOPS),
     TRANSPORT(TransportThreshold.values()[0]),

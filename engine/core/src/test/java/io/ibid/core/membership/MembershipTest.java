@@ -6,23 +6,33 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ibid.core.auth.Permissions;
+import io.ibid.core.query.data.Row;
+import io.ibid.core.query.data.StructRow;
+import io.ibid.core.query.data.Typing;
 import io.ibid.core.store.image.ChangeScan;
 import io.ibid.core.store.read.Published;
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.threshold.ThresholdGroup;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Json;
+import io.ibid.core.value.MerkleSet;
 import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("slow")
 final class MembershipTest {
@@ -131,7 +141,8 @@ final class MembershipTest {
                 FIVE_RULES + " OR _id IN {{b}}",
                 MINE + " ORDER BY n DESC",
                 "SELECT job FROM members WHERE who = 'all'"));
-        List<Value> kept = sets.sets().getFirst().values();
+        List<Value> kept =
+                uuids(2_000).reversed().stream().filter(job -> reads(sets, job)).toList();
         assertThat(kept)
                 .hasSizeGreaterThan(310)
                 .isEqualTo(uuids(2_000).reversed().subList(0, kept.size()));
@@ -201,13 +212,100 @@ final class MembershipTest {
     }
 
     @Test
-    void each_threshold_holds() {
-        Tuning tuning = Tuning.production();
-        try (Tuning.Scope scope = tuning.install()) {
-            assertThatThrownBy(() ->
-                            template(RULE, Stream.generate(() -> MINE).limit(9).toArray(String[]::new)))
-                    .hasMessageContaining("9 sets, and the limit is 8");
+    void a_set_flattens_arrays_and_lists_by_one_level() {
+        Membership ann = ann(RULE, "FLAT SELECT job FROM members");
+        for (String job : List.of("[2, 1, 2, [3], null]", "4", "{'k': 5}", "[]", "null", "[1]")) {
+            store.execute("INSERT INTO members DOCUMENTS ({'job': " + job + "})");
+        }
+        store.execute("INSERT INTO COLLECTION members (job LIST) DOCUMENTS ({'_id': 1, 'job': [7, 6]}), ({'job': []})");
+        store.execute("UPDATE COLLECTION members (job LIST) SET job = [8, 7, 6] WHERE _id = 1");
+        assertThat(Json.write(new Value.Array(values(ann)))).isEqualTo("[2,1,[3],4,{\"k\":5},7,6,8]");
+        assertThat(store.sets(ann).sets().getFirst().skipped()).isOne();
 
+        store.execute("DELETE FROM members WHERE job[0] = 2");
+        assertThat(values(ann)).contains(Value.of(1)).doesNotContain(Value.of(2));
+        assertThat(store.sets(ann).sets().getFirst().skipped()).isZero();
+        store.share(
+                "ann",
+                List.of(new Value.Array(
+                        IntStream.range(10, 10_010).<Value>mapToObj(Value::of).toList())));
+        assertThat(values(ann)).hasSize(10_006);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {25, 1_000})
+    void an_array_beyond_the_credential_counts_towards_the_server(int size) {
+        store.share("ann", List.of(new Value.Array(uuids(size)), new Value.Array(uuids(2_000))));
+        FilledSets sets = store.sets(ann("ANY l IN {{a}} SATISFIES _id IN l END", MINE));
+        assertThat(uuids(size + 1).stream().filter(job -> sets.full().mayRead("jobs", DocumentId.of(job))))
+                .hasSize(size);
+        assertThat(sets.forLogin(0).truncated()).containsExactly("a");
+        assertThat(sets.sets().getFirst().skippedExamples().getFirst().reason()).contains("flatten");
+    }
+
+    @Test
+    void a_chain_may_have_many_sets() {
+        List<Value> sets = new ArrayList<>();
+        for (int i = 0; i < 100; i++) {
+            String query = i == 0 ? MINE : "SELECT job FROM members WHERE job IN :s" + (i - 1);
+            sets.add(Value.Struct.of(Map.of("name", Value.of("s" + i), "query", Value.of(query))));
+        }
+        Membership ann = store.login(
+                PermissionsTemplate.parse(source("_id IN {{s99}}").with("sets", new Value.Array(sets))), "ann");
+        assertThat(values(ann)).isEmpty();
+        store.share("ann", uuids(1));
+        assertThat(store.sets(ann).credentialMembers().bySet()).containsOnlyKeys("s99");
+    }
+
+    @Test
+    void a_husk_gives_nothing_and_is_named() {
+        store.execute(
+                "INSERT INTO members DOCUMENTS ({'_id': 1, 'who': 'ann', 'job': 1}), ({'_id': 2, 'who': 'ann', 'job': 2})");
+        store.leaveHusks(" WHERE _id = 1");
+        Membership ann = ann(RULE, MINE);
+        assertThat(values(ann)).containsExactly(Value.of(2));
+        assertThat(store.sets(ann).skippedHusks("a", store.store.written(), 5))
+                .containsExactly(DocumentId.of(Value.of(1)));
+    }
+
+    private static Row shareUntil(long until) {
+        return StructRow.of(
+                (Value.Struct) Json.parse("{\"_id\":1,\"who\":\"ann\",\"job\":\"red\",\"until\":" + until + "}"),
+                Typing.FLEXIBLE);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"until > clock()", "coalesce(until, :now) > :now - 7", "clock() BETWEEN 3000 AND until"})
+    void a_prolonged_share_gives_more_and_a_shortened_one_does_not(String test) {
+        FilledSets sets = store.sets(ann(RULE, MINE + " AND " + test));
+        assertThat(sets.givesMore("members", shareUntil(5_000), shareUntil(5_001), 1_000))
+                .isTrue();
+        assertThat(sets.givesMore("members", shareUntil(5_000), shareUntil(4_000), 1_000))
+                .isFalse();
+        assertThat(sets.givesMore("members", null, shareUntil(4_000), 1_000)).isTrue();
+    }
+
+    @Test
+    void an_assumed_document_reaches_later_sets_and_is_not_remembered() {
+        store.share("red", uuids(1));
+        Membership ann = ann("_id IN {{b}}", MINE, "SELECT job FROM members WHERE who IN :a");
+        SortedSet<DocumentKey> keys = new TreeSet<>(List.of(new DocumentKey("members", DocumentId.of(Value.of(1)))));
+        assertThat(store.sets(ann)
+                        .assuming(store.store.written(), keys, key -> shareUntil(0))
+                        .full()
+                        .members()
+                        .size())
+                .isOne();
+        assertThat(values(ann)).isEmpty();
+    }
+
+    @Test
+    void each_threshold_holds() {
+        Tuning tuning = Tuning.production()
+                .with(SyncThreshold.SET_VALUES, 4_150)
+                .with(SyncThreshold.SET_BYTES, 30_000)
+                .with(SyncThreshold.SET_REFERENCE_BYTES, 10_000);
+        try (Tuning.Scope scope = tuning.install()) {
             List<Value> unfit = List.of(
                     Value.of(1.5),
                     Value.NULL,
@@ -215,7 +313,7 @@ final class MembershipTest {
                     Json.parse("[null]"),
                     new Value.Binary(new byte[1]),
                     Json.parse("[[[[[[[[[1]]]]]]]]]"),
-                    Value.of("\"".repeat(300)),
+                    new Value.Array(uuids(2_000)),
                     Value.of("!".repeat(100_000)));
             store.share("ann", unfit);
             Membership ann = ann(RULE, MINE);
@@ -231,19 +329,24 @@ final class MembershipTest {
             assertThat(values(ann)).isEmpty();
             store.share("ann", numbers);
             store.settle();
-            assertThat(watches).allMatch(watching -> watching.hasChanged);
-            assertThat(values(ann)).isEqualTo(numbers.subList(0, 4_096));
-            assertThat(reads(store.sets(ann), Value.of(4_095))).isTrue();
+            FilledSets sets = watches.getLast().sets();
+            assertThat(sets.sets().getFirst().values()).isEqualTo(numbers.subList(0, 4_150));
+            assertThat(sets.forLogin(0).limited()).containsExactly("a");
+            assertThat(sets.credentialMembers().of("a")).isEqualTo(MerkleSet.of(numbers.subList(0, 4_096)));
 
-            ann.onIssued(store.sets(ann));
-            ann.onIssued(store.sets(ann));
-            List<SetWatch> outpaced = Stream.generate(() -> store.new Watching(ann).watch)
-                    .limit(8)
-                    .toList();
-            assertThat(outpaced.getFirst().remaining()).isNotNull();
-            assertThat(outpaced.getLast().remaining()).isNull();
-            outpaced.getFirst().close();
-            assertThat(store.new Watching(ann).watch.remaining()).isNotNull();
+            store.share(
+                    "cat",
+                    IntStream.range(0, 70)
+                            .<Value>mapToObj(i -> Value.of(i + "\"".repeat(300)))
+                            .toList());
+            PermissionsTemplate polled = template(RULE, MINE + " AND clock() - n > 0");
+            WatchedStore.Watching cat = store.new Watching(store.login(polled, "cat"));
+            WatchedStore.Watching dan = store.new Watching(store.login(polled, "dan"));
+            store.settle();
+            store.passTime(10_000);
+            store.settle();
+            assertThat(cat.sets().sets().getFirst().tooLargeForCredential()).isEqualTo(24);
+            assertThat(cat.sets().credentialMembers()).isEqualTo(dan.sets().credentialMembers());
         }
         assertThat(tuning.coverage().gaps(ThresholdGroup.MEMBERSHIP.members())).isEmpty();
     }

@@ -2,6 +2,7 @@ package io.ibid.core.membership;
 
 import static io.ibid.core.membership.WatchedStore.source;
 import static io.ibid.core.membership.WatchedStore.template;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ibid.core.value.Json;
@@ -46,11 +47,10 @@ final class SetDefinitionTest {
             SELECT COUNT(*) FROM m | a set
             SELECT x FROM m USE IDS 'a' | USE
             SELECT name FROM system:collections | system collection
-            SELECT x FROM m WHERE until > clock() | clock()
+            SELECT x FROM m WHERE until > clock(1, 2, 3) | clock
             SELECT siblings(x) FROM m | siblings()
             SELECT x FROM m WHERE subscribed(m) | subscribed()
             SELECT x FROM m WHERE may_write('m', _id) | may_write()
-            SELECT x FROM m ORDER BY clock() | clock()
             SELECT x FROM m WHERE who = :usr | :user, :now and the sets before it
             SELECT x FROM m WHERE who IN :b | :user, :now and the sets before it
             SELECT x FROM m WHERE who IN {{a}} | as :a
@@ -65,6 +65,7 @@ final class SetDefinitionTest {
     @CsvSource(delimiter = '|', textBlock = """
             {} | must be an array
             [{"name":"a"}] | sets[0] must have
+            [{"name":"a","query":"","flatten":1}] | the boolean flatten
             [{"name":"user","query":""}] | its name must
             [{"name":"a b","query":""}] | its name must
             [{"name":"a","query":""},{"name":"a","query":""}] | the same name
@@ -72,6 +73,14 @@ final class SetDefinitionTest {
     void a_malformed_list_is_rejected(String sets, String cause) {
         assertThatThrownBy(() -> PermissionsTemplate.parse(source("true").with("sets", Json.parse(sets))))
                 .hasMessageContaining(cause);
+    }
+
+    @Test
+    void a_set_may_call_the_clock_but_a_rule_may_not() {
+        assertThat(template("true", MINE).needs060()).isFalse();
+        assertThat(template("true", MINE + " AND until > clock()").needs060()).isTrue();
+        assertThatThrownBy(() -> template("_id IN {{a}} AND _id < clock()", MINE))
+                .hasMessageContaining("clock()");
     }
 
     @Test

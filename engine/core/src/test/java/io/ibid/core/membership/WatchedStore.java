@@ -23,31 +23,52 @@ import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A store with a watcher, whose loop and workers run only when the test lets them. */
 final class WatchedStore implements AutoCloseable {
-    private final TestStore opened = new TestStore(1);
-    final Store store = opened.store;
+    private final TestStore opened;
+    final Store store;
     private final Deque<Runnable> tasks = new ArrayDeque<>();
-    final SetWatcher watcher = new SetWatcher(this::post, this::offload, store::published);
+    final SetWatcher watcher;
 
-    /** One watch, and whether it has ended. */
+    private final List<Runnable> ticks = new ArrayList<>();
+    long wallMs = 1_000_000;
+    int offloads;
+
+    WatchedStore() {
+        this(1);
+    }
+
+    private WatchedStore(int device) {
+        opened = new TestStore(device);
+        store = opened.store;
+        watcher = new SetWatcher(this::post, this::offload, store::published);
+    }
+
+    /** One watch, and how often it has reported. */
     final class Watching implements SetWatch.Listener {
         final SetWatch watch;
-        boolean hasChanged;
+        int advances;
 
         Watching(Membership membership) {
-            watch = watcher.watchNewSession(membership, sets(membership).permissions(), this);
+            watch = watcher.follow(membership, this);
+        }
+
+        FilledSets sets() {
+            return Objects.requireNonNull(watch.current());
         }
 
         @Override
-        public void onChanged() {
-            hasChanged = true;
+        public void onAdvanced() {
+            assertThat(watch.current()).isNotNull();
+            advances++;
         }
 
         @Override
@@ -56,12 +77,16 @@ final class WatchedStore implements AutoCloseable {
         }
     }
 
-    /** Returns permissions with the sets a, b, c and so on, and one rule for reading jobs. */
+    /** Returns permissions with the sets a, b, c and so on, and one rule for reading jobs. A query may begin with FLAT. */
     static Value.Struct source(String rule, String... queries) {
         List<Value> sets = new ArrayList<>();
         for (String query : queries) {
-            sets.add(Value.Struct.of(
-                    Map.of("name", Value.of(Character.toString('a' + sets.size())), "query", Value.of(query))));
+            Value.Struct set = Value.Struct.of(Map.of(
+                    "name",
+                    Value.of(Character.toString('a' + sets.size())),
+                    "query",
+                    Value.of(query.replace("FLAT ", ""))));
+            sets.add(query.startsWith("FLAT ") ? set.with("flatten", Value.TRUE) : set);
         }
         Value read = Json.parse("{\"queriesByCollection\":{\"jobs\":[" + Json.write(Value.of(rule)) + "]}}");
         return Value.Struct.of(Map.of("sets", new Value.Array(sets), "read", read));
@@ -72,11 +97,13 @@ final class WatchedStore implements AutoCloseable {
     }
 
     private Timers.Timer post(long delayMs, Runnable task) {
-        tasks.add(task);
-        return () -> tasks.remove(task);
+        Collection<Runnable> queue = delayMs == 0 ? tasks : ticks;
+        queue.add(task);
+        return () -> queue.remove(task);
     }
 
     private void offload(Runnable work, Consumer<@Nullable Throwable> done) {
+        offloads++;
         tasks.add(() -> {
             work.run();
             tasks.add(() -> done.accept(null));
@@ -86,6 +113,28 @@ final class WatchedStore implements AutoCloseable {
     void runTasks(int most) {
         for (int i = 0; i < most && !tasks.isEmpty(); i++) {
             tasks.remove().run();
+        }
+    }
+
+    /** Moves the wall clock, and fires the timers. */
+    void passTime(long ms) {
+        wallMs += ms;
+        while (!ticks.isEmpty()) {
+            ticks.removeFirst().run();
+        }
+    }
+
+    Membership login(PermissionsTemplate template, String user) {
+        return new Membership(template, user, 0, () -> wallMs);
+    }
+
+    /** Deletes the members with this condition, while another device edits them. */
+    void leaveHusks(String where) {
+        try (WatchedStore other = new WatchedStore(2 + (int) watcher.head())) {
+            other.write(other.opened.changeFrom(opened));
+            other.execute("UPDATE members SET who = who, job = job" + where);
+            execute("DELETE FROM members" + where);
+            write(opened.changeFrom(other.opened));
         }
     }
 

@@ -356,6 +356,11 @@ public final class TestStore implements AutoCloseable {
         }
     }
 
+    /** Decides a unit with all documents of the other store. */
+    public Change changeFrom(TestStore other) {
+        return (Change) store.head().unit(TestUnit.since(other, 0));
+    }
+
     /** Asserts that the integrity check finds nothing, and closes the store. */
     @Override
     public void close() {
