@@ -7,6 +7,7 @@ import io.ibid.core.auth.Permissions;
 import io.ibid.core.auth.SetMembers;
 import io.ibid.core.env.Logs;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.error.RetriedOnFullHeap;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.LoginTable;
 import io.ibid.core.store.image.SetTable;
@@ -189,10 +190,15 @@ final class OwnRights implements OwnSets {
             return;
         }
         present.moveTo(after);
-        logins.applySets(
-                /* hasGained= */ !next.members().minus(before.held().members()).isEmpty());
-        if (!next.members().equals(before.held().members())) {
-            sync.setOwnPermissions(present.permissions());
+        announce(before.held().members(), present.permissions());
+    }
+
+    /** This must finish, because the next session would find no difference to repeat it for. */
+    @RetriedOnFullHeap
+    private void announce(SetMembers before, Permissions now) {
+        logins.applySets(/* hasGained= */ !now.members().minus(before).isEmpty());
+        if (!now.members().equals(before)) {
+            sync.setOwnPermissions(now);
             onChanged.run();
         }
     }

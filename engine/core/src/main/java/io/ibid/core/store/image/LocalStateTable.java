@@ -28,7 +28,7 @@ public final class LocalStateTable {
     }
 
     public static SortedMap<String, Value> list(Snapshot snapshot, String namespace) {
-        SortedMap<String, Value> entries = new TreeMap<>();
+        TreeMap<String, Value> entries = new TreeMap<>();
         forEach(snapshot, namespace, entries::put);
         return entries;
     }
