@@ -285,6 +285,22 @@ class FollowedSetsTest {
     }
 
     @Test
+    void a_staged_document_that_leaves_the_query_while_its_value_is_lost_is_updated() {
+        create(0, 1, 1);
+        create(1, 40, 8_000);
+        connect("SELECT * FROM photos WHERE text != 'closed'", 1_500);
+        assertThat(held(device, 0, 40)).isZero();
+        unshare(id(0));
+        lab.write(server, t -> Lab.set(t, PHOTOS, id(0), "text", "closed"));
+        lab.run(300);
+        share(id(0));
+        lab.run(10_000);
+        assertThat(held(device, 1, 40)).isEqualTo(39);
+        assertThat(held(device, 0, 1) == 0 ? "closed" : Shops.text(device, id(0)))
+                .isEqualTo("closed");
+    }
+
+    @Test
     void work_beyond_the_credential_bypasses_neighbours_without_a_refusal() {
         create(0, 1, 1);
         create(1, 400, 1);

@@ -26,7 +26,8 @@ public record HeldSets(SetMembers members, SetMembers pending, long epoch, long 
 
     /**
      * Returns the sets after a login or an exchange of the same user, unless these are newer. A truncated set of the
-     * credential proves no loss.
+     * credential proves no loss. A loss ends the epoch, because only a reconciliation then brings the signatures of the
+     * documents that have become read-only.
      */
     public HeldSets adopt(LoginSets login) {
         if (login.evaluatedAtMs() <= evaluatedAtMs) {
@@ -36,6 +37,11 @@ public record HeldSets(SetMembers members, SetMembers pending, long epoch, long 
         for (String set : login.truncated()) {
             next = next.with(set, members.of(set).plus(next.of(set)));
         }
-        return changedTo(next, login.evaluatedAtMs());
+        HeldSets adopted = changedTo(next, login.evaluatedAtMs());
+        return members.minus(next).isEmpty() ? adopted : adopted.withoutEpoch();
+    }
+
+    public HeldSets withoutEpoch() {
+        return new HeldSets(members, SetMembers.EMPTY, NO_EPOCH, evaluatedAtMs);
     }
 }

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The documents that one half of {@link Permissions}, reading or writing, covers. Immutable. */
@@ -189,6 +190,14 @@ public final class Rules {
     /** Returns whether it depends on sets which documents of the collection are covered. */
     public boolean namesSets(String collection) {
         return !coversAll(collection) && conditions(collection).stream().anyMatch(rule -> rule.bySets() != null);
+    }
+
+    /** Returns how many values of sets the rules of the collection list. */
+    public long setValues(String collection) {
+        return conditions(collection).stream()
+                .flatMap(rule -> Stream.ofNullable(rule.bySets()))
+                .mapToLong(SetCondition::valueCount)
+                .sum();
     }
 
     /** Returns the rules by which a gain or a loss of these values can change what is covered of the collection. */

@@ -113,6 +113,14 @@ public final class SetCondition implements IdCondition {
         return sets;
     }
 
+    /** Returns how many values the sets have. */
+    public long valueCount() {
+        return sets.stream()
+                .mapToLong(
+                        name -> ((Value.Array) arguments.get(name)).elements().size())
+                .sum();
+    }
+
     public boolean matches(Row row) {
         return filter.matches(row);
     }

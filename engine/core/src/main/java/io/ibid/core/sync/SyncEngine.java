@@ -243,6 +243,9 @@ public final class SyncEngine {
                     .filter(session -> !isSameLogin || !session.followsOwnSets())
                     .forEach(session -> session.fail(FaultCode.STOPPING, "the session restarts with a new login"));
         }
+        if (!isSameLogin && login.sets() != null) {
+            receivers.onOtherSets();
+        }
         setOwnPermissions(own);
         if (!isSameCredential) {
             warnOfUnreadableSubscriptions();
@@ -342,7 +345,7 @@ public final class SyncEngine {
 
     /** Called for each published commit, in order. */
     public void onCommit(Commit commit) {
-        receivers.onCommit(commit);
+        receivers.onCommit(commit, host.access());
         host.recentChanges().add(commit);
         host.peers().onCommit(commit);
         status.scheduleRefresh();

@@ -188,8 +188,10 @@ public enum SyncThreshold implements Threshold {
      * sent out of order.
      */
     TRACKED_DOCUMENTS(Range.tunable(10_000, 1, 4)),
-    /** Values of sets in one page of a difference, and pending values that a returning device names. With more, it reconciles. */
+    /** Values of sets in one page of a difference. */
     SETS_PAGE_BYTES(Range.tunable(4 << 10, 1, 40)),
+    /** Gained and lost values that a returning device names. With more, it reconciles. */
+    SETS_READY_BYTES(Range.tunable(32 << 10, 1, 40)),
     /** Buckets of sets in one response to a device that compares them. */
     SETS_RESPONSE_BYTES(Range.tunable(128 << 10, 1, 600)),
     /**

@@ -70,7 +70,7 @@ public final class MerkleSet {
 
         private static Bucket leaf(Value value) {
             ByteWriter key = new ByteWriter().u8(0);
-            OrderedKey.append(key, value);
+            OrderedKey.appendBody(key, value);
             return new Bucket(NO_CHILDREN, value, 1, key.size(), Hash.of(key));
         }
 

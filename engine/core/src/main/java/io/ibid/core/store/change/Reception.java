@@ -45,8 +45,8 @@ public interface Reception {
         return false;
     }
 
-    /** Whether an entry that is not admitted is dropped without a refusal, because the sender has withdrawn the right to read it meanwhile. */
-    default boolean isWithdrawn(DocumentKey key) {
+    /** Whether the sender decides what this store's user may read. It may withdraw a right after it has sent a document. */
+    default boolean isFromSourceOfRights() {
         return false;
     }
 

@@ -17,6 +17,7 @@ import io.ibid.core.store.change.Refusals;
 import io.ibid.core.store.change.Repetitions;
 import io.ibid.core.store.image.EvictedVersion;
 import io.ibid.core.store.image.Image;
+import io.ibid.core.store.image.LoginTable;
 import io.ibid.core.store.image.RetainedDocuments;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.PlainDocument;
@@ -177,10 +178,11 @@ final class UnitDecision {
     private boolean refuses(IncomingUnit.Staged staged) {
         DocumentKey key = staged.key();
         VersionVector vv = staged.vv();
-        if (!unit.reception().admits(key) && !signed.admits(staged)) {
-            if (unit.reception().isWithdrawn(key)) {
+        if (unit.reception().isFromSourceOfRights()) {
+            if (isWithdrawn(key)) {
                 return true;
             }
+        } else if (!unit.reception().admits(key) && !signed.admits(staged)) {
             Refusals.Refused refused = new Refusals.Refused(Refusals.Reason.PERMISSION, 0, Refusals.NEVER);
             if (unit.reception().mayReveal(key)) {
                 refuse(staged, head.vv(key), refused);
@@ -220,6 +222,12 @@ final class UnitDecision {
         } else {
             refusals.list(key, refused);
         }
+    }
+
+    /** Only a stored loss drops an entry, since a crash would undo any other. The sweep of such a loss evicts the document. */
+    private boolean isWithdrawn(DocumentKey key) {
+        return !unit.reception().admits(key)
+                && !LoginTable.presentPermissions(image).mayRead(key.collection(), key.id());
     }
 
     private boolean isIgnorableDeletion(IncomingUnit.Staged staged) {

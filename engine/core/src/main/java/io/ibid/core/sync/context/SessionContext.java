@@ -32,6 +32,9 @@ public interface SessionContext {
     /** Requests a new credential for neighbours. The session continues. */
     void refreshCredential();
 
+    /** Makes the next dial exchange the token first. */
+    void onCredentialOutdated();
+
     /**
      * Submits received changes, to be decided by the remote peer's sets at that time. If that peer cannot follow a change of
      * them, the session ends and the write fails.

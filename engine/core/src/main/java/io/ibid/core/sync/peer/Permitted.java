@@ -39,9 +39,14 @@ public final class Permitted {
         return IdLookup.of(snapshot, collection, conditions);
     }
 
-    /** Like {@link #lookup}, but also returns null for a collection that is cheap to scan. */
+    /** Like {@link #lookup}, but also returns null for a collection that is cheap to scan, and for sets too large to sort on the loop. */
     public @Nullable IdLookup lookupIfLarge(Published snapshot, String collection) {
+        long values =
+                anyOf.stream().mapToLong(rules -> rules.setValues(collection)).sum();
         long documents = snapshot.source(ReadSettings.SHOWN).count(collection);
-        return SyncThreshold.INDEXED_BACKFILL_DOCUMENTS.isExceededBy(documents) ? lookup(snapshot, collection) : null;
+        return SyncThreshold.INDEXED_BACKFILL_DOCUMENTS.isExceededBy(documents)
+                        && !SyncThreshold.SHORTLIST_DOCUMENTS.isExceededBy(values)
+                ? lookup(snapshot, collection)
+                : null;
     }
 }

@@ -87,7 +87,7 @@ final class AcceptancePolicy implements Reception {
     }
 
     @Override
-    public boolean isWithdrawn(DocumentKey key) {
+    public boolean isFromSourceOfRights() {
         return remote.publishesSets();
     }
 

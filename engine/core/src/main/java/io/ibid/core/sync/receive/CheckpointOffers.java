@@ -85,7 +85,8 @@ final class CheckpointOffers {
                 && mayResume.test(partial.queries())
                 && isUnfinished(partial.queries(), token)
                 && !hasBackfill()) {
-            offer(new InterruptedLane(partial.queries(), List.of(), checkpoint, partial.tags(), List.of(), 0));
+            offer(new InterruptedLane(
+                    partial.queries(), List.of(), checkpoint, partial.tags(), List.of(), 0, /* isRewound= */ false));
         }
     }
 

@@ -16,6 +16,7 @@ import java.util.SortedSet;
  * @param tags the sender's filter tags at the checkpoint
  * @param needed documents before the checkpoint that a NEED has requested again
  * @param tokenCommit for the live lane, the commit of the resume token that its changes follow; 0 for a backfill
+ * @param isRewound whether the checkpoints of the segments may hold for other queries or tags
  */
 record InterruptedLane(
         SortedSet<QueryKey> queries,
@@ -23,7 +24,8 @@ record InterruptedLane(
         Message.Checkpoint checkpoint,
         SortedMap<String, Long> tags,
         List<Message.NeededDocument> needed,
-        long tokenCommit) {
+        long tokenCommit,
+        boolean isRewound) {
 
     InterruptedLane {
         if (tokenCommit != 0 && checkpoint.commit() <= tokenCommit) {
@@ -38,7 +40,8 @@ record InterruptedLane(
 
     /** Returns this backfill without its queries, so that no session resumes it. */
     InterruptedLane withoutQueries() {
-        return new InterruptedLane(Collections.emptySortedSet(), segments, checkpoint, tags, needed, tokenCommit);
+        return new InterruptedLane(
+                Collections.emptySortedSet(), segments, checkpoint, tags, needed, tokenCommit, isRewound);
     }
 
     /**
@@ -55,7 +58,7 @@ record InterruptedLane(
         }
         List<Segment> whole = segments.stream().map(Segment::share).toList();
         discard();
-        return new InterruptedLane(queries, whole, checkpoint, tags, first, tokenCommit);
+        return new InterruptedLane(queries, whole, checkpoint, tags, first, tokenCommit, isRewound);
     }
 
     void discard() {

@@ -41,6 +41,12 @@ final class ProgressiveApplier {
     /** The staged size of the batches that this session has submitted. */
     private long submittedBytes;
 
+    /** The sender's commit up to which its changes of our sets are known to be applied. */
+    private long setsAppliedUpTo;
+
+    /** Exceeds {@link #setsAppliedUpTo} while a batch waits for the sets. */
+    private long setsAwaitedUpTo;
+
     ProgressiveApplier(
             ReceiveContext context,
             ReceiveLanes lanes,
@@ -75,7 +81,7 @@ final class ProgressiveApplier {
     /** Commits a batch if one is ready. */
     void applyNextBatch() {
         // Documents on their way from staging to the store would be missing from the response to HELD.
-        if (writer.isBusy() || held.isBusy() || !context.areSetsApplied()) {
+        if (writer.isBusy() || held.isBusy()) {
             return;
         }
         long batchBytesMin = batchBytesMin();
@@ -85,7 +91,7 @@ final class ProgressiveApplier {
                     // The token can record only one progressive backfill.
                     && queries.keysOf(lane.queries()).containsAll(tokens.partialQueries())
                     && (weakensNoCompleteQuery() || Ablation.PROGMULTI.isOn())) {
-                List<Segment> read = lane.staging().readUpTo(liveLaneCommit());
+                List<Segment> read = readBehindSets(lane);
                 if (!read.isEmpty()) {
                     int ready = prebuilder.prepareBatch(read);
                     if (ready > 0) {
@@ -95,6 +101,22 @@ final class ProgressiveApplier {
                 }
             }
         }
+    }
+
+    /** Returns the segments that are ahead of neither the live lane nor our sets, which may never stop changing. */
+    private List<Segment> readBehindSets(ReceiveLane lane) {
+        List<Segment> read = lane.staging().readUpTo(liveLaneCommit());
+        if (read.isEmpty() || context.areSetsApplied()) {
+            return read;
+        }
+        if (setsAwaitedUpTo == setsAppliedUpTo && read.getLast().readAt() > setsAppliedUpTo) {
+            setsAwaitedUpTo = read.getLast().readAt();
+            context.afterSets(() -> {
+                setsAppliedUpTo = setsAwaitedUpTo;
+                applyNextBatch();
+            });
+        }
+        return lane.staging().readUpTo(Math.min(liveLaneCommit(), setsAppliedUpTo));
     }
 
     /**

@@ -144,6 +144,7 @@ final class ReceiveLane {
         staging.prepend(earlier.segments());
         staging.setCheckpoint(earlier.checkpoint());
         tags = earlier.tags();
+        isRewound = earlier.isRewound() && !earlier.segments().isEmpty();
         needed = List.copyOf(earlier.needed());
     }
 
@@ -243,7 +244,8 @@ final class ReceiveLane {
                 checkpointOf(cut),
                 currentTags,
                 new ArrayList<>(),
-                0);
+                0,
+                isRewound);
     }
 
     /** Removes and returns the changes of the live lane that the CUT closes. */
@@ -275,7 +277,7 @@ final class ReceiveLane {
         List<Segment> segments = Stream.concat(closed.stream(), staging.seal().stream())
                 .map(Segment::share)
                 .toList();
-        return new InterruptedLane(token.complete(), segments, checkpoint, tags, List.of(), token.commit());
+        return new InterruptedLane(token.complete(), segments, checkpoint, tags, List.of(), token.commit(), isRewound);
     }
 
     /**
@@ -292,7 +294,7 @@ final class ReceiveLane {
             return null;
         }
         transitionTo(Phase.INTERRUPTED);
-        return new InterruptedLane(keys, staging.takeAll(), checkpoint, tags, needed, 0);
+        return new InterruptedLane(keys, staging.takeAll(), checkpoint, tags, needed, 0, isRewound);
     }
 
     @Override

@@ -229,7 +229,9 @@ public final class Receiver {
      * Without a token our RESUME names no evictions, so they follow in FORGET.
      */
     public void onRemoteBackfillOffer() {
-        if (phase instanceof Phase.Loading || phase.start() == Start.WITHOUT_TOKEN) {
+        if (phase instanceof Phase.Loading
+                ? sets == null || !mayLoadPosition()
+                : phase.start() == Start.WITHOUT_TOKEN) {
             readEvictions(context.published(), EvictionPosition.after(0), evicted -> {
                 // With more evictions, our sender has not resumed the lane, or the next session reconciles.
                 if (!SyncThreshold.RESUME_EVICTIONS.isExceededBy(evicted.size())) {
@@ -239,6 +241,13 @@ public final class Receiver {
                     }
                 }
             });
+        }
+    }
+
+    private boolean mayLoadPosition() {
+        try (Published now = context.published()) {
+            ResumeToken token = tokens.peek(now);
+            return token != null && token.commit() > 0;
         }
     }
 
@@ -258,6 +267,9 @@ public final class Receiver {
      * returns whether that may happen.
      */
     public boolean mayResumeWithoutToken(Published snapshot) {
+        if (phase instanceof Phase.Loading && sets != null && tokens.peek(snapshot) == null) {
+            return true;
+        }
         if (phase.start() == Start.WITHOUT_TOKEN) {
             return tokens.current() == null; // a progressive backfill has a token without a position
         }
@@ -274,7 +286,7 @@ public final class Receiver {
                 () -> from.commit() <= head ? EvictionReporter.evictedFrom(from, snapshot) : List.of(),
                 all -> {
                     List<EvictionPosition> evicted = evictions.withoutLost(all);
-                    tokens.noteEviction(evicted.isEmpty() ? 0 : head);
+                    tokens.noteEviction(all.isEmpty() ? 0 : head);
                     then.accept(evicted);
                 });
     }
@@ -677,6 +689,8 @@ public final class Receiver {
                 offers.onEviction();
                 revisionAtEviction = queries.revision();
                 reportEvicted(evicted, commit.id());
+            } else if (context.access().login().sets() != null) {
+                tokens.noteEviction(commit.id()); // a parked query may have selected the lost documents
             }
         }
     }

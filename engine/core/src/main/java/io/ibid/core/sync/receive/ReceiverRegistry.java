@@ -6,12 +6,14 @@ import io.ibid.core.env.PeerKey;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.store.Commit;
 import io.ibid.core.store.Writer;
+import io.ibid.core.store.change.Touch;
 import io.ibid.core.store.image.SavedSegment;
 import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.image.Token;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.context.SessionContext;
 import io.ibid.core.sync.context.SyncConfig;
+import io.ibid.core.sync.peer.Access;
 import io.ibid.core.sync.progress.InitialSync;
 import io.ibid.core.sync.progress.ProgressiveSync;
 import io.ibid.core.sync.progress.ResumeToken;
@@ -197,10 +199,29 @@ public final class ReceiverRegistry {
     }
 
     /** Restarts the interrupted backfills after an eviction, which may remove documents on which they build. */
-    public void onCommit(Commit commit) {
-        if (commit.evicts()) {
+    public void onCommit(Commit commit, Access access) {
+        if (commit.evicts() && !evictsOnlyLost(commit, access)) {
             interrupted.restartBackfills();
         }
+    }
+
+    /** Called for another user or other rules with sets, whose evictions {@link #onCommit} would take for losses. */
+    public void onOtherSets() {
+        interrupted.restartBackfills();
+    }
+
+    /** No backfill needs the documents that this peer's sets no longer cover, because a gain brings them whole. */
+    private static boolean evictsOnlyLost(Commit commit, Access access) {
+        if (access.login().sets() == null
+                || commit.behindReleasedCopy().stream().anyMatch(access::mayReceive)) {
+            return false;
+        }
+        for (Touch touch : commit.touched()) {
+            if (touch.evicted() && access.mayReceive(touch.key())) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /**

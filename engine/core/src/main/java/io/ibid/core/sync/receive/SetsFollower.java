@@ -29,6 +29,9 @@ final class SetsFollower {
     /** A request names at most one bucket for so many bytes of its response. */
     private static final int BYTES_PER_BUCKET = 256;
 
+    /** Responses stop growing once one takes this long, so that they stay within the server's deadline for the next request. */
+    private static final long SLOW_RESPONSE_MS = 2_000;
+
     private sealed interface Phase extends CheckedPhase<Phase> {
         record AwaitingRoot() implements Phase {}
 
@@ -36,7 +39,8 @@ final class SetsFollower {
          * @param differing the buckets that are left, beginning with those of the request in flight
          * @param bytesMax starts small and doubles, so that a short session makes progress too
          */
-        record Comparing(SetsStep.State goal, Deque<SetsStep.Wanted> differing, int bytesMax) implements Phase {}
+        record Comparing(SetsStep.State goal, Deque<SetsStep.Wanted> differing, int bytesMax, long requestedAtMs)
+                implements Phase {}
 
         /** @param pending the pending values of the {@link SetsFollower#draft} */
         record Following(SetMembers pending) implements Phase {}
@@ -100,7 +104,7 @@ final class SetsFollower {
         if (!root.login()
                 .equals(SetsStep.Root.loginHash(
                         user, context.access().ownPermissions().toValue()))) {
-            context.session().refreshCredential();
+            context.session().onCredentialOutdated();
             context.session()
                     .fail(FaultCode.STOPPING, "the session restarts, because its token has other rules than the login");
             return;
@@ -110,7 +114,8 @@ final class SetsFollower {
         draft = new SetMembers(named);
         Deque<SetsStep.Wanted> differing = new ArrayDeque<>();
         root.sets().forEach((set, hash) -> compare(set, List.of(), hash, differing));
-        requestNext(new Phase.Comparing(root.state(), differing, SyncThreshold.SETS_PAGE_BYTES.intValue()));
+        requestNext(new Phase.Comparing(
+                root.state(), differing, SyncThreshold.SETS_PAGE_BYTES.intValue(), context.monotonicMs()));
     }
 
     private void compare(String set, List<Integer> digits, MerkleSet.Hash theirs, Deque<SetsStep.Wanted> differing) {
@@ -161,27 +166,25 @@ final class SetsFollower {
             }
         }
         children.forEach(comparing.differing::addFirst);
-        int bytesMax = (int) SyncThreshold.SETS_RESPONSE_BYTES.cap(2L * comparing.bytesMax);
-        requestNext(new Phase.Comparing(comparing.goal, comparing.differing, bytesMax));
+        boolean isSlow = context.monotonicMs() - comparing.requestedAtMs > SLOW_RESPONSE_MS;
+        int bytesMax =
+                isSlow ? comparing.bytesMax : (int) SyncThreshold.SETS_RESPONSE_BYTES.cap(2L * comparing.bytesMax);
+        requestNext(new Phase.Comparing(comparing.goal, comparing.differing, bytesMax, context.monotonicMs()));
     }
 
-    /** Many pending values are not named, since a reconciliation finds their documents at less cost and can resume. */
+    /** Many changed values are not named, since a reconciliation finds their documents at less cost and can resume. */
     private void finishComparing(SetsStep.State state) {
         HeldSets before = own.held();
         HeldSets changed = before.changedTo(draft, state.atMs());
-        HeldSets next = fitsPage(changed.pending())
-                ? changed
-                : new HeldSets(draft, SetMembers.EMPTY, HeldSets.NO_EPOCH, state.atMs());
         SetMembers lost = before.members().minus(draft);
+        boolean fits =
+                !SyncThreshold.SETS_READY_BYTES.isExceededBy(changed.pending().bytes() + lost.bytes());
+        HeldSets next = fits ? changed : changed.withoutEpoch();
         apply(next, state);
-        context.session()
-                .send(new Message.Sets(new SetsStep.Ready(
-                        next.epoch(), next.pending().toValue(), fitsPage(lost) ? lost.toValue() : Value.Struct.EMPTY)));
+        SetsStep ready =
+                new SetsStep.Ready(next.epoch(), next.pending().toValue(), fits ? lost.toValue() : Value.Struct.EMPTY);
+        context.session().send(new Message.Sets(ready));
         onReady.run();
-    }
-
-    private static boolean fitsPage(SetMembers values) {
-        return !SyncThreshold.SETS_PAGE_BYTES.isExceededBy(values.bytes());
     }
 
     // ---- following

@@ -87,6 +87,13 @@ final class TokenTracker {
         return current;
     }
 
+    /** Returns the token from which {@link #load} would start. */
+    @Nullable
+    ResumeToken peek(Published snapshot) {
+        ResumeToken cached = context.progress().token(context.remote());
+        return cached == null ? readStored(snapshot) : cached;
+    }
+
     private @Nullable ResumeToken readStored(Published snapshot) {
         Token stored = snapshot.token(context.sender());
         try {

@@ -165,7 +165,8 @@ final class FilterTags {
         SortedMap<String, Long> tags = new TreeMap<>(readRules);
         if (sets != null) {
             for (Map.Entry<String, Long> rules : readRules.entrySet()) {
-                tags.put(rules.getKey(), rules.getValue() ^ (sets.tagOf(rules.getKey()) & HASH_BITS));
+                long tag = rules.getValue();
+                tags.put(rules.getKey(), tag == Rules.TAG_NONE ? tag : tag ^ (sets.tagOf(rules.getKey()) & HASH_BITS));
             }
         }
         for (String collection : access.scopes().byCollection().keySet()) {

@@ -245,6 +245,11 @@ final class HeldInquiry {
             doublings = Math.min(doublings + 1, DOUBLINGS_MAX);
         }
 
+        /** Drops the filters, which lack the documents that were sent since. */
+        void dropFilters() {
+            filters.clear();
+        }
+
         /** Drops the filters. From a CUT on, all departures are tracked. */
         void onCut() {
             assertSettled("a CUT");

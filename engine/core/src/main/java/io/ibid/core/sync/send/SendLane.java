@@ -263,6 +263,7 @@ final class SendLane {
         gained.add(shift);
         if (!shift.gained().isEmpty()) {
             stream.restartScan(stream.baseline());
+            candidates.dropFilters();
             queue().clearSent(); // the narrower rights may have withheld these
         }
     }
@@ -304,7 +305,8 @@ final class SendLane {
             return;
         }
         if (subscriptions.selects(collection, record)) {
-            append(item, record);
+            // A backfill may not have brought the document yet, and a progressive batch cannot ask for it.
+            append(number() == 0 ? item : new SendQueue.Evicted(item.key()), record);
         } else if (candidates.add(item.key())) {
             append(new SendQueue.Stale(item.key()), record);
         }

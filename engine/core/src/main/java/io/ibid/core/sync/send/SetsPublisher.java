@@ -266,7 +266,10 @@ public final class SetsPublisher extends SetFilter {
 
     @Override
     long tagOf(String collection) {
-        return sets.served().read().namesSets(collection) ? epoch : 0;
+        return sets.served().read().namesSets(collection)
+                        || sets.served().write().namesSets(collection)
+                ? epoch
+                : 0;
     }
 
     @Override

@@ -567,6 +567,11 @@ public final class Session implements Link.Handler, SessionContext {
     }
 
     @Override
+    public void onCredentialOutdated() {
+        link.credentialOutdated();
+    }
+
+    @Override
     public void refreshCredential() {
         link.refreshCredential();
     }
@@ -765,6 +770,9 @@ public final class Session implements Link.Handler, SessionContext {
             return;
         }
         boolean isOpen = isOpen();
+        if (!areRightsCurrent()) {
+            keepalive.onFrameReceived(nowMs()); // the gate has paused the reading, so silence proves nothing
+        }
         keepalive.stretchTo(in.keepaliveFactor());
         Keepalive.Verdict verdict = keepalive.check(
                 nowMs(), !(phase instanceof Phase.Handshaking), wasEstablished(), isCrowded(), idleRole());

@@ -53,7 +53,7 @@ public sealed interface SetsStep {
      * Device: it has the sets of the {@link Root}.
      *
      * @param pending the values whose documents it may lack in this epoch
-     * @param lost some of the values that it has just lost, whose documents may now need signatures
+     * @param lost the values that it has just lost, whose documents may now need signatures
      */
     record Ready(long epoch, Value.Struct pending, Value.Struct lost) implements SetsStep {}
 
