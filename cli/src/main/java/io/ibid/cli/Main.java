@@ -9,6 +9,7 @@ import io.ibid.cli.admin.DoctorCommand;
 import io.ibid.cli.admin.FeedsCommand;
 import io.ibid.cli.admin.KeysCommand;
 import io.ibid.cli.admin.LimitsCommand;
+import io.ibid.cli.admin.LoginsCommand;
 import io.ibid.cli.admin.PermissionsCommand;
 import io.ibid.cli.admin.ProvidersCommand;
 import io.ibid.cli.admin.RevocationsCommand;
@@ -84,6 +85,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
             SubscriptionsCommand.class,
             KeysCommand.class,
             PermissionsCommand.class,
+            LoginsCommand.class,
             RevocationsCommand.class,
             ProvidersCommand.class,
             AuthorityCommand.class,

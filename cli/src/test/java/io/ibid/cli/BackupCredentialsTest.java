@@ -236,7 +236,8 @@ final class BackupCredentialsTest {
                         "demo: restored the API key ann (admin",
                         "other: restored the API key ben",
                         "generated operator key",
-                        "--void-credentials");
+                        "--void-credentials",
+                        "--hold-logins");
         assertThat(List.of(status(admin), status(login), status(firstOperator))).containsOnly(200);
         assertThat(((PeerCredential) logIn().certified()).discoverySecret())
                 .isNotNull()
@@ -254,6 +255,22 @@ final class BackupCredentialsTest {
         assertThat(get("/other/api/v5/keys")).doesNotContain("ben");
         assertThat(ibid("authority", "show", "--url", url(), "--api-key", operator))
                 .isEqualTo(state);
+    }
+
+    @Test
+    void a_restore_warns_of_lost_removals_and_holds_the_logins_of_each_database_on_request() throws Exception {
+        post(operator, "/api/v5/databases", "{'id':'other'}");
+        backUp(operator);
+
+        assertThat(restore("held", "--hold-logins"))
+                .contains("removals may be lost", "ibid logins release --database other");
+        assertThat(ibid("status", "--url", url(), "--api-key", operator)).contains("are held", "ibid logins release");
+        assertThat(status(logIn().credential())).as("a login without sets").isEqualTo(200);
+
+        assertThat(ibid("logins", "release", "--url", url(), "--api-key", operator))
+                .contains("serves all logins");
+        assertThat(ibid("logins", "show", "--database=other", "--url", url(), "--api-key", operator))
+                .contains("are held");
     }
 
     @Test

@@ -62,6 +62,7 @@ class MainTest {
                         "package",
                         "peer",
                         "permissions",
+                        "logins",
                         "providers",
                         "restore",
                         "revocations",

@@ -1,6 +1,7 @@
 package io.ibid.cli.admin;
 
 import io.ibid.cli.client.ApiClient;
+import io.ibid.cli.terminal.Console;
 import io.ibid.core.value.Value;
 import io.ibid.transfer.message.CommandFailure;
 import io.ibid.transfer.message.Printable;
@@ -80,8 +81,12 @@ public final class DatabasesCommand extends ResourceCommand {
             case CREATE -> report("created", api.call("POST", "databases", request()));
             case LIST -> printList(api.call("GET", "databases", null).get("databases"), List.of("id", "main"));
             case DROP -> report("dropped", api.call("DELETE", "databases/" + ApiClient.segment(id()), null));
-            case RECOVER ->
+            case RECOVER -> {
                 report("recovered", api.call("POST", "databases/" + ApiClient.segment(id()) + "/recover", decision()));
+                Console.warning(
+                        err(),
+                        "removals of memberships may be lost with the other history; if permissions have sets, repeat the latest removals");
+            }
         }
     }
 

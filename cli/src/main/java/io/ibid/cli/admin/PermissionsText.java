@@ -61,7 +61,14 @@ final class PermissionsText {
     private void addSet(Value.Struct set) {
         add("  Set " + text(set, "name") + ": " + text(set, "query"));
         if (set.get("values") instanceof Value.Array values) {
-            add("    " + Count.of(values.elements().size(), "value") + ": " + shortened(Json.write(values)));
+            long count = set.get("count") instanceof Value.Int(long all)
+                    ? all
+                    : values.elements().size();
+            add("    " + Count.of(count, "value") + ": " + shortened(Json.write(values)));
+        }
+        if (set.get("notes") instanceof Value.Array(List<Value> notes)) { // a server before 0.6.0 sends none
+            notes.forEach(note -> add("    " + ((Value.Text) note).value()));
+            return;
         }
         if (isTrue(set, "isTruncated")) {
             add("    Truncated: the further values do not fit into a login, and give no access.");
@@ -91,7 +98,7 @@ final class PermissionsText {
     private static String shortened(String text) {
         return text.codePointCount(0, text.length()) <= LIST_CHARS
                 ? text
-                : text.substring(0, text.offsetByCodePoints(0, LIST_CHARS)) + "... (--format json prints all)";
+                : text.substring(0, text.offsetByCodePoints(0, LIST_CHARS)) + "... (--format json prints more)";
     }
 
     private static List<Value.Struct> objects(Value.Struct object, String field) {

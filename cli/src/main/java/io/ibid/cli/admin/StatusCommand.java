@@ -100,6 +100,10 @@ public final class StatusCommand implements Callable<Integer> {
             if (cluster != null) {
                 status.put("cluster", cluster);
             }
+            Value.Struct hold = api == null ? null : api.getIfAvailable(LoginsCommand.PATH);
+            if (hold != null && hold.get("isHeld").equals(Value.TRUE)) {
+                status.put("loginHold", hold);
+            }
             long diskBytes = database.diskBytes();
             if (diskBytes >= 0) {
                 status.put("diskBytes", Value.of(diskBytes));
@@ -150,6 +154,10 @@ public final class StatusCommand implements Callable<Integer> {
         if (format.isJson()) {
             out.println(Printable.json(status));
             return;
+        }
+        if (status.get("loginHold") instanceof Value.Struct hold) {
+            out.println(LoginsCommand.describe(hold));
+            out.println();
         }
         List<Value.Struct> peers = structs(status.get("peers"));
         print(out, "collection", structs(status.get("collections")), StatusCommand::collectionTable);

@@ -102,6 +102,12 @@ public final class UndoCommand extends ResourceCommand {
         }
         Value.Struct report = awaitReport(response.body());
         print(report, new UndoReport(report).text());
+        if (UndoReport.number(report, "changed") > 0) {
+            Console.warning(
+                    err(),
+                    "an undo also takes back the removals of memberships in its span. If sets read one of"
+                            + " these collections, leave it out with --collection, or repeat the removals");
+        }
     }
 
     private Value.Struct request() {

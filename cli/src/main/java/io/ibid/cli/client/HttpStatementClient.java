@@ -139,7 +139,10 @@ public final class HttpStatementClient implements StatementClient {
 
     @Override
     public Permissions uploaderPermissions() {
-        return whoAmI().get("permissions") instanceof Value.Struct permissions
+        Value.Struct self = whoAmI();
+        // Only the server can check the rights that it has not listed.
+        return self.get("permissions") instanceof Value.Struct permissions
+                        && !self.get("hasFurtherPermissions").equals(Value.TRUE)
                 ? Permissions.parse(permissions)
                 : Permissions.ALL;
     }

@@ -111,6 +111,12 @@ public final class RestoreCommand implements Callable<Integer> {
                     "Delete every API key and the generated operator key, and revoke every earlier login, so that nothing that was revoked after the backup works again.")
     private boolean voidsCredentials;
 
+    @Option(
+            names = "--hold-logins",
+            description =
+                    "Serve no login with sets until you have checked the memberships and run logins release, so that no removed member gets access again.")
+    private boolean holdsLogins;
+
     @Mixin
     private EncryptionOption encryption = new EncryptionOption();
 
@@ -225,7 +231,8 @@ public final class RestoreCommand implements Callable<Integer> {
     }
 
     private RestoredCredentials credentials() {
-        return new RestoredCredentials(voidsCredentials, Instant.now().truncatedTo(ChronoUnit.MILLIS));
+        return new RestoredCredentials(
+                voidsCredentials, holdsLogins, Instant.now().truncatedTo(ChronoUnit.MILLIS));
     }
 
     private void warnIfPlain(boolean isEncrypted) {
@@ -268,6 +275,11 @@ public final class RestoreCommand implements Callable<Integer> {
                 voidsCredentials
                         ? "Settings and the CA are those of that time: rotate the CA again if it was rotated since"
                         : "API keys, revocations, settings and the CA are those of that time: revoke again what was revoked since, or restore with --void-credentials");
+        out.println(
+                "Memberships are those of that time too, so later removals may be lost: if permissions have sets, repeat the removals"
+                        + (holdsLogins
+                                ? " before you release the logins"
+                                : " before devices connect, or restore with --hold-logins"));
     }
 
     private CommandFailure failure(String cause) {

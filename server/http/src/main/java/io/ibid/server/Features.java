@@ -19,6 +19,7 @@ import io.ibid.server.admin.ErasureHandler;
 import io.ibid.server.admin.Health;
 import io.ibid.server.admin.KeysHandler;
 import io.ibid.server.admin.LimitsHandler;
+import io.ibid.server.admin.LoginHoldHandler;
 import io.ibid.server.admin.ProvidersHandler;
 import io.ibid.server.admin.Readiness;
 import io.ibid.server.admin.RevocationsHandler;
@@ -280,6 +281,9 @@ final class Features {
         routes.add(Route.database(POST, "/api/v4|v5/auth/revocations", revocations::create));
         routes.add(Route.database(
                 GET, "/api/v5/auth/permissions", PermissionsReport.handler(credentials, options.clock())));
+        LoginHoldHandler hold = new LoginHoldHandler(credentials, audit);
+        routes.add(Route.database(GET, "/api/v5/auth/hold", hold::show));
+        routes.add(Route.database(DELETE, "/api/v5/auth/hold", hold::release));
         ProvidersHandler handler = new ProvidersHandler(providers, credentials, audit);
         routes.add(Route.database(GET, "/api/v5/auth/providers", handler::list));
         routes.add(Route.database(POST, "/api/v5/auth/providers", handler::set));

@@ -24,6 +24,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -31,6 +33,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Permissions by membership with real processes: devices of the releases, a regional server, and a cluster. */
 @Tag("long")
@@ -38,7 +42,8 @@ class MembershipProcessesTest {
     private static final String ACCEPTED = """
             {"authenticated": true, "userID": "ann", "expirationSeconds": 36000, "permissions": {
               "sets": [{"name": "mine", "query": "SELECT _id FROM jobs WHERE assignee = :user"}],
-              "read": {"queriesByCollection": {"jobs": ["_id IN {{mine}}"]}}}}
+              "read": {"queriesByCollection": {"jobs": ["_id IN {{mine}}"]}},
+              "write": {"queriesByCollection": {"jobs": ["_id IN {{mine}}"]}}}}
             """;
     private static final String INSERT =
             "INSERT INTO jobs DOCUMENTS ({'_id': 'a', 'assignee': 'ann'}), ({'_id': 'b'}), ({'_id': 'c'}) ON ID CONFLICT DO NOTHING";
@@ -131,6 +136,54 @@ class MembershipProcessesTest {
             server.start();
             assertThat(export(server, firstToken)).contains("invalid API key");
         }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"V0_2_0", "V0_3_0", "V0_4_0", "V0_5_0"})
+    void an_older_device_keeps_its_oldest_memberships_in_one_mesh_with_a_new_device(ReleasedBuild release)
+            throws Exception {
+        try (LocalCluster processes = new LocalCluster(folder, "unused", Child.API_KEY, LocalCluster.SMALL_JVM)) {
+            IbidProcess server =
+                    processes.startOutsider("central", "serve", "--peer=127.0.0.1:0", "--auth-timeout=25", provider());
+            server.execute(INSERT);
+            String address =
+                    "127.0.0.1:" + processes.addOutsider("reserved", "peer").port();
+            IbidProcess recent = processes.startOutsider("recent", loggingInAt(server, "peer", "--listen=" + address));
+            IbidProcess old = processes.addOutsider("old", loggingInAt(server, "peer", "--connect=" + address));
+            old.useBuild(release.classPath(folder));
+            old.start();
+            awaitJobs(old, "a");
+            server.execute(assignOnly("b"));
+            awaitJobs(old, "b");
+            awaitJobs(recent, "b");
+
+            server.execute(IntStream.range(0, 500)
+                    .mapToObj("({'_id': '%0100d', 'assignee': 'ann'})"::formatted)
+                    .collect(Collectors.joining(", ", "INSERT INTO jobs DOCUMENTS ", "")));
+            awaitRow(recent, "SELECT COUNT(*) AS n FROM jobs", "501");
+            awaitRow(recent, "SELECT cause FROM system:sync_diagnosis", "set_exceeds_credential");
+            awaitRow(old, "SELECT _id FROM jobs", "00000");
+            awaitRow(server, "SELECT message FROM system:sync_diagnosis WHERE cause = 'set_truncated'", "before 0.6.0");
+            assertThat(Files.readString(server.log())).containsOnlyOnce("devices before 0.6.0 lack");
+
+            server.stop();
+            old.execute("UPDATE jobs SET question = 'asked' WHERE _id = 'b'");
+            awaitRow(recent, "SELECT * FROM jobs WHERE _id = 'b'", "asked");
+            recent.execute("UPDATE jobs SET answer = 'given'");
+            awaitRow(old, "SELECT * FROM jobs WHERE _id = 'b'", "given");
+            assertThat(recent.execute("SELECT * FROM system:sync_diagnosis").body())
+                    .doesNotContain("relay_not_permitted", "permission_denied");
+            server.start();
+            awaitRow(server, "SELECT COUNT(answer) AS n FROM jobs", "501");
+        }
+    }
+
+    private static void awaitRow(IbidProcess process, String query, String text) {
+        Wait.until(text + " at " + process, () -> {
+            Reply reply = process.execute(query);
+            return reply.isAcknowledged()
+                    && reply.items().stream().anyMatch(row -> Json.write(row).contains(text));
+        });
     }
 
     @Test

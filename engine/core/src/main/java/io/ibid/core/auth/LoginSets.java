@@ -33,6 +33,16 @@ public record LoginSets(
         this(permissions, truncated, List.of(), List.of(), evaluatedAtMs);
     }
 
+    /** Returns the sets that have reached a limit. */
+    public List<String> at(SetLimit limit) {
+        return switch (limit) {
+            case CREDENTIAL -> truncated;
+            case OLDER_DEVICE -> List.of();
+            case SERVER -> limited;
+            case SKIPPED -> skipping;
+        };
+    }
+
     /** Covers all that an exchange can change, except the time. */
     public MerkleSet.Hash hash() {
         ByteWriter content = new ByteWriter();

@@ -490,6 +490,8 @@ public final class SyncEngine {
         return new SyncFacts(
                 host.env().clock().monotonicMs() - startedAtMs,
                 host.access().login().grant(),
+                host.access().ownPermissions(),
+                host.access().login().sets(),
                 host.access().scopes(),
                 host.subscriptions().queries(),
                 List.copyOf(neighbours),

@@ -1,5 +1,6 @@
 package io.ibid.runtime.diagnosis;
 
+import io.ibid.core.auth.SetLimit;
 import java.util.Locale;
 
 /**
@@ -15,6 +16,7 @@ public enum Cause {
     NO_TRANSPORT(
             "Turn on discovery with --lan or --bluetooth, or name a peer or a server with --connect; in the SDK, use DittoTransportConfig."),
     WRONG_CLOCK("Correct the clock that is wrong."),
+    LOGINS_HELD("Repeat the removals of memberships that the restore has lost, and then run ibid logins release."),
     LOGIN_EXPIRED("Let the device log in again. To stay offline for longer, it needs a login with a longer lifetime."),
     LOGIN_REVOKED("Let the device log in again with a new token, if its user should still have access."),
     LOGIN_REJECTED(
@@ -70,8 +72,9 @@ public enum Cause {
     PERMISSION_DENIED("Grant the permission at the identity provider, and let the device log in again."),
     SET_FAILING(
             "Correct the set's query at the login provider, and let the user log in again. If the store is damaged, repair that."),
-    SET_TRUNCATED(
-            "Remove memberships, or share folders instead of single documents. ibid permissions USER lists the values that remain."),
+    SET_TRUNCATED(SetLimit.SERVER.remedy()),
+    SET_EXCEEDS_CREDENTIAL(SetLimit.CREDENTIAL.remedy()),
+    SET_VALUES_SKIPPED(SetLimit.SKIPPED.remedy()),
     MISSING_INDEX("Create the index."),
     UNDELIVERED_WORK(
             "Log in as its author with the permission to write it, or give it up with DELETE FROM system:undelivered."),

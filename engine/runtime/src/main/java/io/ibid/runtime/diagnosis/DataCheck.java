@@ -4,6 +4,9 @@ import static io.ibid.runtime.diagnosis.Sentences.capitalized;
 import static io.ibid.runtime.diagnosis.Sentences.quoted;
 
 import io.ibid.core.auth.Grant;
+import io.ibid.core.auth.LoginSets;
+import io.ibid.core.auth.Permissions;
+import io.ibid.core.auth.SetLimit;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.store.record.DocumentKey;
@@ -29,6 +32,7 @@ final class DataCheck {
     static List<Finding> findings(Facts facts) {
         DataCheck check = new DataCheck(facts);
         check.checkOwnSubscriptions();
+        check.checkOwnSets();
         for (Neighbour neighbour : facts.sync().neighbours()) {
             check.checkClock(neighbour);
             check.checkSubscriptions(neighbour);
@@ -49,6 +53,15 @@ final class DataCheck {
                                 "This peer subscribes to " + quoted(collection)
                                         + ", but its login has no permission to read that collection.")
                         .withCollection(collection)));
+    }
+
+    private void checkOwnSets() {
+        LoginSets sets = facts.sync().sets();
+        for (SetLimit limit : SetLimit.values()) {
+            for (String set : sets == null ? List.<String>of() : sets.at(limit)) {
+                findings.add(Finding.ofSet(limit, set, facts.sync().grant().userId(), null, null));
+            }
+        }
     }
 
     private void checkSubscriptions(Neighbour neighbour) {
@@ -107,11 +120,7 @@ final class DataCheck {
                     : documents.size() + " documents, some of them in " + quoted(collection) + ", do not";
             String start = subject + " sync " + direction + " " + name(neighbour) + ", because ";
             Finding finding = switch (reason) {
-                case PERMISSION ->
-                    about(
-                            neighbour,
-                            Cause.PERMISSION_DENIED,
-                            start + "the sender has no permission to write there, or the receiver none to read.");
+                case PERMISSION -> denied(neighbour, collection, start);
                 case CLOCK ->
                     about(
                             neighbour,
@@ -122,6 +131,20 @@ final class DataCheck {
             };
             findings.add(finding.withCollection(collection));
         });
+    }
+
+    private Finding denied(Neighbour neighbour, String collection, String start) {
+        Finding finding = about(
+                neighbour,
+                Cause.PERMISSION_DENIED,
+                start + "the sender has no permission to write there, or the receiver none to read.");
+        Permissions deciding =
+                facts.isServer() ? neighbour.peer().permissions() : facts.sync().ownPermissions();
+        if (!deciding.write().namesSets(collection) && !deciding.read().namesSets(collection)) {
+            return finding;
+        }
+        return finding.withRemedy("If the user should have access, add the membership; that needs no new login."
+                + " ibid permissions USER --collection NAME --id ID shows the rules and sets that decide.");
     }
 
     private String name(Neighbour neighbour) {

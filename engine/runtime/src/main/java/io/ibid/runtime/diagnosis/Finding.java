@@ -1,5 +1,6 @@
 package io.ibid.runtime.diagnosis;
 
+import io.ibid.core.auth.SetLimit;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.value.Value;
 import java.util.Objects;
@@ -37,6 +38,17 @@ public record Finding(
         this(cause, message, null, null, null);
     }
 
+    /** @param collection the one that the set reads; a device does not know it */
+    public static Finding ofSet(
+            SetLimit limit, String set, String userId, @Nullable String collection, @Nullable String detail) {
+        Cause cause = switch (limit) {
+            case CREDENTIAL -> Cause.SET_EXCEEDS_CREDENTIAL;
+            case OLDER_DEVICE, SERVER -> Cause.SET_TRUNCATED;
+            case SKIPPED -> Cause.SET_VALUES_SKIPPED;
+        };
+        return new Finding(cause, limit.describe(set, userId), null, null, collection, limit.remedy(), detail);
+    }
+
     Finding withPeer(@Nullable PeerKey other) {
         return new Finding(cause, message, other, address, collection, ownRemedy, detail);
     }
@@ -63,10 +75,9 @@ public record Finding(
      */
     String id() {
         // Refused subscriptions, the sets of users, and a driver's problems of one kind, differ only in their messages.
-        boolean differsByMessage = ownRemedy != null
+        boolean differsByMessage = (ownRemedy != null && cause != Cause.PERMISSION_DENIED)
                 || cause == Cause.SUBSCRIPTION_REFUSED
-                || cause == Cause.SET_FAILING
-                || cause == Cause.SET_TRUNCATED;
+                || cause == Cause.SET_FAILING;
         String variant = differsByMessage ? Integer.toHexString(message.hashCode()) : null;
         return Stream.of(cause.code(), peer, address, collection, variant)
                 .filter(Objects::nonNull)

@@ -65,7 +65,9 @@ final class RelayCheck {
                 "its subscriptions are too narrow: it passes on only some documents of " + collection;
             case PERMISSIONS ->
                 "it may not pass on their documents of " + collection
-                        + ": its login lacks the permission to read or to write them";
+                        + (facts.sync().ownPermissions().read().namesSets(ends.collection())
+                                ? ": its user is no member, or its credential for neighbours does not hold that membership"
+                                : ": its login lacks the permission to read or to write them");
         };
         return new Finding(
                 gap.obstacle() == PathGaps.Obstacle.PERMISSIONS ? Cause.RELAY_NOT_PERMITTED : Cause.NARROW_RELAY,

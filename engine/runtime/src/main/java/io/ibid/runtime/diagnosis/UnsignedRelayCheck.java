@@ -18,6 +18,7 @@ final class UnsignedRelayCheck {
         return facts.sync().neighbours().stream()
                 .flatMap(neighbour -> neighbour.unsigned().stream()
                         .filter(key -> !mayWrite(neighbour, key) && !hasOtherSource(facts, neighbour, key))
+                        .filter(key -> !facts.sync().ownPermissions().mayWrite(key.collection(), key.id()))
                         .map(key -> finding(facts, neighbour, key)))
                 .toList();
     }

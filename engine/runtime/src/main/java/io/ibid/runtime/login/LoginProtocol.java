@@ -46,6 +46,8 @@ public final class LoginProtocol {
      */
     private volatile boolean hasTimedOut;
 
+    private volatile boolean followsSets = true;
+
     LoginProtocol(String databaseId, LoginHost host, Clock clock) {
         this.databaseId = databaseId;
         this.host = host;
@@ -70,7 +72,7 @@ public final class LoginProtocol {
                         Value.of(Base64.getUrlEncoder().withoutPadding().encodeToString(signature)))
                 .put("peerKey", Value.of(host.peerKey()))
                 .put("storeId", Value.of(store.toString()))
-                .put("followsSets", Value.TRUE);
+                .put("followsSets", Value.of(followsSets));
         switch (proof) {
             case Logins.Secret secret ->
                 request.put("provider", Value.of(secret.provider())).put("token", Value.of(secret.token()));
@@ -114,6 +116,11 @@ public final class LoginProtocol {
 
     public static String describeStatus(URI uri, int status) {
         return uri + " responded with HTTP status " + status;
+    }
+
+    /** Declares that no login identifies this peer, so that its sessions have only the values of their credentials. */
+    void declineSets() {
+        followsSets = false;
     }
 
     /** Records that a response has timed out, and returns the failure. */

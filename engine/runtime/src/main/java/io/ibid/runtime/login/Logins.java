@@ -120,6 +120,7 @@ public final class Logins {
     /** Makes a server's own credential the one that the database enforces, whatever logins it has upstream. */
     public void identifyAsServer(LoginCredential credential) {
         serverCredential = credential;
+        context.protocol().declineSets();
         onChanged();
     }
 
@@ -346,6 +347,7 @@ public final class Logins {
     private void publish(@Nullable LoginCredential credential, @Nullable LoginSets sets) {
         PublishedLogin next = published.next(credential, sets);
         if (next != null) {
+            next.logLimitsSince(published);
             published = next;
             context.target()
                     .setLogin(

@@ -2,18 +2,23 @@ package io.ibid.runtime.login;
 
 import io.ibid.core.auth.Login;
 import io.ibid.core.auth.LoginSets;
+import io.ibid.core.auth.SetLimit;
+import io.ibid.core.env.Logs;
 import io.ibid.core.error.IbidException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
  * A login or logout that was passed to the database, and whether it has taken effect. Loop only, except for
  * {@link #userInEffect(String)}.
  */
 final class PublishedLogin {
+    private static final Logger log = Logs.of(PublishedLogin.class);
+
     /** Pending ends as Applied or Failed. Failed becomes Applied when the storage recovers. */
     private sealed interface Phase {
         record Pending(@Nullable String formerUser) implements Phase {}
@@ -57,6 +62,24 @@ final class PublishedLogin {
         return credential == null
                 ? Login.NONE
                 : new Login(credential.grant(), credential.authorityKeys(), credential.attestation(), sets);
+    }
+
+    /** Logs the limits that the sets have reached since the former login. */
+    void logLimitsSince(PublishedLogin former) {
+        List<String> logged = former.limits();
+        limits().stream().filter(limit -> !logged.contains(limit)).forEach(limit -> log.warn("{}", limit));
+    }
+
+    private List<String> limits() {
+        List<String> sentences = new ArrayList<>();
+        if (credential != null && sets != null) {
+            for (SetLimit limit : SetLimit.values()) {
+                for (String set : sets.at(limit)) {
+                    sentences.add(limit.describe(set, credential.grant().userId()) + " " + limit.remedy());
+                }
+            }
+        }
+        return sentences;
     }
 
     void onApplied() {

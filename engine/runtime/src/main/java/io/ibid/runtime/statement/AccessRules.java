@@ -85,6 +85,8 @@ public final class AccessRules {
         route(ADMIN, "GET /api/v4|v5/auth/revocations");
         route(ADMIN, "POST /api/v4|v5/auth/revocations");
         route(ADMIN, "GET /api/v5/auth/permissions");
+        route(ADMIN, "GET /api/v5/auth/hold");
+        route(ADMIN, "DELETE /api/v5/auth/hold");
         route(ADMIN, "GET /api/v5/auth/providers");
         route(ADMIN, "GET /api/v5/auth/authority");
         route(ADMIN, "POST /api/v5/feeds");

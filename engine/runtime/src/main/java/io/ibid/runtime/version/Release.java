@@ -31,6 +31,11 @@ public final class Release {
         return isBefore040(reported) || reported.startsWith("0.4.");
     }
 
+    /** Returns whether a remote peer or server reports a version before 0.6.0. */
+    public static boolean isBefore060(String reported) {
+        return isBefore050(reported) || reported.startsWith("0.5.");
+    }
+
     /** Returns the commit of a release as 40 hexadecimal digits, and {@code unknown} in any other build. */
     public static String commit() {
         try (InputStream in = Release.class.getResourceAsStream("release.properties")) {

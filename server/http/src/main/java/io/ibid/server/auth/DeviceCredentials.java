@@ -10,6 +10,7 @@ import io.ibid.core.auth.Revocation;
 import io.ibid.core.env.ConnectionFailure;
 import io.ibid.core.env.ConnectionFailure.Kind;
 import io.ibid.core.env.CredentialRejectedException;
+import io.ibid.core.env.LoginHeldException;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
@@ -53,12 +54,10 @@ import org.slf4j.LoggerFactory;
 public final class DeviceCredentials {
     private static final Logger log = LoggerFactory.getLogger(DeviceCredentials.class);
 
-    /**
-     * The namespace of the local state's entry that holds the fingerprint under which development certificates were
-     * issued. The entry is absent if no such certificate is in use.
-     */
-    private static final String NAMESPACE = "logins";
+    /** A namespace of the local state. */
+    static final String NAMESPACE = "logins";
 
+    /** The entry with the fingerprint under which development certificates were issued; absent if none is in use. */
     private static final String DEVELOPMENT_ENTRY = "development";
 
     private final OpenDatabase database;
@@ -67,6 +66,7 @@ public final class DeviceCredentials {
     private final Supplier<Collection<String>> releases;
     private final DeviceTokens tokens;
     private final Memberships memberships;
+    private final LoginHold hold;
     /** Null unless the database is a server. */
     private final @Nullable KeyRotation rotation;
 
@@ -105,7 +105,8 @@ public final class DeviceCredentials {
         this.clock = clock;
         this.releases = releases;
         this.tokens = new DeviceTokens(database.databaseId(), database.deviceKeys());
-        this.memberships = new Memberships(database);
+        this.memberships = new Memberships(database, clock);
+        this.hold = new LoginHold(database);
         this.configuration = Configuration.of(providers, database);
         this.rotation =
                 database.options().server() ? new KeyRotation(database, tokens, providers.requiresCredentials()) : null;
@@ -113,8 +114,8 @@ public final class DeviceCredentials {
         if (rotation != null) {
             database.engine()
                     .diagnosis()
-                    .setServerCheck(
-                            new PermissionsDiagnosis(database, known, token -> whyEnded(token) == null)::findings);
+                    .setServerCheck(new PermissionsDiagnosis(
+                            database, known, memberships, hold, token -> whyEnded(token) == null)::findings);
             revokeOutdatedDevelopmentLogins();
         }
     }
@@ -203,10 +204,8 @@ public final class DeviceCredentials {
         long issuedAtMs = clock.millis();
         Configuration used = configuration;
         Identity identity = used.providers().authenticate(provider, database.databaseId(), token, request);
-        if (identity.template() != null && releases.get().stream().anyMatch(Release::isBefore050)) {
-            // As the leader, such a server would accept the certificate at its peer port.
-            throw LoginException.unavailable(
-                    "the permissions have sets, which a server before 0.5.0 cannot enforce; upgrade every server first");
+        if (identity.template() != null) {
+            requireKnownToCluster(identity.template());
         }
         long expiresAtMs = clock.millis() + identity.lifetime().toMillis();
         boolean isDevelopment = provider.equals(Logins.DEVELOPMENT);
@@ -231,6 +230,18 @@ public final class DeviceCredentials {
 
         known.addNew(Origin.TOKEN, unsigned.signedBy(generation, false), identity.template());
         return response;
+    }
+
+    private void requireKnownToCluster(PermissionsTemplate template) throws LoginException {
+        if (releases.get().stream().anyMatch(Release::isBefore050)) {
+            // As the leader, such a server would accept the certificate at its peer port.
+            throw LoginException.unavailable(
+                    "the permissions have sets, which a server before 0.5.0 cannot enforce; upgrade every server first");
+        }
+        if (releases.get().stream().anyMatch(Release::isBefore060) && template.needs060()) {
+            throw LoginException.unavailable("the permissions use flatten, clock() or more than 8 sets, which a server"
+                    + " before 0.6.0 cannot enforce; upgrade every server first");
+        }
     }
 
     /** The request of an exchange must hold the token, beside a challenge and its signature. */
@@ -268,10 +279,15 @@ public final class DeviceCredentials {
     private Value.Struct.Builder issue(
             Token login, @Nullable PermissionsTemplate template, int generation, Wanted wanted) throws LoginException {
         try {
+            if (template != null) {
+                hold.requireReleased();
+            }
             long evaluatedAtMs = clock.millis();
             FilledSets sets = template == null ? null : memberships.issue(template, login.grant());
             Grant grant = sets == null ? login.grant() : login.grant().withPermissions(sets.permissions());
-            Token token = template == null ? login : login.withSets(SetsClaim.of(template, grant.permissions()));
+            Token token = template == null
+                    ? login
+                    : login.withSets(SetsClaim.of(template, grant.permissions(), wanted.followsSets()));
             Value.Struct.Builder response = Value.Struct.builder()
                     .put("caCertificates", Value.Array.EMPTY)
                     .put("userID", Value.of(grant.userId()))
@@ -284,11 +300,14 @@ public final class DeviceCredentials {
             }
             rotation.issue(PeerKey.parse(token.peerKey()), token, grant, generation, response);
             return response.put("revocations", revocationsFor(wanted));
-        } catch (SetsUnavailableException logged) {
+        } catch (SetsUnavailableException | LoginHeldException logged) {
             if (login.sets() == null) { // the token of an exchange is known already
                 known.addNew(Origin.ATTEMPT, login.signedBy(generation, false), template);
             }
-            throw LoginException.unavailable(Membership.UNAVAILABLE);
+            throw LoginException.unavailable(
+                    logged instanceof LoginHeldException
+                            ? String.valueOf(logged.getMessage())
+                            : Membership.UNAVAILABLE);
         } catch (IbidException e) {
             throw LoginException.unavailable(String.valueOf(e.getMessage()));
         }
@@ -395,6 +414,9 @@ public final class DeviceCredentials {
             }
             Token token = requireValid(shown, device);
             SetsClaim sets = token.sets();
+            if (sets != null) {
+                hold.requireReleased();
+            }
             admitted = sets == null
                     ? token.grant().permissions()
                     : signed.present().get();
@@ -462,9 +484,18 @@ public final class DeviceCredentials {
         }
         Grant grant = token.grant();
         PermissionsTemplate template = token.template();
-        TokenSets sets = template == null ? null : new TokenSets(database, memberships, template, grant);
+        TokenSets sets = template == null ? null : setsOfRequest(template, grant);
         Permissions permissions = sets == null ? grant.permissions() : sets.permissions();
         return new Principal("user:" + grant.userId(), Role.WRITE, permissions, validity(token), sets);
+    }
+
+    private TokenSets setsOfRequest(PermissionsTemplate template, Grant grant) {
+        try {
+            hold.requireReleased();
+        } catch (LoginHeldException held) {
+            throw TokenSets.unavailable(held.getMessage()).rejection();
+        }
+        return new TokenSets(database, memberships, template, grant);
     }
 
     /**
@@ -537,6 +568,14 @@ public final class DeviceCredentials {
             throw new IbidException(ErrorCode.SDK_UNSUPPORTED, "only a server issues certificates, and this is a peer");
         }
         return rotation;
+    }
+
+    public LoginHold hold() {
+        return hold;
+    }
+
+    Memberships memberships() {
+        return memberships;
     }
 
     KnownLogins known() {

@@ -22,7 +22,7 @@ final class KnownLogin {
     enum Origin {
         /** The server has issued its token, or has been shown it. */
         TOKEN,
-        /** The provider has accepted the user, but a set has failed, so the device got no token. */
+        /** The provider has accepted the user, but a set has failed or logins are held, so the device got no token. */
         ATTEMPT,
         /** Only the grant of a session is known, as with a certificate on the peer port. */
         SESSION
@@ -41,6 +41,7 @@ final class KnownLogin {
     private final byte[] rules;
 
     private volatile WeakReference<@Nullable Membership> ofSession = new WeakReference<>(null);
+    private volatile boolean isOlderDevice;
 
     /** The number of the last diagnosis that has examined the login, 0 if none has, or {@link #SUSPECT}. */
     volatile long rank;
@@ -84,8 +85,14 @@ final class KnownLogin {
         return rules.length;
     }
 
-    void setSessionSets(Membership membership) {
+    void setSessionSets(Membership membership, boolean areFollowed) {
         ofSession = new WeakReference<>(membership);
+        isOlderDevice = !areFollowed;
+    }
+
+    /** Returns whether the device's last session had only the values of its credential. */
+    boolean isOlderDevice() {
+        return isOlderDevice;
     }
 
     /** Returns the sets that a session keeps evaluated, or null. */
@@ -94,14 +101,11 @@ final class KnownLogin {
         return ofSession.get();
     }
 
-    /** Runs the queries of the sets anew, which also counts their skipped values. */
-    EvaluatedRights evaluate(Published snapshot) {
+    EvaluatedRights evaluate(Memberships memberships, Published snapshot) {
         try {
             Value.Struct value = (Value.Struct) Cbor.read(new ByteReader(DeflateUtils.decompress(rules)));
             return hasSets
-                    ? EvaluatedRights.of(
-                            new Membership(PermissionsTemplate.ofValue(value), grant().userId(), grant().issuedAtMs()),
-                            snapshot)
+                    ? EvaluatedRights.of(memberships.of(PermissionsTemplate.ofValue(value), grant()), snapshot)
                     : EvaluatedRights.of(Permissions.parse(value));
         } catch (IOException e) {
             throw new UncheckedIOException(e);

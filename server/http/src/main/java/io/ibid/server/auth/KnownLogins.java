@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -86,7 +87,8 @@ final class KnownLogins {
         synchronized (recent) {
             KnownLogin known = recent.get(new Key(token, Origin.TOKEN));
             if (known != null && known.grant().issuedAtMs() == token.grant().issuedAtMs()) {
-                known.setSessionSets(membership);
+                known.setSessionSets(
+                        membership, Objects.requireNonNull(token.sets()).isFollowed());
             }
         }
     }

@@ -2,13 +2,20 @@ package io.ibid.server.auth;
 
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.auth.Rules;
+import io.ibid.core.membership.FilledSets;
 import io.ibid.core.membership.SetValues;
+import io.ibid.core.store.read.Published;
 import io.ibid.core.value.DocumentId;
+import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
+import io.ibid.runtime.diagnosis.Finding;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -16,6 +23,11 @@ import java.util.stream.IntStream;
 final class LoginReport {
     /** The length at which a verdict cuts the rule that it quotes. */
     private static final int QUOTED_RULE_CHARS = 200;
+
+    /** The JSON of a set's values is cut after this length, which exceeds all that a credential holds. */
+    private static final int LISTED_CHARS = 128 << 10;
+
+    private static final int LISTED_HUSKS = 20;
 
     /** Whether a login gives the access that its rules describe. */
     enum State {
@@ -41,8 +53,18 @@ final class LoginReport {
     private final PermissionsRequest request;
     private final EvaluatedRights rights;
     private final Status status;
+    private final Published snapshot;
+    private final boolean isOlderDevice;
 
-    private LoginReport(PermissionsRequest request, EvaluatedRights rights, Status status) {
+    /** @param isOlderDevice whether the login has only the values of its credential */
+    LoginReport(
+            PermissionsRequest request,
+            Published snapshot,
+            EvaluatedRights rights,
+            Status status,
+            boolean isOlderDevice) {
+        this.snapshot = snapshot;
+        this.isOlderDevice = isOlderDevice;
         this.request = request;
         this.rights = rights;
         this.status = rights instanceof EvaluatedRights.Failed failed ? withFailure(status, failed) : status;
@@ -56,11 +78,7 @@ final class LoginReport {
     }
 
     /** Returns an element of the response's {@code logins}, without its {@code devices}. */
-    static Value.Struct of(PermissionsRequest request, String provider, EvaluatedRights rights, Status status) {
-        return new LoginReport(request, rights, status).toValue(provider);
-    }
-
-    private Value.Struct toValue(String provider) {
+    Value.Struct toValue(String provider) {
         Value.Struct.Builder login = Value.Struct.builder()
                 .put("provider", Value.of(provider))
                 .put("state", Value.of(status.state().text()))
@@ -79,19 +97,51 @@ final class LoginReport {
 
     private Value sets() {
         return rights instanceof EvaluatedRights.Filled filled
-                ? new Value.Array(
-                        filled.sets().stream().map(LoginReport::describe).toList())
+                ? new Value.Array(filled.sets().stream()
+                        .map(set -> describe(set, Objects.requireNonNull(filled.evaluation())))
+                        .toList())
                 : rights.source().get("sets");
     }
 
-    private static Value describe(SetValues set) {
+    private Value describe(SetValues set, FilledSets evaluation) {
+        List<Value> husks = evaluation.skippedHusks(set.name(), snapshot, LISTED_HUSKS).stream()
+                .map(DocumentId::value)
+                .toList();
+        List<Value> notes = new ArrayList<>();
+        for (Finding limit : PermissionsDiagnosis.limitsOf(set, request.user(), isOlderDevice)) {
+            notes.add(Value.of(limit.message() + " " + limit.detail()));
+        }
+        husks.forEach(
+                id -> notes.add(
+                        Value.of(
+                                "The set has skipped the husk " + Json.write(id) + " in " + set.collection()
+                                        + ", which was deleted during a concurrent edit. Insert it again to restore the access, or delete it.")));
         return Value.Struct.builder()
                 .put("name", Value.of(set.name()))
                 .put("query", Value.of(set.query()))
-                .put("values", new Value.Array(set.values()))
-                .put("isTruncated", Value.of(set.isTruncated()))
+                .put("values", firstValues(set))
+                .put("count", Value.of(set.values().size()))
+                .put("inCredential", Value.of(set.inCredential()))
+                .put("isTruncated", Value.of(isTruncated(set)))
                 .put("skipped", Value.of(set.skipped()))
+                .put("husks", new Value.Array(husks))
+                .put("notes", new Value.Array(notes))
                 .build();
+    }
+
+    /** Returns whether some values give this login no access at all. */
+    private boolean isTruncated(SetValues set) {
+        return isOlderDevice ? set.isTruncated() : set.exceedsLimit();
+    }
+
+    private static Value firstValues(SetValues set) {
+        List<Value> first = new ArrayList<>();
+        long chars = 0;
+        for (Iterator<Value> values = set.values().iterator(); values.hasNext() && chars < LISTED_CHARS; ) {
+            first.add(values.next());
+            chars += Json.write(first.getLast()).length() + 1;
+        }
+        return new Value.Array(first);
     }
 
     private List<Value.Struct> rules(String access) {
@@ -125,10 +175,13 @@ final class LoginReport {
                 .put("collection", Value.of(collection))
                 .put("rule", texts(rights.source(), access, collection).get(index));
         if (rights instanceof EvaluatedRights.Filled filled) {
-            Permissions permissions = filled.permissions();
+            Permissions permissions = isOlderDevice ? filled.permissions() : filled.full();
             Rules compiled = access.equals("read") ? permissions.read() : permissions.write();
             DocumentId id = request.id();
-            rule.put("filled", texts(permissions.toValue(), access, collection).get(index))
+            rule.put(
+                            "filled",
+                            texts(filled.permissions().toValue(), access, collection)
+                                    .get(index))
                     .put("holds", id == null ? Value.MISSING : Value.of(compiled.holds(collection, index, id)));
         }
         return rule.build();
@@ -157,10 +210,13 @@ final class LoginReport {
         String reason = rule.get("collection") instanceof Value.Missing
                 ? "The permissions cover everything"
                 : "The rule " + quoted + " holds";
+        if (!status.state().givesAccess()) {
+            return reason + ", but the login is " + status.state().text() + ".";
+        }
         return reason
-                + (status.state().givesAccess()
-                        ? "."
-                        : ", but the login is " + status.state().text() + ".");
+                + (isBeyondCredential(rule.get("access"))
+                        ? ", but beyond the credential: the document syncs only through the server."
+                        : ".");
     }
 
     private String whyNotCovered(String access, List<Value.Struct> rules) {
@@ -170,11 +226,26 @@ final class LoginReport {
         if (rules.isEmpty()) {
             return "The login has no " + access + " rule for this collection.";
         }
-        String truncated = filled.sets().stream()
-                .filter(SetValues::isTruncated)
-                .map(SetValues::name)
-                .collect(Collectors.joining(", "));
         return "No " + access + " rule holds for this id."
-                + (truncated.isEmpty() ? "" : " A truncated set may be the cause: " + truncated + ".");
+                + hint(filled, this::isTruncated, "A truncated set may be the cause")
+                + hint(
+                        filled,
+                        set -> !set.values().isEmpty() && set.values().getFirst() instanceof Value.Array,
+                        "A set of arrays needs \"flatten\": true to match their elements");
+    }
+
+    private static String hint(EvaluatedRights.Filled filled, Predicate<SetValues> isSuspect, String suspicion) {
+        String names =
+                filled.sets().stream().filter(isSuspect).map(SetValues::name).collect(Collectors.joining(", "));
+        return names.isEmpty() ? "" : " " + suspicion + ": " + names + ".";
+    }
+
+    private boolean isBeyondCredential(Value access) {
+        String collection = Objects.requireNonNull(request.collection());
+        DocumentId id = Objects.requireNonNull(request.id());
+        return rights instanceof EvaluatedRights.Filled filled
+                && !(access.equals(Value.of("read"))
+                        ? filled.permissions().mayRead(collection, id)
+                        : filled.permissions().mayWrite(collection, id));
     }
 }

@@ -8,12 +8,19 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.membership.FilledSets;
 import io.ibid.core.membership.Membership;
 import io.ibid.core.membership.PermissionsTemplate;
+import io.ibid.core.membership.SetValues;
 import io.ibid.core.membership.SetsUnavailableException;
 import io.ibid.core.value.Cbor;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.transport.link.Rejections;
+import io.ibid.runtime.diagnosis.Finding;
+import java.lang.ref.SoftReference;
+import java.lang.ref.WeakReference;
+import java.time.InstantSource;
 import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.SequencedMap;
+import java.util.WeakHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,31 +34,89 @@ final class Memberships {
     /** The heap that a byte of a template takes once it is compiled, roughly. */
     private static final int HEAP_PER_BYTE = 8;
 
+    /** Larger sets count only so much, and stay only while the heap has room. So one user cannot displace all others. */
+    private static final long LARGE_BYTES = 256 << 10;
+
     private record Key(PermissionsTemplate template, String userId, long issuedAtMs) {
         Key(PermissionsTemplate template, Grant login) {
             this(template, login.userId(), login.issuedAtMs());
         }
     }
 
-    private record Cached(Membership membership, FilledSets sets, long bytes) {}
+    /** The sets of one login. Its membership refers to it, so it lives as long as a session or a request uses them. */
+    private final class Shared {
+        private final Key key;
+        private final Membership membership;
+        private final long templateBytes;
+        private volatile boolean hasOlderDevice;
+
+        Shared(Key key) {
+            this.key = key;
+            this.membership = new Membership(key.template(), key.userId(), key.issuedAtMs(), clock::millis);
+            this.templateBytes =
+                    (long) HEAP_PER_BYTE * Cbor.encode(key.template().toValue()).length;
+            membership.whenChanged(this::onChanged);
+        }
+
+        private void onChanged(FilledSets sets) {
+            keep(this, sets.memoryBytes() + membership.issuedBytesBeside(sets) + templateBytes);
+            logLimits(sets);
+        }
+
+        /** Logs each limit once for each user and set. */
+        private void logLimits(FilledSets sets) {
+            for (SetValues set : sets.sets()) {
+                for (Finding finding : PermissionsDiagnosis.limitsOf(set, key.userId(), hasOlderDevice)) {
+                    if (logged.isNew(key.userId(), finding.message())) {
+                        log.warn(
+                                "Database {}: {} {} {}",
+                                database.databaseId(),
+                                finding.message(),
+                                finding.detail(),
+                                finding.ownRemedy());
+                    }
+                }
+            }
+        }
+    }
+
+    /** @param reference a {@link Shared}, or a soft reference to a large one */
+    private record Kept(Object reference, long bytes) {}
 
     private final OpenDatabase database;
-    private final Rejections failures = new Rejections();
+    private final InstantSource clock;
+    private final Rejections logged = new Rejections();
 
-    /** The least recently used comes first. The map is its own lock, which also guards {@link #cachedBytes}. */
-    private final SequencedMap<Key, Cached> cached = new LinkedHashMap<>(16, 0.75f, true);
+    /** All evaluations that are in use or kept. The map is its own lock, which also guards the next two fields. */
+    private final Map<Key, WeakReference<Shared>> live = new WeakHashMap<>();
 
-    private long cachedBytes;
+    /** The least recently used comes first. */
+    private final SequencedMap<Key, Kept> kept = new LinkedHashMap<>(16, 0.75f, true);
 
-    Memberships(OpenDatabase database) {
+    private long keptBytes;
+
+    Memberships(OpenDatabase database, InstantSource clock) {
         this.database = database;
+        this.clock = clock;
     }
 
     /** Evaluates nothing, so the loop may call it. */
     Membership of(PermissionsTemplate template, Grant login) {
-        synchronized (cached) {
-            Cached known = cached.get(new Key(template, login));
-            return known != null ? known.membership() : new Membership(template, login.userId(), login.issuedAtMs());
+        return shared(template, login).membership;
+    }
+
+    private Shared shared(PermissionsTemplate template, Grant login) {
+        Key key = new Key(template, login);
+        synchronized (live) {
+            WeakReference<Shared> known = live.get(key);
+            Shared shared = known == null ? null : known.get();
+            if (shared == null) {
+                shared = new Shared(key);
+                live.remove(key); // a put would leave the former key in the map
+                live.put(key, new WeakReference<>(shared));
+            }
+            kept.computeIfPresent(key, (same, used) -> used); // counts as a use
+            return shared;
         }
     }
 
@@ -63,9 +128,7 @@ final class Memberships {
     FilledSets evaluate(PermissionsTemplate template, Grant login) {
         Membership membership = of(template, login);
         try {
-            FilledSets sets = database.read(membership::at);
-            remember(new Key(template, login), membership, sets);
-            return sets;
+            return database.read(membership::at);
         } catch (SetsUnavailableException failure) {
             logFailure(login, failure);
             throw failure;
@@ -83,14 +146,17 @@ final class Memberships {
 
     /** Evaluates the sets. Returns the token's permissions if a session may begin with them, and otherwise different ones. */
     Permissions admit(SetsClaim token, Grant login) {
+        Shared shared = shared(token.template(), login);
+        shared.hasOlderDevice = !token.isFollowed();
         FilledSets present = evaluate(token.template(), login);
+        shared.logLimits(present);
         Permissions newest = of(token.template(), login).awaitingSync();
         return newest != null && token.wasFilledAs(newest) ? newest : present.permissions();
     }
 
     /** Logs a cause once for each user. */
     void logFailure(Grant login, SetsUnavailableException failure) {
-        if (failures.isNew(login.userId(), String.valueOf(failure.getMessage()))) {
+        if (logged.isNew(login.userId(), String.valueOf(failure.getMessage()))) {
             log.warn(
                     "The user {} of the database {} cannot be served: {}",
                     login.userId(),
@@ -99,23 +165,13 @@ final class Memberships {
         }
     }
 
-    private void remember(Key key, Membership membership, FilledSets sets) {
-        synchronized (cached) {
-            Cached known = cached.get(key);
-            if (known != null && known.sets().equals(sets)) {
-                return;
-            }
-        }
-        long templateBytes = Cbor.encode(key.template().toValue()).length;
-        Cached entry = new Cached(
-                membership,
-                sets,
-                membership.issuedBytesBeside(sets) + sets.memoryBytes() + HEAP_PER_BYTE * templateBytes);
-        synchronized (cached) {
-            Cached replaced = cached.put(key, entry);
-            cachedBytes += entry.bytes() - (replaced == null ? 0 : replaced.bytes());
-            while (CACHED_SETS_BYTES.isExceededBy(cachedBytes)) {
-                cachedBytes -= cached.pollFirstEntry().getValue().bytes();
+    private void keep(Shared shared, long bytes) {
+        Kept entry = bytes > LARGE_BYTES ? new Kept(new SoftReference<>(shared), LARGE_BYTES) : new Kept(shared, bytes);
+        synchronized (live) {
+            Kept replaced = kept.put(shared.key, entry);
+            keptBytes += entry.bytes() - (replaced == null ? 0 : replaced.bytes());
+            while (CACHED_SETS_BYTES.isExceededBy(keptBytes)) {
+                keptBytes -= kept.pollFirstEntry().getValue().bytes();
             }
         }
     }

@@ -1,7 +1,9 @@
 package io.ibid.server.auth;
 
 import static io.ibid.core.threshold.SyncThreshold.FINDINGS_PER_CAUSE;
+import static io.ibid.core.threshold.TransportThreshold.PERMISSIONS_BYTES;
 
+import io.ibid.core.auth.SetLimit;
 import io.ibid.core.membership.Membership;
 import io.ibid.core.membership.SetValues;
 import io.ibid.core.store.read.Published;
@@ -21,10 +23,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds failing and truncated sets, and missing indexes, for {@code system:sync_diagnosis}. Every finding comes from the
+ * Finds held logins, sets that fail or reach a limit, and missing indexes, for {@code system:sync_diagnosis}. Every finding comes from the
  * present snapshot, so none outlasts its cause. A console polls the diagnosis, so each run examines only some logins:
  * those that had a finding, those whose sets a session keeps evaluated, and the others in turn. Thread-safe.
  */
@@ -37,6 +40,8 @@ final class PermissionsDiagnosis {
 
     private final OpenDatabase database;
     private final KnownLogins known;
+    private final Memberships memberships;
+    private final LoginHold hold;
     private final Predicate<Token> isValid;
 
     /** Guards {@link #runs}, and keeps the ranks of the logins from changing while a run sorts them. */
@@ -44,16 +49,24 @@ final class PermissionsDiagnosis {
 
     private long runs;
 
-    PermissionsDiagnosis(OpenDatabase database, KnownLogins known, Predicate<Token> isValid) {
+    PermissionsDiagnosis(
+            OpenDatabase database,
+            KnownLogins known,
+            Memberships memberships,
+            LoginHold hold,
+            Predicate<Token> isValid) {
         this.database = database;
         this.known = known;
+        this.memberships = memberships;
+        this.hold = hold;
         this.isValid = isValid;
     }
 
     List<Finding> findings() {
         lock.lock();
         try (Published snapshot = database.published()) {
-            return examineLogins(++runs, snapshot);
+            return Stream.concat(hold.findings().stream(), examineLogins(++runs, snapshot).stream())
+                    .toList();
         } finally {
             lock.unlock();
         }
@@ -75,8 +88,9 @@ final class PermissionsDiagnosis {
             login.rank = run;
             if (isValid.test(login.token())) {
                 evaluations += evaluated == null ? 1 : 0;
-                EvaluatedRights rights =
-                        evaluated == null ? login.evaluate(snapshot) : EvaluatedRights.of(evaluated, snapshot);
+                EvaluatedRights rights = evaluated == null
+                        ? login.evaluate(memberships, snapshot)
+                        : EvaluatedRights.of(evaluated, snapshot);
                 for (Finding finding : findingsOf(login, rights, indexes)) {
                     Set<Finding> alike = byCause.computeIfAbsent(finding.cause(), first -> new LinkedHashSet<>());
                     if (alike.add(finding) && !FINDINGS_PER_CAUSE.isExceededBy(alike.size())) {
@@ -106,16 +120,40 @@ final class PermissionsDiagnosis {
             case EvaluatedRights.Filled filled ->
                 Stream.concat(
                                 filled.sets().stream()
-                                        .filter(SetValues::isTruncated)
-                                        .map(set -> truncated(set, user)),
+                                        .flatMap(set ->
+                                                limitsOf(set, login.grant().userId(), login.isOlderDevice()).stream()),
                                 indexes.of(filled, login.grant()).stream())
                         .toList();
         };
     }
 
-    private static Finding truncated(SetValues set, String user) {
-        String message = "The set " + set.name() + " of " + user
-                + " does not fit into a login, so its last values give no access.";
-        return new Finding(Cause.SET_TRUNCATED, message, null, null, set.collection(), null, null);
+    static List<Finding> limitsOf(SetValues set, String userId, boolean isOlderDevice) {
+        Map<SetLimit, String> details = new EnumMap<>(SetLimit.class);
+        if (set.inCredential() < set.values().size()) {
+            details.put(
+                    isOlderDevice ? SetLimit.OLDER_DEVICE : SetLimit.CREDENTIAL,
+                    "A credential has at most " + PERMISSIONS_BYTES.value() + " bytes of rules, and holds "
+                            + set.inCredential() + " of the " + set.values().size() + " values."
+                            + (set.tooLargeForCredential() == 0
+                                    ? ""
+                                    : " Values that are too large for any credential: " + set.tooLargeForCredential()
+                                            + ". If they are arrays, give the set \"flatten\": true."));
+        }
+        if (set.exceedsLimit()) {
+            details.put(
+                    SetLimit.SERVER,
+                    "The server keeps the first " + set.values().size() + " values.");
+        }
+        if (set.skipped() > 0) {
+            details.put(
+                    SetLimit.SKIPPED,
+                    set.skippedExamples().stream()
+                            .map(example ->
+                                    " The document " + example.id() + " is skipped, because " + example.reason() + ".")
+                            .collect(Collectors.joining("", "Skipped documents: " + set.skipped() + ".", "")));
+        }
+        return details.entrySet().stream()
+                .map(limit -> Finding.ofSet(limit.getKey(), set.name(), userId, set.collection(), limit.getValue()))
+                .toList();
     }
 }

@@ -101,6 +101,10 @@ public final class PermissionsReport {
             issuers().forEach(this::addPossibleLogin);
             warnOfRevocation();
         }
+        if (credentials.hold().since() != null) {
+            warn("logins with sets are held, and get these rights only after "
+                    + LoginHold.command(database.databaseId()));
+        }
         List<Value> logins = new ArrayList<>();
         devicesByLogin.forEach((login, devices) -> logins.add(login.with("devices", new Value.Array(devices))));
         return Value.Struct.builder()
@@ -120,8 +124,13 @@ public final class PermissionsReport {
                         .reversed())
                 .toList();
         for (KnownLogin login : logins.subList(0, Math.min(logins.size(), LOGINS_MAX))) {
-            Value.Struct described =
-                    LoginReport.of(request, login.grant().provider(), login.evaluate(snapshot), statusOf(login));
+            Value.Struct described = new LoginReport(
+                            request,
+                            snapshot,
+                            login.evaluate(credentials.memberships(), snapshot),
+                            statusOf(login),
+                            login.isOlderDevice())
+                    .toValue(login.grant().provider());
             devicesByLogin
                     .computeIfAbsent(described, first -> new ArrayList<>())
                     .add(device(login));
@@ -214,10 +223,12 @@ public final class PermissionsReport {
             return;
         }
         EvaluatedRights rights = template.hasSets()
-                ? EvaluatedRights.of(new Membership(template, request.user(), nowMs), snapshot)
+                ? EvaluatedRights.of(new Membership(template, request.user(), nowMs, () -> nowMs), snapshot)
                 : EvaluatedRights.of(template.withEmptySets());
         Status status = new Status(State.POSSIBLE, "A new login would get this, if the issuer gives the user a token.");
-        devicesByLogin.put(LoginReport.of(request, issuer.name(), rights, status), List.of());
+        devicesByLogin.put(
+                new LoginReport(request, snapshot, rights, status, /* isOlderDevice= */ false).toValue(issuer.name()),
+                List.of());
     }
 
     /** Names the latest revocation that selects the user by name, since revocations outlast the memory of logins. */

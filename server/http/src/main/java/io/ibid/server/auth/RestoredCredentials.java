@@ -23,8 +23,9 @@ import java.util.SortedMap;
  * Lists the credentials that a restore brings back, and voids them on request.
  *
  * @param voids whether to delete every API key, and to revoke every login up to now
+ * @param holdsLogins whether to begin a {@link LoginHold}
  */
-public record RestoredCredentials(boolean voids, Instant now) implements Restore.Amendment {
+public record RestoredCredentials(boolean voids, boolean holdsLogins, Instant now) implements Restore.Amendment {
     private static final String REVOCATION_CHECK = Catalogue.PEER_CERTIFICATE_REVOCATION_CHECK_ENABLED.name();
 
     @Override
@@ -49,6 +50,10 @@ public record RestoredCredentials(boolean voids, Instant now) implements Restore
                     notes.add("reset the setting " + REVOCATION_CHECK + ", under which no revocation applied");
                 }
             }
+        }
+        if (holdsLogins) {
+            LoginHold.begin(store, now);
+            notes.add("logins with sets are held until you run " + LoginHold.command(databaseId));
         }
         return notes;
     }
@@ -89,6 +94,6 @@ public record RestoredCredentials(boolean voids, Instant now) implements Restore
 
     @Override
     public String name() {
-        return voids ? " without credentials" : "";
+        return (voids ? " without credentials" : "") + (holdsLogins ? " with held logins" : "");
     }
 }

@@ -9,13 +9,12 @@ import io.ibid.core.membership.FilledSets;
 import io.ibid.core.membership.Membership;
 import io.ibid.core.membership.PermissionsTemplate;
 import io.ibid.core.membership.SetsUnavailableException;
+import io.ibid.core.store.image.ReferenceTrust;
 import io.ibid.core.store.read.Published;
-import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.server.http.Failure;
 import io.ibid.server.http.Rejection;
 import io.ibid.server.routing.RequestSets;
-import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -49,14 +48,18 @@ final class TokenSets implements RequestSets {
             throw unavailable(Membership.UNAVAILABLE).rejection();
         }
         this.membership = memberships.of(template, login);
-        this.newest = used.permissions();
-        this.permissions = newest.heldBy(
-                new Value.Array(List.of(Value.of(login.provider()), Value.of(login.userId()), template.toValue())));
+        this.newest = used.full();
+        this.permissions = newest.heldBy(ReferenceTrust.holderOf(login, template.toValue()));
     }
 
     @Override
     public Permissions permissions() {
         return permissions;
+    }
+
+    @Override
+    public FilledSets filled() {
+        return used;
     }
 
     @Override
@@ -93,10 +96,10 @@ final class TokenSets implements RequestSets {
     private @Nullable String problemAt(Published state) {
         try {
             FilledSets present = membership.at(state);
-            if (!present.permissions().equals(newest) && !present.includes(used)) {
+            if (!present.full().equals(newest) && !present.includes(used)) {
                 return "a membership of the user " + login.userId() + " has ended during the request";
             }
-            newest = present.permissions();
+            newest = present.full();
             return null;
         } catch (SetsUnavailableException failure) {
             memberships.logFailure(login, failure);
@@ -118,7 +121,7 @@ final class TokenSets implements RequestSets {
         return new TokenSets(database, memberships, membership.template(), login);
     }
 
-    private static Failure unavailable(@Nullable String problem) {
+    static Failure unavailable(@Nullable String problem) {
         return new Failure(503, "http/unavailable", problem + "; try again").with("Retry-After", "1");
     }
 }

@@ -1,5 +1,7 @@
 package io.ibid.server.auth;
 
+import io.ibid.core.auth.Permissions;
+import io.ibid.core.membership.FilledSets;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.runtime.statement.AccessRule;
@@ -27,6 +29,10 @@ public final class WhoAmI {
     private static void send(Exchange exchange, boolean isRadioDemo) {
         Principal principal = exchange.principal();
         OpenDatabase database = exchange.database().open();
+        FilledSets sets = principal.sets() == null ? null : principal.sets().filled();
+        Permissions listed = sets == null ? principal.permissions() : sets.permissions();
+        boolean isPartial =
+                sets != null && !sets.credentialMembers().equals(sets.full().members());
         exchange.sendJson(
                 200,
                 Value.Struct.builder(8)
@@ -34,7 +40,8 @@ public final class WhoAmI {
                         .put("role", Value.of(principal.role().text()))
                         .put("isRestricted", Value.of(principal.isRestricted()))
                         .put("mayDiagnose", Value.of(AccessRule.DIAGNOSTICS.isMetBy(principal.permissions())))
-                        .put("permissions", principal.permissions().toValue())
+                        .put("permissions", listed.toValue())
+                        .put("hasFurtherPermissions", isPartial ? Value.TRUE : Value.MISSING)
                         .put(
                                 "maxAttachmentBytes",
                                 Value.of(exchange.limits().attachmentBytes().value()))

@@ -1,6 +1,7 @@
 package io.ibid.server.routing;
 
 import io.ibid.core.auth.Permissions;
+import io.ibid.core.membership.FilledSets;
 import io.ibid.core.store.read.Published;
 import io.ibid.server.http.Failure;
 import io.ibid.server.http.Rejection;
@@ -12,7 +13,10 @@ import org.jspecify.annotations.Nullable;
  */
 public interface RequestSets {
 
+    /** Returns the full rights, whose rules name the sets as parameters. */
     Permissions permissions();
+
+    FilledSets filled();
 
     /** Returns a 503 once a set has lost a value or cannot be evaluated, and until then null. */
     @Nullable

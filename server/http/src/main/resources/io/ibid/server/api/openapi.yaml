@@ -608,6 +608,26 @@ paths:
         '400': {$ref: '#/components/responses/Invalid'}
         <<: *errors
 
+  /api/v5/auth/hold:
+    get:
+      operationId: showLoginHold
+      tags: [devices]
+      summary: Show whether logins with sets are held after a restore
+      x-manual: operations/backup.md#memberships
+      x-role: admin
+      responses:
+        '200': {description: The state., content: &loginHold {application/json: {schema: {$ref: '#/components/schemas/LoginHold'}}}}
+        <<: *errors
+    delete:
+      operationId: releaseLogins
+      tags: [devices]
+      summary: Serve the held logins again
+      x-manual: operations/backup.md#memberships
+      x-role: admin
+      responses:
+        '200': {description: No login is held., content: *loginHold}
+        <<: *errors
+
   /api/v5/auth/revocations:
     post: &revokeLogins
       operationId: revokeLogins
@@ -1563,6 +1583,8 @@ components:
         challenge: {type: string}
         signature: {type: string, description: "The challenge, signed with the device's key: ECDSA over SHA-256, DER, base64url without padding."}
         peerKey: {type: string}
+        storeId: {type: string, description: "The id of the device's store, as hex."}
+        followsSets: {type: boolean, description: Whether the device follows its sets within a session.}
         revocationsDigest: {type: string, description: 'The SHA-256 of the ids of the revocations that the device has, in ascending order, as hex.'}
         revocationsBytes: {type: integer, format: int64, description: 'The most bytes of revocations that the device wants: 8 KiB by default, and at most 256 KiB.'}
     LoginResponse:
@@ -1576,6 +1598,7 @@ components:
         clientInfo: &clientInfo {<<: *any, description: What the provider has for the application.}
         certificate: {type: string, description: 'The credential for other devices, as PEM. A peer issues none.'}
         grant: {type: string, format: byte, description: The identity and permissions that belong to the certificate.}
+        sets: {type: object, additionalProperties: true, description: 'With `followsSets`: the rules that name the sets, and the values of the credential.'}
         caCertificates: {type: array, items: {type: string}, description: 'The authorities that the device should trust, as PEM.'}
         discoverySecrets: {type: array, items: {type: string}, description: 'For each authority, the secret by which its devices find each other, as base64.'}
         revocations: {type: array, items: {type: string, format: byte}, description: 'The signed revocations, newest first. Empty if `revocationsDigest` matches.'}
@@ -1705,6 +1728,7 @@ components:
         mayDiagnose: {type: boolean, description: 'Whether it may query devices, and read their reports and logs.'}
         database: {type: string}
         permissions: {type: object, description: What it may read and write.}
+        hasFurtherPermissions: {type: boolean, description: Present if the sets have more values than `permissions` lists.}
         maxAttachmentBytes: {type: integer, format: int64, description: The limit of an upload.}
         isRadioDemo: {type: boolean, description: Only `ibid demo --radio` sends it.}
         isDatabaseInPath: {type: boolean, description: Whether the path that reached the server begins with the database's id.}
@@ -1955,7 +1979,16 @@ components:
           items:
             type: object
             required: [name, query]
-            properties: {name: {type: string}, query: {type: string}, values: {type: array, items: {}}, isTruncated: {type: boolean}, skipped: *int64}
+            properties:
+              name: {type: string}
+              query: {type: string}
+              values: {type: array, items: {}, description: The first 128 KiB of the values.}
+              count: *int64
+              inCredential: *int64
+              isTruncated: {type: boolean, description: Whether further values give this login no access.}
+              skipped: *int64
+              husks: {type: array, items: {}, description: The ids of up to 20 husks that the set has skipped.}
+              notes: {type: array, items: {type: string}}
         rules:
           type: array
           items:
@@ -1969,6 +2002,10 @@ components:
               holds: {type: boolean}
         read: {$ref: '#/components/schemas/Verdict'}
         write: {$ref: '#/components/schemas/Verdict'}
+    LoginHold:
+      type: object
+      required: [isHeld]
+      properties: {isHeld: {type: boolean}, since: *time}
     Verdict:
       type: object
       required: [isAllowed, reason]

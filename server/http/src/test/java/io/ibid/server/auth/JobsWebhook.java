@@ -12,6 +12,8 @@ import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** A webhook that takes each token as the name of a user, who gets the jobs of which {@code members} lists that user. */
@@ -53,6 +55,24 @@ public final class JobsWebhook implements AutoCloseable {
         return "INSERT INTO members DOCUMENTS ({'_id': {'job': '%s', 'who': '%s'}})".formatted(job, user);
     }
 
+    /** Makes the sets of later logins call {@code clock()}. */
+    public void useTimes() {
+        permissions = PERMISSIONS.replace(
+                "ended IS MISSING", "coalesce(begins, 0) <= clock() AND (ended IS MISSING OR ended > clock())");
+    }
+
+    /** Returns an id of the length of a UUID. It sorts before the ids that tests choose by hand. */
+    static String job(int number) {
+        return "%036d".formatted(number);
+    }
+
+    /** Shares the numbered jobs of a range, without its end. */
+    static String shareAll(int from, int to, String user) {
+        return IntStream.range(from, to)
+                .mapToObj(number -> "({'_id': {'job': '%s', 'who': '%s'}})".formatted(job(number), user))
+                .collect(Collectors.joining(", ", "INSERT INTO members DOCUMENTS ", ""));
+    }
+
     public static String remove(String job, String user) {
         return "DELETE FROM members WHERE _id.job = '%s' AND _id.who = '%s'".formatted(job, user);
     }
@@ -70,7 +90,7 @@ public final class JobsWebhook implements AutoCloseable {
                 token.grant().expiresAtMs());
         PermissionsTemplate template = PermissionsTemplate.parseWithoutClaims((Value.Struct) Json.parse(FRAGILE));
         return tokens.sign(new DeviceTokens.Token(token.peerKey(), grant, null)
-                .withSets(SetsClaim.of(template, Permissions.NONE)));
+                .withSets(SetsClaim.of(template, Permissions.NONE, /* isFollowed= */ true)));
     }
 
     /** Starts an app that subscribes to all jobs, and has no code for sharing. */

@@ -14,6 +14,7 @@ import io.ibid.core.auth.Permissions;
 import io.ibid.core.auth.Revocation;
 import io.ibid.core.env.Signatures;
 import io.ibid.core.membership.FilledSets;
+import io.ibid.core.membership.Membership;
 import io.ibid.core.membership.PermissionsTemplate;
 import io.ibid.core.threshold.ThresholdCoverage;
 import io.ibid.core.threshold.ThresholdGroup;
@@ -25,6 +26,7 @@ import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.server.RealServer;
 import io.ibid.testkit.Wait;
+import java.lang.ref.WeakReference;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -70,11 +72,16 @@ final class LoginThresholdTest {
                             .with(TransportThreshold.CACHED_SETS_BYTES, bytes)
                             .install();
                     OpenDatabase database = OpenDatabase.open(DatabaseOptions.server(data.resolve("sets"), "demo"))) {
-                Memberships memberships = new Memberships(database);
-                FilledSets first = memberships.evaluate(template, Grant.UNRESTRICTED);
-                FilledSets second = memberships.evaluate(template, Grant.UNRESTRICTED);
-                assertThat(second.permissions()).isEqualTo(first.permissions());
-                assertThat(second.equals(first)).isEqualTo(bytes > 1);
+                Memberships memberships = new Memberships(database, InstantSource.system());
+                WeakReference<FilledSets> unused =
+                        new WeakReference<>(memberships.evaluate(template, Grant.UNRESTRICTED));
+                System.gc();
+                assertThat(unused.get() != null).isEqualTo(bytes > 1);
+
+                Membership ofSession = memberships.of(template, Grant.UNRESTRICTED);
+                memberships.evaluate(template, Grant.UNRESTRICTED);
+                System.gc();
+                assertThat(memberships.of(template, Grant.UNRESTRICTED)).isSameAs(ofSession);
             }
         }
     }

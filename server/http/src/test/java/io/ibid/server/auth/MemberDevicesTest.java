@@ -1,8 +1,10 @@
 package io.ibid.server.auth;
 
 import static io.ibid.server.auth.JobsWebhook.awaitJobs;
+import static io.ibid.server.auth.JobsWebhook.job;
 import static io.ibid.server.auth.JobsWebhook.remove;
 import static io.ibid.server.auth.JobsWebhook.share;
+import static io.ibid.server.auth.JobsWebhook.shareAll;
 import static io.ibid.server.auth.ShopFixture.rows;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -12,11 +14,20 @@ import io.ibid.core.auth.Permissions;
 import io.ibid.core.membership.PermissionsTemplate;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
+import io.ibid.server.Events;
 import io.ibid.server.RealServer;
+import io.ibid.server.backup.BackupFile;
+import io.ibid.server.backup.Restore;
 import io.ibid.testkit.LogLines;
 import io.ibid.testkit.Wait;
+import java.io.IOException;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
@@ -31,6 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 final class MemberDevicesTest {
     private static final String DIALER = "io.ibid.core.sync.connection.Dialer";
+    private static final String SESSION_END = " has ended: ";
 
     private Ditto device;
 
@@ -59,6 +71,22 @@ final class MemberDevicesTest {
 
     private void openDevice() {
         device = JobsWebhook.device(folder, ShopFixture.url(server), "ann");
+    }
+
+    private void restartServer(String data) {
+        int port = server.http.port();
+        server.close();
+        server = new RealServer(folder.resolve(data), port, webhook::configure);
+    }
+
+    private String awaitFinding(String cause) {
+        String query = "SELECT * FROM system:sync_diagnosis WHERE cause = '" + cause + "'";
+        Wait.until(cause, () -> !rows(device, query).isEmpty());
+        return rows(device, query).toString();
+    }
+
+    private String report(String user) {
+        return server.call("GET", "/api/v5/auth/permissions?user=" + user, null).body();
     }
 
     private void awaitNotes(int count) {
@@ -93,9 +121,7 @@ final class MemberDevicesTest {
         device.close();
         rows(server, "UPDATE members SET ended = 1");
         rows(server, share("b", "ann"));
-        int port = server.http.port();
-        server.close();
-        server = new RealServer(folder.resolve("server"), port, webhook::configure);
+        restartServer("server");
 
         openDevice();
         awaitJobs(device, "b");
@@ -105,10 +131,11 @@ final class MemberDevicesTest {
 
     @Test
     void an_outdated_token_is_admitted_only_until_it_has_synced() {
-        Memberships memberships = new Memberships(server.database);
+        Memberships memberships = new Memberships(server.database, InstantSource.system());
         PermissionsTemplate template = PermissionsTemplate.parse((Value.Struct) Json.parse(JobsWebhook.PERMISSIONS));
         Grant login = new Grant("ann", Permissions.NONE, Value.Struct.EMPTY, /* isServer= */ false, 0, Grant.NEVER);
-        SetsClaim token = SetsClaim.of(template, memberships.issue(template, login));
+        SetsClaim token =
+                SetsClaim.of(template, memberships.issue(template, login).permissions(), /* isFollowed= */ false);
         rows(server, share("b", "ann"));
         assertThat(memberships.admit(token, login)).matches(token::wasFilledAs);
         rows(server, remove("a", "ann"));
@@ -150,6 +177,185 @@ final class MemberDevicesTest {
     }
 
     @Test
+    void memberships_beyond_the_credential_sync_in_the_same_session_and_both_sides_name_the_limits() {
+        try (LogLines log = new LogLines("io.ibid").withDebug()) {
+            rows(server, "INSERT INTO jobs DOCUMENTS ({'_id': '" + job(500) + "'})");
+            rows(server, shareAll(0, 500, "ann"));
+            rows(server, share(job(500), "ann"));
+            awaitJobs(device, job(500), "a");
+            assertThat(awaitFinding("set_exceeds_credential")).contains("set mine", "only through the server");
+            rows(server, "INSERT INTO members DOCUMENTS ({'_id': {'who': 'ann'}})");
+            assertThat(awaitFinding("set_values_skipped")).contains("set mine");
+            logIn("ann");
+            rows(device, "UPDATE jobs SET note = 'done'");
+            awaitNotes(2);
+            rows(server, remove(job(500), "ann"));
+            awaitJobs(device, "a");
+
+            rows(device, "INSERT INTO jobs DOCUMENTS ({'_id': 'd', 'note': 'done'})");
+            assertThat(awaitFinding("permission_denied"))
+                    .contains("add the membership")
+                    .doesNotContain("provider");
+            assertThat(rows(server, "SELECT * FROM system:sync_diagnosis").toString())
+                    .contains("add the membership");
+            rows(server, share("d", "ann"));
+            awaitNotes(3);
+
+            assertThat(log.lines())
+                    .filteredOn(line -> line.contains("The set mine"))
+                    .as("two limits, once on each side")
+                    .hasSize(4);
+            assertThat(log.lines()).noneMatch(line -> line.contains(SESSION_END));
+            device.sync.stop();
+            log.await(SESSION_END, 1);
+        }
+    }
+
+    @Test
+    void a_login_that_an_earlier_release_has_saved_follows_after_its_next_exchange() throws Exception {
+        device.close();
+        Value.Struct logins = (Value.Struct) Json.parse(Files.readString(savedLogins()));
+        Files.writeString(
+                savedLogins(),
+                Json.write(logins.with(logins.name(0), ((Value.Struct) logins.value(0)).with("sets", Value.NULL))));
+        openDevice();
+        rows(device, "UPDATE jobs SET note = 'done'");
+        awaitNotes(1);
+
+        rows(server, shareAll(0, 500, "ann"));
+        rows(server, share("b", "ann"));
+
+        awaitJobs(device, "a", "b");
+        assertThat(webhook.logins()).isOne();
+    }
+
+    private Path savedLogins() throws IOException {
+        try (Stream<Path> files = Files.walk(folder.resolve(ShopFixture.TILL))) {
+            return files.filter(file -> file.getFileName().toString().startsWith("login"))
+                    .findFirst()
+                    .orElseThrow();
+        }
+    }
+
+    @Test
+    void the_report_names_a_husk_and_a_new_insert_restores_its_access() {
+        device.sync.registerSubscription("SELECT * FROM members");
+        rows(server, share("a", "ben"));
+        Wait.until(() -> rows(device, "SELECT * FROM members").size() == 2);
+        device.sync.stop();
+        rows(server, remove("a", "ben"));
+        rows(device, "UPDATE members SET role = 'editor' WHERE _id.who = 'ben'");
+        device.sync.start();
+        Wait.until(() -> rows(server, "SELECT * FROM members").size() == 2);
+        logIn("ben");
+        awaitJobs(device);
+        assertThat(report("ben")).contains("\"husks\":[{\"job\":\"a\",\"who\":\"ben\"}]", "skipped the husk");
+
+        rows(server, share("a", "ben"));
+
+        awaitJobs(device, "a");
+        assertThat(report("ben")).doesNotContain("skipped the husk");
+    }
+
+    @Test
+    void a_restored_server_holds_the_logins_with_sets_until_their_release() throws Exception {
+        TestDevice other = new TestDevice();
+        String token = other.jwt(server, "shops", "ann");
+        restoreWithHold();
+        try (LogLines log = new LogLines("io.ibid")) {
+            restartServer("restored");
+            rows(server, share("b", "ann"));
+            rows(device, "UPDATE jobs SET note = 'done'");
+            log.await("ibid logins release", 1);
+            log.await("holds logins with sets", 1);
+        }
+        for (HttpResponse<String> response : List.of(
+                server.send("GET", "/api/v5/whoami", token, null),
+                other.exchange(server, token),
+                other.logIn(server, "shops", "ben"))) {
+            assertThat(response.statusCode()).isEqualTo(503);
+            assertThat(response.body()).contains("holds logins");
+        }
+        assertThat(report("ann")).contains("\"count\":2", "are held");
+        assertThat(report("ben")).contains("\"count\":0");
+        assertThat(rows(server, "SELECT cause FROM system:sync_diagnosis").toString())
+                .contains("logins_held");
+        assertThat(rows(device, "SELECT _id FROM jobs")).hasSize(1);
+        assertThat(device.getAuth().getStatus().isAuthenticated()).isTrue();
+
+        restartServer("restored");
+        assertThat(other.exchange(server, token).statusCode()).isEqualTo(503);
+        server.call("DELETE", "/api/v5/auth/hold", null);
+
+        awaitJobs(device, "a", "b");
+        awaitNotes(1);
+        assertThat(server.call("GET", "/api/v5/audit", null).body()).contains("logins.release");
+        restartServer("restored");
+        assertThat(other.exchange(server, token).statusCode()).isEqualTo(200);
+    }
+
+    private void restoreWithHold() throws Exception {
+        Path file = folder.resolve("backup");
+        server.client.send(
+                HttpRequest.newBuilder(server.uri("/api/v5/backup"))
+                        .header("Authorization", RealServer.KEY)
+                        .build(),
+                HttpResponse.BodyHandlers.ofFile(file));
+        try (BackupFile backup = BackupFile.open(file, null)) {
+            Restore.run(
+                    backup,
+                    folder.resolve("restored"),
+                    Restore.OnDamage.REFUSE,
+                    new RestoredCredentials(/* voids= */ false, /* holdsLogins= */ true, Instant.now()));
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void shares_begin_and_end_at_their_times_without_a_commit() throws Exception {
+        webhook.useTimes();
+        logIn("ann");
+        try (Events events = new Events(server, new TestDevice().jwt(server, "shops", "ann"), "SELECT _id FROM jobs")) {
+            assertThat(events.next("items")).isEqualTo("[{'_id':'a'}]");
+            long atMs = System.currentTimeMillis() + 3_000;
+            rows(server, "UPDATE members SET ended = " + atMs);
+            rows(server, "INSERT INTO members DOCUMENTS ({'_id': {'job': 'b', 'who': 'ann'}, 'begins': " + atMs + "})");
+
+            awaitJobs(device, "b");
+            assertThat(System.currentTimeMillis()).isBetween(atMs, atMs + 60_000);
+            assertThat(events.next("items")).isEqualTo("[{'_id':'b'}]");
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void a_user_has_100_000_memberships_on_a_device_and_over_http() throws Exception {
+        device.sync.stop();
+        rows(device, "UPDATE jobs SET note = 'done'");
+        for (int from = 0; from < 100_000; from += 1_000) {
+            rows(server, shareAll(from, from + 1_000, "ann"));
+        }
+        rows(server, share("b", "ann"));
+        device.sync.start();
+        awaitJobs(device, "a", "b");
+        awaitNotes(1);
+
+        String token = new TestDevice().jwt(server, "shops", "ann");
+        rows(server, remove("a", "ann"));
+        rows(server, share("c", "ann"));
+        awaitJobs(device, "b", "c");
+        String update = RealServer.body("UPDATE jobs SET note = 'done' WHERE _id = 'c'", "{}");
+        assertThat(server.send("POST", "/api/v5/store/execute", token, update).statusCode())
+                .isEqualTo(200);
+        awaitNotes(2);
+        assertThat(server.send("GET", "/api/v5/export?collection=members", token, null)
+                        .body())
+                .hasLineCount(100_002);
+        assertThat(server.send("GET", "/api/v5/whoami", token, null).body()).hasSizeLessThan(70_000);
+        assertThat(report("ann")).hasSizeLessThan(1 << 20).contains("\"count\":100002");
+    }
+
+    @Test
     void a_session_follows_the_sets_of_a_renewed_login() {
         webhook.permissions = JobsWebhook.PERMISSIONS.replace("ended IS MISSING", "paused IS MISSING");
         logIn("ann");
@@ -178,16 +384,12 @@ final class MemberDevicesTest {
     @Test
     void a_set_that_fails_evicts_nothing_and_ends_no_login() throws Exception {
         device.close();
-        try (Stream<Path> files = Files.walk(folder.resolve(ShopFixture.TILL))) {
-            Path kept = files.filter(file -> file.getFileName().toString().startsWith("login"))
-                    .findFirst()
-                    .orElseThrow();
-            Files.writeString(
-                    kept,
-                    Pattern.compile("(?<=credential\":\")[^\"]+")
-                            .matcher(Files.readString(kept))
-                            .replaceFirst(token -> JobsWebhook.failingToken(server, token.group())));
-        }
+        Path kept = savedLogins();
+        Files.writeString(
+                kept,
+                Pattern.compile("(?<=credential\":\")[^\"]+")
+                        .matcher(Files.readString(kept))
+                        .replaceFirst(token -> JobsWebhook.failingToken(server, token.group())));
         try (LogLines log = new LogLines(DIALER)) {
             openDevice();
             log.await("cannot evaluate the sets", 1);

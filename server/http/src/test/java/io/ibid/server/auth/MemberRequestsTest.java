@@ -7,6 +7,11 @@ import static io.ibid.server.auth.TestDevice.field;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.auth.Grant;
+import io.ibid.core.auth.Permissions;
+import io.ibid.core.membership.PermissionsTemplate;
+import io.ibid.core.store.image.ReferenceTrust;
+import io.ibid.core.store.read.Published;
+import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.runtime.statement.ExecuteOptions;
@@ -181,6 +186,17 @@ final class MemberRequestsTest {
                 .POST(HttpRequest.BodyPublishers.ofString("photo"))
                 .build();
         String id = field(server.client.send(upload, HttpResponse.BodyHandlers.ofString()), "id");
+        try (Published now = server.database.published()) {
+            Grant other = grantOf(device.logIn(server, "shops", "ben"));
+            Permissions sameRules = PermissionsTemplate.parse((Value.Struct) Json.parse(JobsWebhook.PERMISSIONS))
+                    .withSetParameters();
+            assertThat(ReferenceTrust.hasUploaded(now.image(), grantOf(login), AttachmentId.parse(id)))
+                    .isTrue();
+            assertThat(ReferenceTrust.hasUploaded(now.image(), other, AttachmentId.parse(id)))
+                    .isFalse();
+            assertThat(ReferenceTrust.mayRefer(now.image(), sameRules, AttachmentId.parse(id)))
+                    .isFalse();
+        }
         rows(server, share("b", "ann"));
         items(execute(
                 ann,
@@ -205,6 +221,8 @@ final class MemberRequestsTest {
         String token = field(device.exchange(server, ann), "jwt");
         assertThat(token).hasSizeLessThan(2_000);
         assertThat(items(execute(token, JOBS))).isEqualTo("[{'_id':'a'}]");
+        assertThat(items(execute(token, "SELECT COUNT(*) AS n FROM members"))).isEqualTo("[{'n':1001}]");
+        assertThat(server.send("GET", "/api/v5/whoami", token, null).body()).contains("\"hasFurtherPermissions\":true");
     }
 
     @Test

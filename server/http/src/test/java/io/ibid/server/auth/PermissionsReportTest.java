@@ -182,18 +182,22 @@ final class PermissionsReportTest {
             device.sync.start();
             Wait.until(() ->
                     get("user", "ann").at("/logins/0/devices/0/isConnected").asBoolean());
-            assertThat(findings("set_truncated")).isEmpty();
+            assertThat(findings("set_exceeds_credential")).isEmpty();
 
             insert("members", 700, "{'who': 'ann', 'role': 'worker', 'job': '%0100d'}");
-            assertThat(findings("set_truncated").findValuesAsText("message"))
+            assertThat(findings("set_exceeds_credential").findValuesAsText("message"))
                     .singleElement()
                     .asString()
                     .contains("set mine of the user \"ann\"");
-            assertThat(check("ann", "j1").findValuesAsText("isTruncated")).containsExactly("false", "true");
-            assertThat(check("ann", "j1").at("/logins/0/read/reason").asText()).endsWith("may be the cause: mine.");
+            assertThat(findings("set_truncated")).isEmpty();
+            insert("members", 1, "{'who': 'ann', 'role': 'worker', 'job': 'late%0100d'}");
+            JsonNode login = check("ann", "late%0100d".formatted(0)).at("/logins/0");
+            assertThat(login.findValuesAsText("isTruncated")).containsOnly("false");
+            assertThat(login.at("/sets/1/count").asInt()).isEqualTo(701);
+            assertThat(login.at("/read/reason").asText()).endsWith("syncs only through the server.");
 
             execute("DELETE FROM members WHERE true");
-            assertThat(findings("set_truncated")).isEmpty();
+            assertThat(findings("set_exceeds_credential")).isEmpty();
         }
     }
 

@@ -65,6 +65,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -154,13 +155,17 @@ class LeaderChangeTest {
                 awaitJobs(device, "b");
                 assertThat(webhook.logins()).isOne();
 
+                Supplier<Throwable> login = () -> device.getAuth()
+                        .login("ann", "shops")
+                        .toCompletableFuture()
+                        .join()
+                        .exception();
                 leader.release = "0.4.0";
-                assertThat(device.getAuth()
-                                .login("ann", "shops")
-                                .toCompletableFuture()
-                                .join()
-                                .exception())
-                        .hasMessageContaining("upgrade every server first");
+                assertThat(login.get()).hasMessageContaining("upgrade every server first");
+                leader.release = "0.5.0";
+                assertThat(login.get()).isNull();
+                webhook.useTimes();
+                assertThat(login.get()).hasMessageContaining("before 0.6.0");
             }
         }
     }

@@ -247,6 +247,8 @@ public final class Sharing {
             if (isConfirmed(now, id, vouch.document())
                     || !knows(peer.link(), now, vouch.document())
                     || !(knowsRoot
+                            || ReferenceTrust.hasUploaded(
+                                    now.image(), peer.link().grant(), id)
                             || ReferenceTrust.mayRefer(
                                     now.image(), peer.link().grant().permissions(), id))) {
                 return;

@@ -1,5 +1,6 @@
 package io.ibid.core.store.image;
 
+import io.ibid.core.auth.Grant;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.Cursor;
@@ -111,16 +112,27 @@ public final class ReferenceTrust {
         return new SidePut(markKey(reference.id, reference.document), null);
     }
 
-    /**
-     * Records who has supplied the blob: this client, and the holder of these permissions. A session knows that holder
-     * only by its rules.
-     */
+    /** Returns the {@linkplain Permissions#holder holder} of a login with sets, whose rules alone name no user. */
+    public static Value holderOf(Grant login, Value template) {
+        return new Value.Array(List.of(Value.of(login.provider()), Value.of(login.userId()), template));
+    }
+
+    /** Returns whether the user has supplied the blob under any login with sets. A session knows no template. */
+    public static boolean hasUploaded(Image image, Grant login, AttachmentId id) {
+        return image.snapshot().get(userKey(id, holderOf(login, Value.NULL))) != null;
+    }
+
+    private static byte[] userKey(AttachmentId id, Value holder) {
+        return uploadKey(id, new Value.Array(((Value.Array) holder).elements().subList(0, 2)));
+    }
+
+    /** Records who has supplied the blob: this client, the holder of these permissions, and the user of a {@link #holderOf}. */
     public static List<SidePut> upload(AttachmentId id, String client, Permissions uploader) {
         List<SidePut> rows = new ArrayList<>();
         rows.add(new SidePut(uploadKey(id, uploader), new byte[0]));
         rows.add(new SidePut(uploadKey(id, client, uploader), new byte[0]));
         if (!uploader.holder().equals(uploader.toValue())) {
-            rows.add(new SidePut(uploadKey(id, uploader.toValue()), new byte[0]));
+            rows.add(new SidePut(userKey(id, uploader.holder()), new byte[0]));
         }
         return rows;
     }

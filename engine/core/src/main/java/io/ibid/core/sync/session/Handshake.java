@@ -6,6 +6,7 @@ import io.ibid.core.crdt.HybridClock;
 import io.ibid.core.env.Clock;
 import io.ibid.core.env.CredentialRejectedException;
 import io.ibid.core.env.Link;
+import io.ibid.core.env.LoginHeldException;
 import io.ibid.core.env.Logs;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.error.IbidException;
@@ -189,6 +190,8 @@ final class Handshake {
             return Grant.decode(link.authenticate(peerKey, claimsServer, credential));
         } catch (SetsUnavailableException unknown) {
             throw new ProtocolException(FaultCode.BUSY, Membership.UNAVAILABLE);
+        } catch (LoginHeldException held) {
+            throw new ProtocolException(FaultCode.BUSY, String.valueOf(held.getMessage()));
         } catch (CredentialRejectedException rejected) {
             throw new ProtocolException(FaultCode.AUTH, rejected.failure());
         } catch (IbidException rejected) {

@@ -1,6 +1,8 @@
 package io.ibid.core.sync.status;
 
 import io.ibid.core.auth.Grant;
+import io.ibid.core.auth.LoginSets;
+import io.ibid.core.auth.Permissions;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.settings.SyncScopes;
 import io.ibid.core.store.record.DocumentKey;
@@ -8,18 +10,23 @@ import io.ibid.core.sync.peer.RemotePeer;
 import io.ibid.core.sync.session.Session;
 import io.ibid.core.sync.setaside.SetAside;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The state of active sync at one moment, from which a diagnosis is made. Immutable.
  *
  * @param runningMs the time since sync was started
- * @param grant what this peer's own login allows
+ * @param grant what this peer's own login allows between neighbours
+ * @param ownPermissions all that it allows, with the complete sets
+ * @param sets see {@link io.ibid.core.auth.Login#sets}
  * @param addresses the configured addresses
  * @param rejections the recent attempts of remote peers that have failed
  */
 public record SyncFacts(
         long runningMs,
         Grant grant,
+        Permissions ownPermissions,
+        @Nullable LoginSets sets,
         SyncScopes scopes,
         List<SubscriptionQuery> subscriptions,
         List<Neighbour> neighbours,

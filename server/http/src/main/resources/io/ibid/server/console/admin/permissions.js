@@ -23,12 +23,13 @@ function LongText({ text }) {
   return html`${text.slice(0, CHARACTERS_SHOWN)}… <button type="button" class="json-more" onClick=${() => setOpen(true)}>Show all</button>`;
 }
 
-function SetSize({ set: { values, isTruncated, skipped } }) {
+function SetSize({ set: { count, inCredential, isTruncated, skipped } }) {
   return html`
     <div class="row">
-      ${values ? plural(values.length, 'value') : 'Unknown'}
-      ${isTruncated && html`<${Badge} tone="warning" title="The further values do not fit into a login, and give no access.">Truncated<//>`}
-      ${skipped > 0 && html`<${Badge} tone="warning" title="No id can hold these values.">${formatCount(skipped)} skipped<//>`}
+      ${count === undefined ? 'Unknown' : plural(count, 'value')}
+      ${inCredential < count && html`<${Badge} title="Neighbours honour only these values.">${formatCount(inCredential)} in the credential<//>`}
+      ${isTruncated && html`<${Badge} tone="warning" title="The further values give this login no access.">Truncated<//>`}
+      ${skipped > 0 && html`<${Badge} tone="warning" title="No rule can hold these values.">${formatCount(skipped)} skipped<//>`}
     </div>
   `;
 }
@@ -62,12 +63,14 @@ function Verdict({ access, verdict: { isAllowed, reason } }) {
 function Login({ login: { provider, state, note, read, write, sets, rules, devices } }) {
   const hasField = (name) => rules.some((rule) => name in rule);
   const columns = [...RULES, sets.length > 0 && hasField('filled') && FILLED, hasField('holds') && HOLDS].filter(Boolean);
+  const notices = sets.flatMap(({ notes = [] }) => notes.map((text) => html`<${Notice} tone="warning">${text}<//>`));
   const badge = html`<${Badge} tone=${TONES[state]} dot>${state}<//>`;
   return html`
     <${Card} class="admin-login" title=${provider ? `Login by ${provider}` : 'Login'} description=${note} actions=${badge} flush>
       ${read && html`<div class="card-body admin-verdicts"><${Verdict} access="read" verdict=${read} /><${Verdict} access="write" verdict=${write} /></div>`}
       <${Table} label="Rules" columns=${columns} rows=${rules} empty=${html`<p class="card-body muted">No rules.</p>`} />
       ${sets.length > 0 && html`<${Table} label="Sets" columns=${SETS} rows=${sets} />`}
+      ${notices.length > 0 && html`<div class="card-body admin-verdicts">${notices}</div>`}
       ${devices.length > 0 && html`<${Table} label="Devices" columns=${DEVICES} rows=${devices} />`}
     <//>
   `;

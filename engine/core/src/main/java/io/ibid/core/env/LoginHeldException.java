@@ -3,11 +3,11 @@ package io.ibid.core.env;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 
-/** A token is genuine, but its sets have changed since it was issued. */
-public final class OutdatedTokenException extends IbidException {
+/** A token is valid, but the server does not serve it yet. The device keeps its login, and tries again. */
+public final class LoginHeldException extends IbidException {
     private static final long serialVersionUID = 1L;
 
-    public OutdatedTokenException(String reason) {
+    public LoginHeldException(String reason) {
         super(ErrorCode.AUTHENTICATION_FAILED, reason);
     }
 }

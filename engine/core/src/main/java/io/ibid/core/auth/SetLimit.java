@@ -1,0 +1,36 @@
+package io.ibid.core.auth;
+
+import io.ibid.core.value.Json;
+import io.ibid.core.value.Value;
+
+/** Why a value of a set gives less access than the others. The logs and diagnoses of servers and devices share these words. */
+public enum SetLimit {
+    CREDENTIAL(
+            "exceeds the limit of the credential for neighbours, so the documents of its further values sync only through the server.",
+            "If those must sync between devices too, put them first with the set's ORDER BY, or let finished work leave the set."),
+    OLDER_DEVICE(
+            "exceeds the limit of a credential, so the user's devices before 0.6.0 lack the documents of its further values.",
+            "Upgrade those devices and let them log in again, or remove memberships. A regional server has this limit in every release."),
+    SERVER(
+            "exceeds the server's limit, so its last values give no access.",
+            "Remove memberships, or share folders instead of single documents."),
+    SKIPPED(
+            "has skipped values that no rule can hold, and those give no access.",
+            "ibid permissions USER names their documents. Correct those, or give the set \"flatten\": true if it selects arrays.");
+
+    private final String effect;
+    private final String remedy;
+
+    SetLimit(String effect, String remedy) {
+        this.effect = effect;
+        this.remedy = remedy;
+    }
+
+    public String describe(String set, String userId) {
+        return "The set " + set + " of the user " + Json.write(Value.of(userId)) + " " + effect;
+    }
+
+    public String remedy() {
+        return remedy;
+    }
+}
