@@ -66,7 +66,10 @@ public final class HiddenStarts {
 
     /** @param sides the events of the versions that were just merged */
     private boolean reveal(Predicate<Actor> mayAmend, List<VersionVector> sides) {
-        if (epochBelow(epoch) == null || !document.exists()) {
+        if (!document.exists()) {
+            return !sides.isEmpty() && removeOrphans(mayAmend);
+        }
+        if (epochBelow(epoch) == null) {
             return false;
         }
         if (epoch.compareTo(ABOVE_DEFAULTS) <= 0 && document.epoch(key.path()).compareTo(epoch) < 0) {
@@ -77,6 +80,27 @@ public final class HiddenStarts {
             hasChanged |= outrankRemoval(from, mayAmend, sides);
         }
         return hasChanged;
+    }
+
+    /**
+     * Removes the copies in a deleted document if no statement's cell is left beside them. The DELETE has then removed
+     * their originals, and has only missed the copies.
+     */
+    private boolean removeOrphans(Predicate<Actor> mayAmend) {
+        for (int i = 0; i < slot.size(); i++) {
+            if (slot.cell(i) instanceof Cell.Counter
+                    && !(CounterStarts.isShared(slot.dot(i))
+                            && mayAmend.test(slot.dot(i).actor()))) {
+                return false;
+            }
+        }
+        if (!DocumentBounds.hasCapacity(document.vv.size() + 1, document.arrivals.size() + 1)) {
+            return false;
+        }
+        Actor remover = UndoActors.settlement(document.vv, VersionVector.EMPTY);
+        Amendment amendment = new Amendment(document, new Dot(document.vv.maxHlc(), remover));
+        amendment.remove(key, (dot, cell) -> true);
+        return amendment.hasChanged();
     }
 
     /**
