@@ -38,7 +38,7 @@ public final class Edit implements FieldWriter {
     private @Nullable Creation creation;
 
     /** @param epoch the epoch that the counters of concurrent inserts share */
-    private record Creation(Dot epoch, Predicate<Path> isDeclaredName) {}
+    private record Creation(Dot epoch, boolean existed, Predicate<Path> isDeclaredName) {}
 
     Edit(Document document, Dot dot, VersionVector before) {
         if (Long.compareUnsigned(dot.hlc(), before.maxHlc()) <= 0) {
@@ -90,7 +90,8 @@ public final class Edit implements FieldWriter {
      *     actor, so the path must not contain the app's data, such as the id of an element
      */
     public void create(boolean hideHusks, Predicate<Path> isDeclaredName) {
-        creation = new Creation(document.exists() ? Dot.ZERO : CounterStarts.latestDeletion(document), isDeclaredName);
+        boolean exists = document.exists();
+        creation = new Creation(exists ? Dot.ZERO : CounterStarts.latestDeletion(document), exists, isDeclaredName);
         insert(hideHusks);
     }
 
@@ -201,13 +202,15 @@ public final class Edit implements FieldWriter {
         Slot slot = document.slots.get(key);
         Dot current = Variants.currentEpoch(slot, document.epoch(path));
         boolean isSuperseded = current.compareTo(epoch) > 0;
-        if (isSuperseded && slot != null && Variants.isPresent(slot, current)) {
+        boolean isShown = slot != null && Variants.isPresent(slot, current);
+        if (isSuperseded && isShown && insert.existed()) {
             return; // the copy in a stub has brought back a RESTART, which beats a start
         }
         Dot start = value != 0 && insert.isDeclaredName().test(path)
                 ? CounterStarts.dot(path, epoch, value, dot, before)
                 : null;
-        if (isSuperseded || epoch.equals(dot) || (value != 0 && start == null)) {
+        boolean wouldAddToHusk = isShown && !insert.existed() && current.equals(epoch);
+        if (isSuperseded || wouldAddToHusk || epoch.equals(dot) || (value != 0 && start == null)) {
             restart(path, value);
             return;
         }

@@ -42,6 +42,7 @@ class CounterStartTest {
         String document = " DOCUMENTS ({'_id': 1, 'items': " + operand + "})";
         switch (verb) {
             case "inserts" -> peer.run("INSERT INTO c" + document + " ON ID CONFLICT DO NOTHING");
+            case "creates" -> peer.run("INSERT INTO c" + document);
             case "upserts" -> peer.run("INSERT INTO c" + document + " ON ID CONFLICT DO UPDATE");
             case "seeds" -> peer.run("INSERT INTO c INITIAL" + document);
             case "declares" -> peer.raw("INSERT INTO COLLECTION c (items COUNTER)" + document);
@@ -107,6 +108,10 @@ class CounterStartTest {
             8 | s inserts 0, s deletes, b pulls s, a inserts 0, a adds 5, b inserts 0, b adds 3
             9 | s declares 7, s deletes, a pulls s, a inserts 0, a adds 5, b inserts 0, b adds 3, a pulls b, b adds 1
             4 | a inserts 0, a adds 40, s pulls a, s deletes, s inserts 0, b inserts 0, b adds 3, s pulls b, a adds 9, b adds 1
+            # An insert revives a husk. DO NOTHING keeps its count, and a plain one starts the counter.
+            6 | s inserts 0, a pulls s, a adds 5, s deletes, a pulls s, a inserts 0, a adds 1
+            92 | s inserts 0, a pulls s, a adds 9, s deletes, a pulls s, b pulls s, a creates 100, a adds -5, b inserts 100, b adds -3
+            100 | s inserts 0, a pulls s, s deletes, a sets 9, a pulls s, a creates 100
             # An insert replaces a default.
             42 | s inserts 50, s adds -5, a seeds 100, a adds -3
             0 | s inserts 0, a seeds 100
@@ -131,6 +136,14 @@ class CounterStartTest {
         play(steps);
         syncAll();
         assertThat(peers).extracting(ListPeer::items).containsOnly(count);
+    }
+
+    @Test
+    void copies_that_a_deletion_has_not_seen_leave_no_husk() {
+        play("s declares 7, s deletes, a inserts 100, a adds -5, s pulls a, a deletes");
+        syncAll();
+
+        assertThat(peers).allSatisfy(peer -> assertThat(peer.store.scan("c")).isEmpty());
     }
 
     @Test

@@ -26,6 +26,8 @@ import java.util.List;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** INSERT with its policies, and INITIAL. */
 class InsertTest {
@@ -175,6 +177,32 @@ class InsertTest {
             assertThat(store.scan(CARS)).isEmpty();
             store.transact(tx -> insert(tx, "{\"_id\":\"x\",\"c\":4}", Conflict.FAIL));
             assertThat(store.read("x")).isEqualTo("{\"_id\":\"x\",\"c\":4}");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            FAIL              | {"_id":"x","m":{"a":1,"b":2}} | {"_id":"x","c":8,"m":{"a":1,"b":2}}
+            NOTHING           | {"_id":"x","m":{"a":1,"b":2}} | {"_id":"x","c":8,"m":{"a":7,"b":2}}
+            NOTHING           | {"_id":"x","c":{"d":1}}       | {"_id":"x","c":8,"m":{"a":7}}
+            UPDATE            | {"_id":"x","m":{"a":1}}       | {"_id":"x","c":8,"m":{"a":1}}
+            UPDATE_LOCAL_DIFF | {"_id":"x","m":{"a":7}}       | {"_id":"x","c":8,"m":{"a":7}}
+            """)
+    void every_insert_revives_a_shown_husk_but_no_update_does(Conflict policy, String given, String expected) {
+        try (TestStore other = new TestStore(2)) {
+            store.upsert("{\"_id\":\"x\",\"m\":{\"a\":0,\"b\":0}}");
+            TestUnit.pull(other, store);
+            other.update("x", set("m.a", "7"));
+            store.delete("x");
+            TestUnit.pull(store, other);
+            store.update("x", set("c", "8"));
+            assertThat(store.record("x").document().exists()).isFalse();
+
+            store.transact(tx -> assertThat(insert(tx, given, policy)).isEqualTo(id("x")));
+            TestUnit.pull(other, store);
+
+            assertThat(other.record("x").document().exists()).isTrue();
+            assertThat(other.read("x")).isEqualTo(expected);
         }
     }
 

@@ -196,6 +196,10 @@ public final class Transaction implements Target {
         Record known = pending.record(image);
         Record record = known != null && known.isVisible(hideHusks()) ? known : null;
         if (record != null) {
+            if (isHusk(record) && (policy == Conflict.FAIL || policy == Conflict.NOTHING)) {
+                revive(pending, record, document, typing, policy);
+                return id;
+            }
             switch (policy) {
                 case FAIL ->
                     throw new IbidException(
@@ -233,6 +237,28 @@ public final class Transaction implements Target {
         return id;
     }
 
+    private static boolean isHusk(Record visible) {
+        return !visible.isVisible(/* hideHusks= */ true);
+    }
+
+    /** Inserts a document over a husk that readers see. A husk is no conflict, but DO NOTHING keeps its values. */
+    private void revive(Pending pending, Record husk, Value.Struct document, Typing typing, Conflict policy) {
+        Document target = pending.document(image);
+        Edit edit = edit(pending, target);
+        if (typing.hasSchema()) {
+            edit.create(hideHusks(), typing::declaresByName);
+        } else {
+            edit.insert(hideHusks());
+        }
+        TypedFields fields = new TypedFields(typing, husk, null);
+        if (policy == Conflict.NOTHING) {
+            fields.insertAbsent(edit, document);
+        } else {
+            fields.insert(edit, document);
+        }
+        written(pending, target, "Insert");
+    }
+
     /** Writes a document over a visible one, and returns whether that has written anything. */
     private boolean upsert(Pending pending, Record record, Value.Struct given, Typing typing, Conflict policy) {
         Row row = record.row(typing);
@@ -243,7 +269,7 @@ public final class Transaction implements Target {
         Document target = pending.document(image);
         Node.Branch seen =
                 policy == Conflict.UPDATE_LOCAL_DIFF ? target.reading().root() : null;
-        if (seen != null && !fields.insertDifferences(null, document, seen)) {
+        if (seen != null && !isHusk(record) && !fields.insertDifferences(null, document, seen)) {
             return false;
         }
         Edit edit = edit(pending, target);

@@ -52,6 +52,25 @@ public record TypedFields(
         }
     }
 
+    /** Writes those fields of a document, and of its maps, that the stored one lacks. */
+    public void insertAbsent(FieldWriter out, Value.Struct document) {
+        assignAbsent(out, Path.ROOT, document.with(DocumentRow.ID, Value.MISSING));
+    }
+
+    private void assignAbsent(FieldWriter out, Path map, Value.Struct fields) {
+        for (int i = 0; i < fields.size(); i++) {
+            Path path = map.child(fields.name(i));
+            if (stored == null || stored.view().at(path) == null) {
+                assign(out, path, fields.value(i));
+            } else if (fields.value(i) instanceof Value.Struct inner
+                    && showsMap(path)
+                    && !typing.isList(path)
+                    && type(path, inner) == FieldType.MAP) {
+                assignAbsent(out, path, inner);
+            }
+        }
+    }
+
     /**
      * Whether all fields of a document but its id become registers unchanged, or maps of such registers. That is nearly
      * always so, and {@link RecordWriter#inserted} then needs no cells.
