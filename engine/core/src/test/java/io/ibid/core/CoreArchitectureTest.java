@@ -59,6 +59,7 @@ class CoreArchitectureTest {
         IMPORTS.put("live", List.of("store", "query", "value", "env"));
         IMPORTS.put("auth", List.of("query", "value", "env"));
         IMPORTS.put("membership", List.of("auth", "store", "query", "list", "value", "env"));
+        IMPORTS.put("removal", List.of("auth", "membership", "store", "query", "crdt", "storage", "value", "env"));
         IMPORTS.put("attachment", List.of("auth", "channel", "store", "storage", "value", "env"));
         IMPORTS.put("channel", List.of("auth", "store", "crdt", "value", "env"));
         IMPORTS.put(
@@ -69,6 +70,7 @@ class CoreArchitectureTest {
                         "membership",
                         "mesh",
                         "relay",
+                        "removal",
                         "store",
                         "settings",
                         "query",

@@ -4,6 +4,7 @@ import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.Path;
 import io.ibid.core.value.Sha256;
 import java.nio.ByteBuffer;
+import java.util.function.Predicate;
 
 /**
  * The actors under which an undo writes. To every other part, and to peers of earlier releases, they are actors like
@@ -48,6 +49,11 @@ public final class UndoActors {
     /** Whether the remote events include an undo that the local ones lack. */
     public static boolean bringsUndo(VersionVector remote, VersionVector local) {
         return reversalsIn(remote.join(local)) > reversalsIn(local);
+    }
+
+    /** Returns a test for the events that an undo has taken back. */
+    public static Predicate<Dot> undoneIn(VersionVector vv) {
+        return EventRanges.undoneIn(vv)::contains;
     }
 
     static int reversalsIn(VersionVector vv) {

@@ -217,7 +217,22 @@ public enum StoreThreshold implements Threshold {
     /** Time without progress after which a leader gives up its term, and any replica reconnects. */
     LOG_TIMEOUT_MS(Range.limit(10_000)),
     /** Lag above which a replica does not claim yet, so that the old leader serves until the new one is ready. */
-    LOG_CLAIM_LAG_RECORDS(Range.tunable(200, 0, 5));
+    LOG_CLAIM_LAG_RECORDS(Range.tunable(200, 0, 5)),
+
+    // ---- self-grants
+
+    /** The size of a server's record of logins, with its index. Beyond it, the devices with the oldest logins go. */
+    RECORDED_LOGIN_BYTES(Range.limit(32 << 20)),
+    /** How long a device stays in that record after its logins have expired. A neighbour may still carry its writes. */
+    EXPIRED_LOGIN_MS(Range.limit(180 * 24 * 3_600_000L)),
+    /** How many store ids of one device are recorded. */
+    RECORDED_STORES(Range.limit(4)),
+    /** How many changes of user on one device are recorded. */
+    RECORDED_USER_CHANGES(Range.limit(64)),
+    /** The size of the cached sets of authors. */
+    AUTHOR_SETS_BYTES(Range.tunable(16 << 20, 0, 100_000)),
+    /** The size of the merged documents that the review of a unit keeps. It merges the others again for each author. */
+    REVIEWED_DOCUMENT_BYTES(Range.tunable(16 << 20, 0, 2_000));
 
     @SuppressWarnings("ImmutableEnumChecker") // a record of three longs
     private final Range range;

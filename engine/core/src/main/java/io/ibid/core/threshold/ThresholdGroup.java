@@ -12,6 +12,7 @@ public enum ThresholdGroup {
     STORE(StoreThreshold.values()[0]),
     FEED(StoreThreshold.FEEDS),
     REPLICATION(StoreThreshold.LOG_FRAGMENT_BYTES),
+    SELF_GRANT(StoreThreshold.RECORDED_LOGIN_BYTES),
     DISK(DiskThreshold.values()[0]),
     TABLE(DiskThreshold.TABLE_BLOCK_BYTES),
     SYNC(SyncThreshold.values()[0]),

@@ -40,6 +40,7 @@ class ApplyTest {
                         unit.absent(),
                         -1,
                         unit.late(),
+                        unit.undone(),
                         unit.sidePuts(),
                         unit.node());
             case Change.Beside beside -> beside;

@@ -11,6 +11,8 @@ import io.ibid.core.crdt.HybridClock;
 import io.ibid.core.crdt.Known;
 import io.ibid.core.crdt.LateEdits;
 import io.ibid.core.crdt.MergeOutcome;
+import io.ibid.core.crdt.MergedEvents;
+import io.ibid.core.crdt.Mistake;
 import io.ibid.core.crdt.UndoActors;
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.env.Logs;
@@ -46,6 +48,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -122,6 +125,29 @@ public final class Apply {
     /** Returns an instance that only {@linkplain #addNew adds new documents}, for {@link PrebuiltTables}. */
     static Apply forNewDocuments(Image empty, long commit, Change.Unit change, Author author) {
         return new Apply(empty, commit, change, author, 0, null);
+    }
+
+    /** Returns a function that merges the accepted deltas of one document as {@link #apply} will, and writes nothing. */
+    public static Function<List<IncomingUnit.Staged>, MergedEvents> preview(Image base, Change.Unit change) {
+        Image unwritten = base.withNames(base.names().overlay());
+        long commit = change.commitAfter(base.head().commit());
+        return deltas -> new Apply(unwritten, commit, change, new Author(Actor.ZERO), 0, null).preview(deltas);
+    }
+
+    private MergedEvents preview(List<IncomingUnit.Staged> deltas) {
+        hasWarned = true;
+        DocumentKey key = deltas.getFirst().key();
+        Held held = load(key);
+        Document before = held.document().copy();
+        for (IncomingUnit.Staged staged : deltas) {
+            held = merge(held, staged, 0);
+        }
+        EvictedVersion evicted = EvictedVersion.find(base, key);
+        return new MergedEvents(
+                before,
+                deltas.stream().map(IncomingUnit.Staged::delta).toList(),
+                held.document(),
+                evicted == null ? VersionVector.EMPTY : evicted.version());
     }
 
     /** Adds the entries of a document that is absent to {@link #batch()}. */
@@ -420,7 +446,7 @@ public final class Apply {
     /** Applies the only delta of a document. */
     private void receive(IncomingUnit.Staged staged, boolean absent, int sender) {
         PlainDocument plain = staged.plain();
-        if (absent && plain != null && !hasPast(staged.key())) {
+        if (absent && plain != null && !hasPast(staged.key()) && mistakeIn(staged.key()) == null) {
             insert(staged.key(), plain, sender, signedVersion(staged, plain.vv()));
         } else {
             Held held = absent ? absent(staged.key()) : load(staged.key());
@@ -609,7 +635,22 @@ public final class Apply {
         return purgeRecords.deletionUndoneBy(staged.delta(), tables.collection(key.collection()), key.id(), here.vv());
     }
 
-    private void write(DocumentKey key, Held held) {
+    private @Nullable Mistake mistakeIn(DocumentKey key) {
+        return ((Change.Unit) change).undone().get(key);
+    }
+
+    private Held undo(DocumentKey key, Held merged) {
+        Mistake mistake = mistakeIn(key);
+        if (mistake == null || !mistake.undo(merged.document(), anyToken -> true)) {
+            return merged;
+        }
+        merged.document().stamp(commit);
+        addRepair(key);
+        return new Held(merged.record(), merged.document(), /* changed= */ true, /* origin= */ 0, merged.signed());
+    }
+
+    private void write(DocumentKey key, Held merged) {
+        Held held = undo(key, merged);
         if (held.changed()) {
             if (held.record() == null) {
                 retained.releaseMerged(key);

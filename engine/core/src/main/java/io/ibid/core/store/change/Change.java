@@ -1,6 +1,7 @@
 package io.ibid.core.store.change;
 
 import io.ibid.core.crdt.Delta;
+import io.ibid.core.crdt.Mistake;
 import io.ibid.core.store.image.IndexStep;
 import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.image.Stub;
@@ -8,6 +9,7 @@ import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.StoreId;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -83,6 +85,7 @@ public sealed interface Change extends Proposal {
      *     {@code version}
      * @param version the state on which the change was decided
      * @param late the number of documents whose visible value depended on data that only this unit supplies
+     * @param undone what is taken back in a document after its merge, and before it is written
      */
     record Unit(
             long hlc,
@@ -93,12 +96,17 @@ public sealed interface Change extends Proposal {
             BitSet absent,
             long version,
             int late,
+            Map<DocumentKey, Mistake> undone,
             List<SidePut> sidePuts,
             NodeEffects node)
             implements Change {
 
         public Unit {
             sidePuts = List.copyOf(sidePuts);
+        }
+
+        public Unit undoing(Map<DocumentKey, Mistake> mistakes, List<SidePut> allPuts) {
+            return new Unit(hlc, unit, accepted, repeated, behind, absent, version, late, mistakes, allPuts, node);
         }
     }
 

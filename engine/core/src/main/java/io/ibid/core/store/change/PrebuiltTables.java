@@ -13,6 +13,7 @@ import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Keys;
 import io.ibid.core.store.record.Record;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.function.Consumer;
@@ -58,7 +59,18 @@ public final class PrebuiltTables {
         this.author = author;
         this.deltaAt = deltaAt;
         BitSet none = new BitSet();
-        change = new Change.Unit(hlc, unit, none, new Repetitions(), none, none, 0, 0, List.of(), NodeEffects.NONE);
+        change = new Change.Unit(
+                hlc,
+                unit,
+                none,
+                new Repetitions(),
+                none,
+                none,
+                0,
+                0,
+                Collections.emptyMap(),
+                List.of(),
+                NodeEffects.NONE);
         empty = new Image(
                 new MemoryStorage().snapshot(),
                 start.names(),

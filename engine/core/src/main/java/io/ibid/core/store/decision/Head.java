@@ -32,7 +32,11 @@ import io.ibid.core.store.record.StoreId;
 import io.ibid.core.threshold.Ablation;
 import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.value.DocumentId;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.ObjIntConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,6 +58,7 @@ public final class Head {
     private final OpeningId opening;
     private boolean recordsEvictedVersions;
     private long purges;
+    private final Map<Class<?>, Object> caches = new LinkedHashMap<>();
 
     /**
      * @param lease the stored time up to which the clock may advance without writing a new lease
@@ -103,6 +108,7 @@ public final class Head {
         stubs = -1;
         author = null;
         latest.clear();
+        caches.clear();
     }
 
     /** Sets where transactions spill their writes. With null they stay in memory. */
@@ -162,6 +168,11 @@ public final class Head {
         return image().indexes();
     }
 
+    /** Returns the one instance of a class in which deciders cache what they derive from the store. A salvage drops it. */
+    public <T> T cache(Class<T> type, Supplier<T> empty) {
+        return type.cast(caches.computeIfAbsent(type, absent -> empty.get()));
+    }
+
     /** Begins a read-write transaction. */
     public Transaction transaction(WriteSettings settings) {
         opening.renewIfSuspended();
@@ -183,7 +194,12 @@ public final class Head {
      * result is a {@code Need}.
      */
     public Proposal unit(IncomingUnit unit, Refusals refusals) {
-        return new UnitDecision(this, unit, refusals).decide();
+        return unit(unit, refusals, (staged, position) -> {});
+    }
+
+    /** As {@link #unit(IncomingUnit, Refusals)}, and shows each delta with its position to the observer. */
+    public Proposal unit(IncomingUnit unit, Refusals refusals, ObjIntConsumer<IncomingUnit.Staged> observer) {
+        return new UnitDecision(this, unit, refusals).decide(observer);
     }
 
     /** Returns a change that consists only of side puts. */
@@ -294,7 +310,7 @@ public final class Head {
         return clock.last();
     }
 
-    long wallMs() {
+    public long wallMs() {
         return wall.wallMs();
     }
 

@@ -29,7 +29,9 @@ import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.List;
+import java.util.function.ObjIntConsumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -74,9 +76,9 @@ final class UnitDecision {
         this.believedUpTo = head.believedUpTo();
     }
 
-    Proposal decide() {
+    Proposal decide(ObjIntConsumer<IncomingUnit.Staged> observer) {
         try (IncomingUnit.Deltas deltas = unit.open()) {
-            decideDeltas(deltas);
+            decideDeltas(deltas, observer);
             repeated.chains().forEach(chain -> decideTogether(chain, deltas));
             if (!needed.isEmpty()) {
                 return new Need(needed.stream()
@@ -100,6 +102,7 @@ final class UnitDecision {
                 absent,
                 image.version(),
                 late,
+                Collections.emptyMap(),
                 makesCommit ? unit.sidePuts() : List.of(),
                 head.effects(image.identity().epoch()));
         head.latest().add(news); // last, since a unit whose decision fails comes again
@@ -142,10 +145,11 @@ final class UnitDecision {
     }
 
     /** Decides the first delta of each document, and links the later ones to it. */
-    private void decideDeltas(IncomingUnit.Deltas deltas) {
+    private void decideDeltas(IncomingUnit.Deltas deltas, ObjIntConsumer<IncomingUnit.Staged> observer) {
         SeenKeys<DocumentKey> seen = seenKeys(deltas);
         int position = 0;
         for (IncomingUnit.Staged staged = deltas.next(); staged != null; staged = deltas.next(), position++) {
+            observer.accept(staged, position);
             if (refuses(staged)) {
                 continue;
             }

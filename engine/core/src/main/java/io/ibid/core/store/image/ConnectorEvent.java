@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -167,13 +168,14 @@ public record ConnectorEvent(
         Value.Struct shown = now.row().document();
         Map<Dot, Map<Path, Value>> lost = new TreeMap<>();
         VersionVector known = old == null ? VersionVector.EMPTY : old.vv();
+        Predicate<Dot> isUndone = UndoActors.undoneIn(now.vv());
         Slots slots = now.document().slots();
         for (int i = 0; i < slots.size(); i++) {
             Path path = slots.key(i).path();
             Slot slot = slots.slot(i);
             for (int cell = 0; cell < slot.size(); cell++) {
                 Dot dot = slot.dot(cell);
-                boolean isNewEdit = !known.covers(dot) && !UndoActors.contains(dot.actor());
+                boolean isNewEdit = !known.covers(dot) && !UndoActors.contains(dot.actor()) && !isUndone.test(dot);
                 Value wanted = !isNewEdit || path.depth() == 0 ? null : assignedValue(slot, cell);
                 if (wanted != null && !wanted.equals(path.valueIn(shown))) {
                     lost.computeIfAbsent(dot, any -> new TreeMap<>()).put(path, wanted);

@@ -42,6 +42,13 @@ public final class LocalStateTable {
         }
     }
 
+    public static boolean isEmpty(Snapshot snapshot, String namespace) {
+        byte[] prefix = prefix(namespace).toByteArray();
+        try (Cursor cursor = snapshot.scan(prefix, Keys.after(prefix), false)) {
+            return !cursor.next();
+        }
+    }
+
     /** Returns the total size of the keys and encoded values, without the {@link SetRows}, which have their own bounds. */
     public static long bytes(Snapshot snapshot) {
         long bytes = 0;

@@ -31,6 +31,9 @@ public record Loss(
     /** A peer was rolled back or copied, and its two histories could not be distinguished. */
     public static final String ROLLBACK = "rollback";
 
+    /** The server has undone a change by which a user gave himself rights. */
+    public static final String SELF_GRANT = "selfGrant";
+
     public static final Loss FORKED_DOCUMENT = new Loss(
             ROLLBACK,
             "A peer was rolled back or copied, and both of its histories have written this document. Their"

@@ -1,5 +1,6 @@
 package io.ibid.core.sync.receive;
 
+import io.ibid.core.removal.SelfGrantReview;
 import io.ibid.core.store.change.Change;
 import io.ibid.core.store.change.IncomingUnit;
 import io.ibid.core.store.change.Proposal;
@@ -34,6 +35,7 @@ final class StagedUnit implements IncomingUnit {
     private final ResumeToken token;
     private final long report;
     private final @Nullable UnitPrebuild prebuild;
+    private final @Nullable SelfGrantReview review;
 
     private final Refusals refusals = new Refusals();
     private final List<Message.NeededDocument> staleAtSender = new ArrayList<>();
@@ -44,6 +46,7 @@ final class StagedUnit implements IncomingUnit {
      * @param unconfirmedEvictions evicted documents of which the sender did not know yet at its CUT
      * @param report the number of the REFUSED message, should the decision refuse something
      * @param prebuild has read exactly these segments; null for none
+     * @param review null unless this peer is the server of the sender
      */
     StagedUnit(
             RemotePeer remote,
@@ -53,7 +56,12 @@ final class StagedUnit implements IncomingUnit {
             EvictedCopyFilter.Pass copies,
             ResumeToken token,
             long report,
-            @Nullable UnitPrebuild prebuild) {
+            @Nullable UnitPrebuild prebuild,
+            @Nullable SelfGrantReview review) {
+        if (prebuild != null && review != null) {
+            throw new AssertionError("prebuilt documents would bypass the review of " + remote.peerKey());
+        }
+        this.review = review;
         this.prebuild = prebuild;
         this.remote = remote;
         this.reception = reception;
@@ -126,7 +134,16 @@ final class StagedUnit implements IncomingUnit {
 
     /** Decides on a batch of a progressive backfill, under the write lock. */
     Proposal decideBatch(Head head) {
+        if (review != null) {
+            return review.decide(head, this, refusals);
+        }
         return prebuild == null ? head.unit(this, refusals) : prebuild.decide(head, this, refusals);
+    }
+
+    void onCommitted() {
+        if (review != null) {
+            review.logUndos();
+        }
     }
 
     private void collectStale(Change.Unit change) {

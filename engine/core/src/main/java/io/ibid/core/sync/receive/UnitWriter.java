@@ -1,10 +1,12 @@
 package io.ibid.core.sync.receive;
 
+import io.ibid.core.removal.SelfGrantReview;
 import io.ibid.core.store.Commit;
 import io.ibid.core.store.Decided;
 import io.ibid.core.store.Writer;
 import io.ibid.core.store.decision.Decision;
 import io.ibid.core.store.decision.UnitPrebuild;
+import io.ibid.core.sync.peer.RemotePeer;
 import io.ibid.core.sync.progress.ResumeToken;
 import io.ibid.core.sync.subscription.Subscriptions;
 import java.util.List;
@@ -62,7 +64,16 @@ final class UnitWriter {
                 copies.newPass(liveSegments),
                 token,
                 setAside.nextReport(),
-                prebuild);
+                prebuild,
+                newReview());
+    }
+
+    /** A regional server undoes nothing that its upstream has accepted. */
+    private @Nullable SelfGrantReview newReview() {
+        RemotePeer sender = context.remote();
+        return context.config().isServer() && !sender.isUpstream()
+                ? new SelfGrantReview(sender.peerKey(), sender.grant().userId())
+                : null;
     }
 
     /** Calls {@code done} once the outcome is durable and published, even if the session has ended by then. */
@@ -75,6 +86,7 @@ final class UnitWriter {
                 context.registry().writeEnded(this);
                 if (decided instanceof Decided.Committed) {
                     lastCommitWallMs = context.wallMs();
+                    unit.onCommitted();
                     causalGaps += unit.causalGaps();
                     context.host().peers().traffic().countReceivedDocuments(unit.acceptedChanges());
                 }

@@ -12,7 +12,9 @@ import io.ibid.core.env.PeerKey;
 import io.ibid.core.env.Timers;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.membership.Membership;
+import io.ibid.core.membership.PermissionsTemplate;
 import io.ibid.core.memory.MemoryUse;
+import io.ibid.core.removal.LoginOnDevice;
 import io.ibid.core.store.Commit;
 import io.ibid.core.store.Decided;
 import io.ibid.core.store.Writer;
@@ -401,6 +403,7 @@ public final class Session implements Link.Handler, SessionContext {
         remote = peer;
         requireUnexpiredGrant();
         Membership membership = membershipOf(peer, hello.credential());
+        recordLogin(peer, membership);
         if (membership != null) {
             gate = new SetGate(
                     this, host.env(), owner.setWatcher(), membership, peer, withRights -> admit(hello, withRights));
@@ -488,6 +491,7 @@ public final class Session implements Link.Handler, SessionContext {
             return;
         }
         remote = renewed;
+        recordLogin(renewed, membership);
     }
 
     private void onPing(Message.Ping ping) {
@@ -529,6 +533,14 @@ public final class Session implements Link.Handler, SessionContext {
     }
 
     // ---- permissions by membership
+
+    private void recordLogin(RemotePeer peer, @Nullable Membership membership) {
+        if (host.config().isServer()) {
+            PermissionsTemplate template = membership == null ? null : membership.template();
+            new LoginOnDevice(peer.peerKey(), peer.storeId(), peer.grant(), template, remoteClockAheadMs())
+                    .record(host.writer(), host.snapshots(), () -> {});
+        }
+    }
 
     private @Nullable Membership membershipOf(RemotePeer peer, byte[] credential) {
         try {
