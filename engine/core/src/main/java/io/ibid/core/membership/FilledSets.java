@@ -17,6 +17,7 @@ import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.MerkleSet;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -90,7 +91,7 @@ public final class FilledSets {
     private @Nullable Map<String, List<DocumentId>> changesAfter(
             Published.Position known, Published snapshot, SetBudget budget) {
         if (snapshot.position().equals(known)) {
-            return Map.of();
+            return new TreeMap<>();
         }
         if (!snapshot.listsChangesAfter(known)) {
             return null;
@@ -198,7 +199,7 @@ public final class FilledSets {
         return update(
                 new SetUpdate.Transition(
                         updates, snapshot.commitId(), snapshot, clockMs, SetBudget.unlimited(), changed, rows),
-                Map.of());
+                Collections.emptyMap());
     }
 
     /**

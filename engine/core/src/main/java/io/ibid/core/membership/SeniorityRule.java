@@ -13,6 +13,7 @@ import io.ibid.core.store.record.Record;
 import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
@@ -61,7 +62,7 @@ final class SeniorityRule {
         Operand test = compiled.operand(isNegated ? new Expression.Not(0, node) : node);
         return new LeafTest(
                 test,
-                assigns(node, isNegated) ? test.read().paths() : Set.of(),
+                assigns(node, isNegated) ? test.read().paths() : Collections.emptySet(),
                 compiled.setsIn(node),
                 node instanceof Expression.InArray in ? compiled.operand(in.operand()) : null);
     }

@@ -15,6 +15,7 @@ import io.ibid.core.value.MerkleSet;
 import io.ibid.core.value.Value;
 import io.ibid.core.value.ValueOrder;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -65,7 +66,7 @@ final class SetUpdate {
             Set<DocumentKey> assumed,
             Function<DocumentKey, @Nullable Row> assumedRows) {
         Transition(long number, long baseCommit, Published snapshot, long clockMs, SetBudget budget) {
-            this(number, baseCommit, snapshot, clockMs, budget, Set.of(), key -> null);
+            this(number, baseCommit, snapshot, clockMs, budget, Collections.emptySet(), key -> null);
         }
     }
 

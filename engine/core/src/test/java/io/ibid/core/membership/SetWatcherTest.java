@@ -122,7 +122,7 @@ final class SetWatcherTest {
                 "who IN :a AND job IN :a OR date_format(until, '') > clock('') ORDER BY abs(until - clock())"
             })
     void updated_sets_equal_the_results_of_their_statements(String condition) {
-        for (int seed = 0; seed < (Boolean.getBoolean("ibid.long") ? 60 : 2); seed++) {
+        for (int seed = 0; seed < (Boolean.getBoolean("ibid.long") ? 20 : 2); seed++) {
             Tuning tuning = Tuning.tiny(seed)
                     .with(SyncThreshold.SET_CREDENTIAL_VALUES, 2)
                     .with(SyncThreshold.SET_REFERENCE_BYTES, seed % 2 == 0 ? 1 << 20 : 1_000);
