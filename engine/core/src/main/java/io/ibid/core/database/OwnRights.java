@@ -14,6 +14,7 @@ import io.ibid.core.store.image.SetTable;
 import io.ibid.core.sync.SyncEngine;
 import io.ibid.core.sync.peer.OwnSets;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -175,7 +176,13 @@ final class OwnRights implements OwnSets {
 
     @Override
     public void update(HeldSets next) {
-        moveTo(next, set -> next.epoch() == HeldSets.NO_EPOCH);
+        // A server's clock may have gone back, and the credential that the device already holds must not pass for
+        // newer.
+        long atMs = Math.max(
+                next.evaluatedAtMs(), Objects.requireNonNull(credential).evaluatedAtMs());
+        moveTo(
+                new HeldSets(next.members(), next.pending(), next.epoch(), atMs),
+                set -> next.epoch() == HeldSets.NO_EPOCH);
     }
 
     private void moveTo(HeldSets next, Predicate<String> staysIncomplete) {

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -114,7 +115,7 @@ final class GainedDocuments {
             from.plan.searches().tailMap(last == null ? "" : last.collection()).forEach((collection, searches) -> {
                 DocumentId after = last != null && last.collection().equals(collection) ? last.id() : null;
                 if (!isFull() && !tryIndexes(collection, searches, after)) {
-                    scan(collection, after);
+                    scan(collection, searches, after);
                 }
             });
         }
@@ -151,10 +152,14 @@ final class GainedDocuments {
             return true;
         }
 
-        private void scan(String collection, @Nullable DocumentId after) {
+        private void scan(String collection, List<SetFilter.Search> searches, @Nullable DocumentId after) {
+            Predicate<DocumentId> mayMatch = searches.stream()
+                    .map(search -> IdLookup.filterOfValues(search.rules(), search.values()))
+                    .reduce(id -> false, Predicate::or);
             Span rest = after == null ? Span.ALL : new Span(List.of(), new Span.Bound(after.value(), false), null);
             snapshot.scanWhile(collection, rest, record -> {
-                SendQueue.Item item = from.plan.itemFor().apply(record.key());
+                SendQueue.Item item =
+                        mayMatch.test(record.key().id()) ? from.plan.itemFor().apply(record.key()) : null;
                 if (item != null) {
                     found.add(item);
                 }
