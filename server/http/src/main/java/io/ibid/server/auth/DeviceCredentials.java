@@ -7,6 +7,7 @@ import io.helidon.http.Headers;
 import io.ibid.core.auth.Grant;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.auth.Revocation;
+import io.ibid.core.database.Database;
 import io.ibid.core.env.ConnectionFailure;
 import io.ibid.core.env.ConnectionFailure.Kind;
 import io.ibid.core.env.CredentialRejectedException;
@@ -18,8 +19,11 @@ import io.ibid.core.membership.FilledSets;
 import io.ibid.core.membership.Membership;
 import io.ibid.core.membership.PermissionsTemplate;
 import io.ibid.core.membership.SetsUnavailableException;
+import io.ibid.core.platform.Hex;
+import io.ibid.core.removal.LoginOnDevice;
 import io.ibid.core.revocation.Revocations;
 import io.ibid.core.store.Checkpoint;
+import io.ibid.core.store.record.StoreId;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.runtime.login.Logins;
@@ -180,8 +184,13 @@ public final class DeviceCredentials {
      * @param digest the digest of the revocations that the device has; empty if it sent none
      * @param bytesMax bounds the revocations
      * @param followsSets false for a device before 0.6.0, which has only the values that its credential holds
+     * @param store null if the device has not named it, as before 0.6.0
      */
-    record Wanted(String digest, long bytesMax, boolean followsSets) {
+    record Wanted(
+            String digest,
+            long bytesMax,
+            boolean followsSets,
+            @Nullable StoreId store) {
         /** This size fits the largest revocation, and takes only seconds on a slow link. */
         private static final long DEFAULT_BYTES = 8 << 10;
 
@@ -189,7 +198,10 @@ public final class DeviceCredentials {
             return new Wanted(
                     login.get("revocationsDigest") instanceof Value.Text(String digest) ? digest : "",
                     login.get("revocationsBytes") instanceof Value.Int(long bytes) ? bytes : DEFAULT_BYTES,
-                    login.get("followsSets").equals(Value.TRUE));
+                    login.get("followsSets").equals(Value.TRUE),
+                    login.get("storeId") instanceof Value.Text(String hex) && hex.matches("[0-9a-f]{32}")
+                            ? StoreId.of(Hex.parse(hex))
+                            : null);
         }
     }
 
@@ -228,8 +240,28 @@ public final class DeviceCredentials {
             recordDevelopmentLogin(used.developmentFingerprint());
         }
 
+        recordAuthor(new LoginOnDevice(device, wanted.store(), grant, identity.template(), /* clockAheadMs= */ 0));
         known.addNew(Origin.TOKEN, unsigned.signedBy(generation, false), identity.template());
         return response;
+    }
+
+    /** Stores who writes on the device from now on, since its changes may arrive only through neighbours. */
+    private void recordAuthor(LoginOnDevice login) throws LoginException {
+        if (rotation == null) {
+            return;
+        }
+        Database core = database.engine().database();
+        try {
+            database.localState().awaitDurable(done -> {
+                try {
+                    login.record(core.writer(), core::published, () -> done.accept(null));
+                } catch (IbidException unreadable) {
+                    done.accept(unreadable);
+                }
+            });
+        } catch (IbidException e) {
+            throw LoginException.unavailable(String.valueOf(e.getMessage()));
+        }
     }
 
     private void requireKnownToCluster(PermissionsTemplate template) throws LoginException {
@@ -268,6 +300,7 @@ public final class DeviceCredentials {
         if (token.sets() == null) {
             throw LoginException.rejected("the token has no sets, so it cannot be exchanged; log in again");
         }
+        recordAuthor(new LoginOnDevice(device, wanted.store(), token.grant(), token.template(), /* clockAheadMs= */ 0));
         long leftMs = token.grant().expiresAtMs() - clock.millis();
         return issue(token, token.template(), token.generation(), wanted)
                 .put("expirationSeconds", Value.of(TimeUnit.MILLISECONDS.toSeconds(leftMs)))

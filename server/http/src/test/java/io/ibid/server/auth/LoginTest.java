@@ -249,7 +249,11 @@ final class LoginTest {
 
             DeviceCredentials exposed = credentials(server.database, null, false);
             assertThatThrownBy(() -> exposed.logIn(
-                            device.peerKey, DEVELOPMENT, "any", new DeviceCredentials.Wanted("", 0, false), DIRECT))
+                            device.peerKey,
+                            DEVELOPMENT,
+                            "any",
+                            new DeviceCredentials.Wanted("", 0, false, null),
+                            DIRECT))
                     .hasMessageContainingAll("beyond loopback", "--dev-token");
             assertThatThrownBy(() -> hello(exposed, DIRECT, device.peerKey, jwt))
                     .hasMessageContaining("--dev-token");

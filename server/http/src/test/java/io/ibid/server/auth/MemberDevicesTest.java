@@ -42,7 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 final class MemberDevicesTest {
     private static final String DIALER = "io.ibid.core.sync.connection.Dialer";
-    private static final String SESSION_END = " has ended: ";
+    private static final String SESSION_END = "The session with ";
 
     private Ditto device;
 
