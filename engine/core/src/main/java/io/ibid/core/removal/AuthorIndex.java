@@ -45,6 +45,10 @@ final class AuthorIndex {
         }
     }
 
+    int size() {
+        return stores.size();
+    }
+
     private void insert(long entry) {
         int at = wrap(fingerprintOf(entry));
         while (entries[at] != 0) {

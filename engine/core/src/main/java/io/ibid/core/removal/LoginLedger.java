@@ -46,7 +46,7 @@ final class LoginLedger {
 
     /** Null until it is needed, and again after a sweep. */
     private @Nullable SortedSet<String> collections;
-    /** Null until it is needed, and again after a sweep. */
+    /** Null until it is needed, and again after a sweep that finds most of it outdated. */
     private @Nullable AuthorIndex index;
 
     /** The size of the rows and of their index. It is counted by the first write, which sweeps. */
@@ -167,6 +167,7 @@ final class LoginLedger {
         List<SidePut> removals = new ArrayList<>();
         String keptName = keptDevice.toString();
         int displaced = 0;
+        int keptStores = 0;
         bytes = bytesOf(unused.remove(keptTemplate));
         for (Map.Entry<String, DeviceHistory> device : devices) {
             DeviceHistory history = device.getValue();
@@ -177,6 +178,7 @@ final class LoginLedger {
                 displaced += isExpired ? 0 : 1;
                 continue;
             }
+            keptStores += history.stores().size();
             bytes += bytesOf(history.encode()) + (long) history.stores().size() * AuthorIndex.BYTES_PER_STORE;
             history.logins().forEach(login -> bytes += bytesOf(unused.remove(login.template())));
         }
@@ -187,8 +189,8 @@ final class LoginLedger {
                     StoreThreshold.RECORDED_LOGIN_BYTES.value(),
                     displaced);
         }
-        if (!removals.isEmpty()) {
-            collections = null;
+        collections = null;
+        if (index != null && index.size() > 2 * keptStores) {
             index = null;
         }
         nextSweepMs = nowMs + SWEEP_INTERVAL_MS;
