@@ -289,6 +289,27 @@ class SelfGrantTest {
     }
 
     @Test
+    void a_slow_clock_does_not_give_a_self_grant_to_the_next_user() {
+        bob.jumpClock(-120_000);
+        chat.write(server, DELETE_BOB);
+        chat.without(bob, () -> {
+            bob.logOut();
+            chat.write(bob, ADD_BOB);
+            chat.changeUser(bob, "ann", -120_000);
+        });
+        assertBobIsRemoved();
+    }
+
+    @Test
+    void a_change_of_user_counts_although_the_server_has_an_earlier_time() {
+        SimulatedPeer shared = chat.start(chat.lab.peer(false), "ann", cat);
+        chat.record(shared.peerKey(), null, ChannelLab.grant("bob", chat.nowMs() - 60_000, Grant.NEVER), 0);
+        chat.write(server, DELETE_BOB);
+        chat.write(shared, ADD_BOB);
+        assertBobIsRemoved();
+    }
+
+    @Test
     void two_removed_users_of_one_team_do_not_cover_for_each_other() {
         SimulatedPeer dan = chat.start(chat.lab.peer(false), "dan", cat);
         chat.write(server, DELETE_BOB, JOIN_TEAM, JOIN_TEAM.replace("bob", "dan"));
@@ -317,8 +338,8 @@ class SelfGrantTest {
     void an_undone_insert_leaves_no_husk_of_its_counter() {
         chat.write(server, DELETE_BOB);
         List<String> removed = chat.converged();
-        StatementOptions schema = StatementOptions.FLEXIBLE.withSchema(
-                Schemas.parse("COLLECTION members (role STRING, credit COUNTER)"));
+        StatementOptions schema =
+                StatementOptions.FLEXIBLE.withSchema(Schemas.parse("COLLECTION members (role STRING, credit COUNTER)"));
         chat.lab.write(
                 bob,
                 transaction -> Statement.prepare(

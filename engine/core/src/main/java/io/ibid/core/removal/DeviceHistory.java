@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 record DeviceHistory(List<KnownStore> stores, List<RecordedLogin> logins, long expiresAtMs) {
     static final DeviceHistory EMPTY = new DeviceHistory(List.of(), List.of(), 0);
 
-    /** The delay of a HELLO looks like a slow clock, so a smaller difference counts as none. */
+    /** A smaller skew counts as none, so that it causes no write. */
     private static final long SKEW_MS_MIN = 2_000;
 
     private static final int TEMPLATE_HASH_BYTES = 12;
@@ -71,12 +71,12 @@ record DeviceHistory(List<KnownStore> stores, List<RecordedLogin> logins, long e
         String user = login.grant().userId();
         long timeMs = login.grant().issuedAtMs();
         RecordedLogin last = logins.isEmpty() ? null : logins.getLast();
-        if (last != null && timeMs < last.lastMs) {
+        if (last != null && last.user.equals(user) && timeMs < last.lastMs) {
             return logins;
         }
         List<RecordedLogin> all = new ArrayList<>(logins);
         long firstMs = timeMs;
-        long aheadMs = Math.abs(login.clockAheadMs()) < SKEW_MS_MIN ? 0 : login.clockAheadMs();
+        long aheadMs = skewOfEvents(login.clockAheadMs());
         if (last != null && last.user.equals(user)) {
             all.removeLast();
             firstMs = last.firstMs;
@@ -86,6 +86,12 @@ record DeviceHistory(List<KnownStore> stores, List<RecordedLogin> logins, long e
         Value claims = template == null ? Value.NULL : template.toValue().get("claims");
         all.add(new RecordedLogin(user, firstMs, timeMs, aheadMs, hashOf(template), claims));
         return all;
+    }
+
+    /** A clock that is a little slow adopts the times that it receives, so its events may be as late as the server's. */
+    private static long skewOfEvents(long clockAheadMs) {
+        boolean adopts = -clockAheadMs <= StoreThreshold.CLOCK_ADOPTED_AHEAD_MS.value();
+        return adopts && clockAheadMs < SKEW_MS_MIN ? 0 : clockAheadMs;
     }
 
     private static <T> List<T> newest(List<T> all, StoreThreshold limit) {
