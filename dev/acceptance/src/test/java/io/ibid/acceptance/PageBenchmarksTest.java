@@ -36,6 +36,11 @@ class PageBenchmarksTest {
         assertFillsEveryCell("performance-radio.md");
     }
 
+    @Test
+    void the_run_of_the_page_on_sharing_fills_every_cell() throws Exception {
+        assertFillsEveryCell("performance-sharing.md");
+    }
+
     private void assertFillsEveryCell(String name) throws Exception {
         Path page = Files.copy(Path.of("../../docs", name), folder.resolve("page.md"));
         StringWriter progress = new StringWriter();

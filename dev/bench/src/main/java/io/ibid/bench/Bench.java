@@ -92,6 +92,7 @@ public final class Bench {
         rows.addAll(SdkBenchmarks.all());
         rows.addAll(ColdBenchmarks.all());
         rows.addAll(ServerBenchmarks.all());
+        rows.addAll(ServerBenchmarks.ofLargeSets(1));
         rows.addAll(ClusterBenchmarks.all());
         rows.addAll(PostgresBenchmarks.all(1));
         rows.add(new WebBenchmark());
@@ -127,6 +128,11 @@ public final class Bench {
         if (page.contains("| `radio/")) {
             return RadioBenchmarks.all(divisor).stream()
                     .map(row -> Step.unwarmed(row, Settings.ROUNDS_MIN))
+                    .toList();
+        }
+        if (page.contains("| `sharing/")) {
+            return ServerBenchmarks.ofLargeSets(divisor).stream()
+                    .map(row -> Step.warmed(row, SHORT_WARM_UP))
                     .toList();
         }
         if (page.contains("| `search/")) {

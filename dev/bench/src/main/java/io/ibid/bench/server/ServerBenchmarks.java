@@ -20,6 +20,13 @@ public final class ServerBenchmarks {
         return new IdleDevicesBenchmark(name, devices, IDLE);
     }
 
+    /** @param divisor divides the large sizes, for tests */
+    public static List<Benchmark> ofLargeSets(int divisor) {
+        return List.of(
+                new MembershipsBenchmark("sharing/member", 10, 50_000 / divisor),
+                new RemovalsBenchmark("sharing/removals", 35_000 / divisor));
+    }
+
     public static List<Benchmark> all() {
         return List.of(
                 new ReadsBenchmark("server/reads", 10_000, TURN),
