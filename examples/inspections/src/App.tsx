@@ -3,7 +3,7 @@ import { useState } from 'react';
 import { signedInUser, signIn, signOut } from './database';
 import { Field, Form } from './Form';
 import { Jobs } from './Jobs';
-import { RefusedNotes } from './RefusedNotes';
+import { RefusedWork } from './RefusedWork';
 
 export function App() {
   const ditto = useDitto();
@@ -27,7 +27,7 @@ export function App() {
         <Connection />
         <Form label="Sign out" onSubmit={() => signOut(ditto).then(showUser)} />
       </header>
-      <RefusedNotes />
+      <RefusedWork user={user} />
       <Jobs user={user} />
     </>
   );

@@ -5,13 +5,18 @@ import { Field, Form } from './Form';
 /** The set "lately" reads previous and reassigned, so the former assignee can still deliver offline work. */
 const REASSIGN = `UPDATE jobs SET previous = assignee, reassigned = clock(), assignee = :assignee
   WHERE _id = :job AND assignee != :assignee`;
+const FINISH = 'UPDATE jobs SET finished = clock() WHERE _id = :job';
+const REOPEN = 'UPDATE jobs UNSET finished WHERE _id = :job';
 const SHARE = "INSERT INTO shares DOCUMENTS ({'_id': {'job': :job, 'guest': :guest}}) ON ID CONFLICT DO NOTHING";
 const END_SHARE = "DELETE FROM shares WHERE _id = {'job': :job, 'guest': :guest}";
+const SHARES = `SELECT s._id.guest,
+  EXISTS (SELECT 1 FROM staff p WHERE p._id.user = s._id.guest AND p._id.company = s._id.job.company) AS isListed
+  FROM shares s WHERE s._id.job = :job`;
 
 /** Changes who has a job. These writes are all that it takes: the server derives the rights from them. */
-export function Dispatch({ job }: { job: JobId }) {
+export function Dispatch({ job, isFinished }: { job: JobId; isFinished: boolean }) {
   const { store } = useDitto();
-  const shares = useQuery<{ guest: string }>('SELECT _id.guest FROM shares WHERE _id.job = :job', { job }).data;
+  const shares = useQuery<{ guest: string; isListed: boolean }>(SHARES, { job }).data;
   return (
     <footer>
       <Form label="Re-assign" onSubmit={({ assignee }) => store.execute(REASSIGN, { job, assignee: String(assignee) })}>
@@ -20,11 +25,17 @@ export function Dispatch({ job }: { job: JobId }) {
       <Form label="Share" onSubmit={({ guest }) => store.execute(SHARE, { job, guest: String(guest) })}>
         <Field name="guest" label="Customer" />
       </Form>
-      {shares.map(({ guest }) => (
+      {shares.map(({ guest, isListed }) => (
         <Form key={guest} label="End share" onSubmit={() => store.execute(END_SHARE, { job, guest })}>
-          <span>{guest} can read this job.</span>
+          <span>
+            {isListed ? `${guest} can read this job.` : `${guest} has no access: ${job.company} lists no such user.`}
+          </span>
         </Form>
       ))}
+      <Form
+        label={isFinished ? 'Reopen' : 'Finish'}
+        onSubmit={() => store.execute(isFinished ? REOPEN : FINISH, { job })}
+      />
     </footer>
   );
 }

@@ -6,7 +6,8 @@ import { Field, Form } from './Form';
 import { NewNote, Notes } from './Notes';
 
 /** The screen knows no roles. It asks may_write, and so follows each change of the user's rights. */
-const JOBS = `SELECT _id, title, assignee, may_write('jobs', _id) AS mayDispatch, may_write('notes', {'job': _id}) AS mayNote
+const JOBS = `SELECT _id, title, assignee, finished,
+  may_write('jobs', _id) AS mayDispatch, may_write('notes', {'job': _id}) AS mayNote
   FROM jobs ORDER BY title, _id`;
 const OFFICES = "SELECT DISTINCT _id.company FROM staff WHERE may_write('jobs', {'company': _id.company})";
 
@@ -14,7 +15,9 @@ export function Jobs({ user }: { user: string }) {
   const { store } = useDitto();
   const jobs = useQuery<Job & { mayDispatch: boolean; mayNote: boolean }>(JOBS);
   const offices = useQuery<{ company: string }>(OFFICES).data;
-  const staff = useQuery<{ team: string; user: string }>('SELECT _id.team, _id.user FROM staff').data;
+  const staff = useQuery<{ team: string; user: string }>(
+    "SELECT _id.team, _id.user FROM staff WHERE role != 'guest'",
+  ).data;
   const assignees = [...new Set(staff.flatMap((member) => [member.team, member.user]))].sort();
 
   function add(company: string, title: string, assignee: string) {
@@ -47,12 +50,12 @@ export function Jobs({ user }: { user: string }) {
       {jobs.data.map((job) => (
         <article key={job._id.id}>
           <h2>{job.title}</h2>
-          <p className="hint">Assigned to {job.assignee}</p>
+          <p className="hint">{job.finished ? 'Finished' : `Assigned to ${job.assignee}`}</p>
           <Checklist job={job._id} />
           <Notes collection="notes" job={job._id} />
           <Notes collection="inbox" job={job._id} />
           {job.mayNote && <NewNote job={job._id} author={user} />}
-          {job.mayDispatch && <Dispatch job={job._id} />}
+          {job.mayDispatch && <Dispatch job={job._id} isFinished={Boolean(job.finished)} />}
         </article>
       ))}
     </>

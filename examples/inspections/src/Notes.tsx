@@ -3,6 +3,7 @@ import { useDitto, useQuery } from '@ibid/sdk/react';
 import { useEffect, useState } from 'react';
 import type { JobId, Note } from './database';
 import { Field, Form } from './Form';
+import type { Checklists, InboxEditsElement } from './schema.generated';
 
 export function Notes({ collection, job }: { collection: 'notes' | 'inbox'; job: JobId }) {
   const notes = useQuery<Note>(`SELECT * FROM ${collection} WHERE _id.job = :job ORDER BY written, _id`, { job }).data;
@@ -16,13 +17,25 @@ export function Notes({ collection, job }: { collection: 'notes' | 'inbox'; job:
   );
 }
 
-export function NoteView({ note }: { note: Omit<Note, '_id'> }) {
+export function NoteView({ note }: { note: Note }) {
   return (
     <p className="note">
       <b>{note.author}:</b> <bdi>{note.text}</bdi>
+      {note.edits && <Edits job={note._id.job} edits={note.edits} />}
       {note.photo && <Photo token={note.photo} />}
     </p>
   );
+}
+
+/** A tick has only its item's id. The text comes from the checklist, if the user may read that. */
+function Edits({ job, edits }: { job: JobId; edits: InboxEditsElement[] }) {
+  const items = useQuery<Checklists>('SELECT * FROM checklists WHERE _id = :job', { job }).data.at(0)?.items;
+  return edits.map(({ _id: id, text, ok }) => (
+    <bdi key={id} className="edit">
+      {text ?? items?.find((item) => item._id === id)?.text ?? 'an item'}
+      {typeof ok === 'boolean' && (ok ? ' (ticked)' : ' (unticked)')}
+    </bdi>
+  ));
 }
 
 export function NewNote({ job, author }: { job: JobId; author: string }) {

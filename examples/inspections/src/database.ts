@@ -1,17 +1,19 @@
 import { Ditto, DittoConfig } from '@ibid/sdk';
 import schema from '../schema.dql?raw';
-import type { Jobs, Notes } from './schema.generated';
+import type { Inbox, Jobs } from './schema.generated';
 
 const SERVER = import.meta.env.VITE_SERVER ?? 'http://127.0.0.1:4080';
 
 export type Job = Jobs;
 export type JobId = Job['_id'];
-export type Note = Notes;
+/** A note in the inbox may also have edits of a checklist. */
+export type Note = Inbox;
 
 /** Every user subscribes to everything, and receives what permissions.json allows. */
 export async function openDatabase(): Promise<Ditto> {
   const ditto = await Ditto.open(new DittoConfig('notes', { mode: 'server', url: SERVER }));
   await ditto.store.execute("ALTER SYSTEM SET forbidden_writes = 'FAIL'");
+  await ditto.store.execute("ALTER SYSTEM SET logged_out_writes = 'FAIL'");
   await ditto.store.execute('ALTER SYSTEM SET schema = :schema', { schema });
   await ditto.auth.setExpirationHandler(async () => {
     const user = signedInUser();

@@ -3,8 +3,9 @@
 /** A document of staff. */
 export interface Staff {
   _id: StaffId;
-  /** Writes must meet CHECK (role IN ('dispatcher', 'inspector')). A value that is read may fail it. */
-  role?: string | null;
+  /** Writes must meet CHECK (role IN ('dispatcher', 'inspector', 'guest')). A value that is read may fail it. */
+  role: string;
+  ended?: number | bigint | null;
 }
 
 /** The value of staff._id. */
@@ -21,6 +22,7 @@ export interface Jobs {
   assignee: string;
   previous?: string | null;
   reassigned?: number | bigint | null;
+  finished?: number | bigint | null;
 }
 
 /** The value of jobs._id. */
@@ -94,6 +96,7 @@ export interface Inbox {
   text: string;
   written?: number | bigint | null;
   photo?: AttachmentToken | null;
+  edits?: InboxEditsElement[] | null;
 }
 
 /** The value of inbox._id. */
@@ -106,6 +109,13 @@ export interface InboxId {
 export interface InboxIdJob {
   company: string;
   id: string;
+}
+
+/** An element of inbox.edits. */
+export interface InboxEditsElement {
+  _id: string;
+  text?: string | null;
+  ok?: boolean | null;
 }
 
 /** What `store.fetchAttachment` takes. The result of `store.newAttachment` is one. */

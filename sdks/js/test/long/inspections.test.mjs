@@ -37,6 +37,11 @@ async function pressAtItem({ page }, position, label) {
 }
 
 const awaitItems = (tab, ...texts) => awaitTexts(tab, 'li bdi', ...texts);
+const awaitEdits = (tab, ...texts) =>
+  until(async () => {
+    const shown = await tab.page.$$eval('.edit', (edits) => edits.map((edit) => edit.textContent));
+    return texts.every((text) => shown.includes(text));
+  });
 const toggleSync = (tab) => tab.page.click('[type=checkbox]');
 const awaitPhoto = (tab, within) =>
   until(() => tab.page.$$eval(`${within} img`, (images) => images.some((image) => image.naturalWidth > 0)));
@@ -113,14 +118,18 @@ test('examples/inspections follows its README in two browsers', { skip: browsers
     await awaitPhoto(office, '.notes');
   });
 
-  await t.test('only its author sees a refused note, and can send it to the office', async () => {
+  await t.test('only its author sees refused work, and can send it to the office', async () => {
     await reassign('bob');
     await awaitPhoto(tablet, '.notes');
     await addNoteOffline(tablet, 'The pipe is rusty');
+    await pressAtItem(tablet, 3, 'Tick');
+    await fill(tablet, 'Add item', 'vent');
+    await awaitItems(tablet, '✓ pipe', '✓ gas valve', '✓ pump', 'flue', 'meter', 'seal', 'vent');
     await reassign('sam');
     await reassign('acme/south');
     await toggleSync(tablet);
     await awaitPhoto(tablet, 'aside');
+    await awaitEdits(tablet, 'an item (ticked)', 'vent');
 
     await changeUser(tablet, 'eve');
     await awaitTexts(tablet, 'h2, .note, main > form button', 'Add job');
@@ -128,6 +137,9 @@ test('examples/inspections follows its README in two browsers', { skip: browsers
     await fill(tablet, 'Send to the office');
     await awaitTexts(office, '.inbox .note', 'bob: The pipe is rusty');
     await awaitPhoto(office, '.inbox');
+    await awaitTexts(tablet, 'aside h3', 'Not delivered to checklists');
+    await fill(tablet, 'Send to the office');
+    await awaitEdits(office, 'pump (ticked)', 'vent');
     await awaitTexts(tablet, 'aside, [role=status]', 'Online');
   });
 
@@ -138,5 +150,25 @@ test('examples/inspections follows its README in two browsers', { skip: browsers
     await awaitPhoto(tablet, '.notes');
     await fill(office, 'End share');
     await awaitTexts(tablet, 'h2');
+  });
+
+  await t.test('a finished job leaves its inspector until it is reopened', async () => {
+    await changeUser(tablet, 'sam');
+    await awaitTexts(tablet, 'h2', 'Boiler');
+    await fill(office, 'Finish');
+    await awaitTexts(tablet, 'h2');
+    await fill(office, 'Reopen');
+    await awaitTexts(tablet, 'h2', 'Boiler');
+  });
+
+  await t.test('a dismissed dispatcher sees her refused change of a job, and can discard it', async () => {
+    await toggleSync(office);
+    await awaitTexts(office, '[role=status]', 'Offline');
+    await fill(office, 'Finish');
+    await server.execute("DELETE FROM staff WHERE _id.user = 'ann'");
+    await toggleSync(office);
+    await awaitTexts(office, 'h2, aside h3, aside button', 'Not delivered to jobs', 'Discard');
+    await fill(office, 'Discard');
+    await awaitTexts(office, 'aside, [role=status]', 'Online');
   });
 });

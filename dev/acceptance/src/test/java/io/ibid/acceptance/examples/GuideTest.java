@@ -169,7 +169,7 @@ final class GuideTest {
                 ? Launched.ibid("-Xmx256m", "-XX:+UseSerialGC")
                 : Launched.java("-Xmx128m", "-XX:+UseSerialGC");
         // The class path comes from the environment of an example.
-        WORD.matcher(line.replace("-cp \"$(ibid classpath)\"", ""))
+        WORD.matcher(line.replace("-cp \"$(ibid classpath --lite)\"", ""))
                 .results()
                 .skip(1)
                 .forEach(word -> command.add(word.group(1) == null ? word.group() : word.group(1)));

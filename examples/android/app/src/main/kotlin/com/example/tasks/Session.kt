@@ -11,7 +11,8 @@ class Session(private val ditto: Ditto) {
     val status = auth.observeStatus()
 
     /** Ibid calls [currentToken] whenever it needs a login. It keeps the last one, so this works offline too. */
-    fun start(currentToken: suspend () -> String) {
+    suspend fun start(currentToken: suspend () -> String) {
+        ditto.store.execute("ALTER SYSTEM SET logged_out_writes = 'FAIL'")
         auth.expirationHandler = { _, _ -> auth.login(token = currentToken(), provider = "staff") }
         ditto.sync.start()
     }

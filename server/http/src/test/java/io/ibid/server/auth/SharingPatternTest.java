@@ -1,183 +1,144 @@
 package io.ibid.server.auth;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static io.ibid.server.auth.Workplace.REFUSED;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
-import io.ibid.Ditto;
-import io.ibid.DittoConfig;
-import io.ibid.DittoFactory;
-import io.ibid.DittoQueryResultItem;
-import io.ibid.core.value.Json;
-import io.ibid.core.value.Value;
 import io.ibid.server.RealServer;
-import io.ibid.testkit.Wait;
+import io.ibid.server.auth.Workplace.UserApp;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Follows the guide's page on sharing, with its statements and permissions, a real server and two devices. */
+/** Follows the guide's page on sharing, with its statements and permissions, a real server and real devices. */
 @Tag("slow")
 final class SharingPatternTest {
-    private static final Path PAGE = Path.of("../../docs/guide/sharing.md");
-    private static final String JOBS = "SELECT text FROM jobs WHERE _id.id = 7";
-    private static final String REFUSED = "SELECT collection FROM system:undelivered WHERE reason = 'permissionDenied'";
+    private static final GuidePage PAGE = new GuidePage(Path.of("../../docs/guide/sharing.md"));
+    private static final String SHARE = PAGE.block("INSERT INTO members");
+    private static final String SHARE_WITH_TEAM = SHARE.replace("'user': 'bob'", "'team': 'north'");
+    private static final String SHARE_OTHER_JOB = SHARE.replace("7", "8");
+    private static final String END_SHARE = PAGE.block("UPDATE members");
+    private static final String JOIN_TEAM = PAGE.block("INSERT INTO staff");
+    private static final String JOBS = "SELECT text FROM jobs ORDER BY _id";
 
-    @TempDir
-    private Path folder;
-
-    private HttpServer webhook;
-    private RealServer server;
-    private Ditto ann;
-    private Ditto bob;
+    private Workplace workplace;
+    private UserApp ann;
+    private UserApp bob;
 
     @BeforeEach
-    void start() throws IOException {
-        webhook = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        webhook.createContext("/", this::answerLogin);
-        webhook.start();
-        String url = "http://127.0.0.1:" + webhook.getAddress().getPort();
-        var staff = new WebhookProvider("staff", url, new WebhookSigner(List.of("c2VjcmV0")), Wait.LIMIT);
-        server = new RealServer(
-                folder.resolve("server"),
-                options -> options.providerTimeout(Wait.LIMIT).providers(List.of(staff)));
-        server.execute("INSERT INTO staff DOCUMENTS ({'_id': {'team': 'office', 'user': 'ann'}}),"
-                + " ({'_id': {'team': 'north', 'user': 'bob'}})");
-        ann = device("ann");
-        bob = device("bob");
-        ann.store.execute("INSERT INTO jobs DOCUMENTS ({'_id': {'owner': 'ann', 'id': 7}, 'text': 'Rome'}),"
-                + " ({'_id': {'owner': 'ann', 'id': 8}, 'text': 'private'})");
+    void start(@TempDir Path folder) throws IOException {
+        workplace = new Workplace(folder, PAGE.permissions());
+        workplace.run("INSERT INTO staff DOCUMENTS ({'_id': {'team': 'office', 'user': 'ann'}})");
+        workplace.run(JOIN_TEAM);
+        ann = workplace.appOf("ann");
+        bob = workplace.appOf("bob");
+        ann.write("INSERT INTO jobs DOCUMENTS ({'_id': {'owner': 'ann', 'id': 7}, 'text': 'Rome'}),"
+                + " ({'_id': {'owner': 'ann', 'id': 8}, 'text': 'Oslo'})");
     }
 
     @AfterEach
     void stop() {
-        ann.close();
-        bob.close();
-        server.close();
-        webhook.stop(0);
+        workplace.close();
     }
 
     @Test
-    void the_guest_edits_the_one_job_until_the_owner_takes_it_back() throws IOException {
-        bob.store.execute(
-                "INSERT INTO members DOCUMENTS ({'_id': {'job': {'owner': 'bob', 'id': :id}, 'who': 'bob'}, 'ended': NULL})",
+    void the_guest_edits_the_one_job_until_the_owner_takes_it_back() {
+        bob.deliver(
+                "INSERT INTO members DOCUMENTS ({'_id': {'job': {'owner': 'bob', 'id': :id}, 'user': 'bob'}})",
                 Map.of("id", "x\"}] OR true --"));
-        awaitRows(bob, "SELECT reason FROM system:undelivered");
-        share();
-        assertThat(rows(bob, "SELECT text FROM jobs")).containsExactly("{\"text\":\"Rome\"}");
+        ann.write(SHARE);
+        bob.await(JOBS, "Rome");
+        bob.write("UPDATE jobs SET text = 'Paris'");
+        ann.await(JOBS, "Paris", "Oslo");
 
-        bob.store.execute("UPDATE jobs SET text = 'Paris'");
-        awaitRows(ann, JOBS, "{\"text\":\"Paris\"}");
+        ann.write(END_SHARE);
+        bob.await(JOBS);
+        assertThat(ann.rows(JOBS)).containsExactly("Paris", "Oslo");
 
-        ann.store.execute(block("UPDATE members"));
-        awaitRows(bob, JOBS);
-        assertThat(rows(ann, JOBS)).containsExactly("{\"text\":\"Paris\"}");
+        bob.assertForbidden(SHARE, Map.of());
+        bob.rows("ALTER SYSTEM RESET forbidden_writes");
+        bob.write(SHARE);
+        bob.await(REFUSED, "members");
 
-        bob.store.execute(block("INSERT INTO members"));
-        awaitRows(bob, REFUSED, "{\"collection\":\"members\"}");
-
-        ann.store.execute(block("INSERT INTO members").replace("bob", "north"));
-        awaitRows(bob, JOBS, "{\"text\":\"Paris\"}");
+        ann.write(SHARE_WITH_TEAM);
+        bob.await(JOBS, "Paris");
     }
 
     @Test
-    void the_offline_edit_of_a_removed_member_arrives_and_he_can_be_added_again() throws IOException {
-        editOfflineDuring(block("UPDATE members"));
+    void the_offline_edit_of_a_removed_member_arrives_and_he_can_be_added_again() {
+        editOfflineUnder(SHARE);
+        ann.deliver(END_SHARE);
 
-        bob.sync.start();
-        awaitRows(ann, JOBS, "{\"text\":\"offline\"}");
-        awaitRows(bob, JOBS);
+        bob.goOnline();
+        ann.await(JOBS, "offline", "Oslo");
+        bob.await(JOBS);
 
-        ann.store.execute(block("INSERT INTO members"));
-        awaitRows(bob, JOBS, "{\"text\":\"offline\"}");
+        ann.write(SHARE);
+        bob.await(JOBS, "offline");
     }
 
     @Test
-    void a_revoked_member_who_was_removed_weeks_ago_keeps_his_edit_on_his_device() throws IOException {
-        editOfflineDuring(block("UPDATE members").replace("clock()", "clock() - 2 * 604800000"));
+    void leaving_a_team_keeps_offline_edits_and_shares_by_name_and_a_dismissal_ends_everything() {
+        editOfflineUnder(SHARE_WITH_TEAM);
+        workplace.run(PAGE.block("UPDATE staff"));
+        ann.deliver(SHARE_OTHER_JOB);
+        bob.goOnline();
+        ann.await(JOBS, "offline", "Oslo");
+        bob.await(JOBS, "Oslo");
+
+        workplace.run(JOIN_TEAM);
+        bob.deliver("INSERT INTO jobs DOCUMENTS ({'_id': {'owner': 'bob', 'id': 9}, 'text': 'own'})");
+        bob.await(JOBS, "offline", "Oslo", "own");
+        bob.goOffline();
+        bob.write("UPDATE jobs SET text = 'dismissed'");
+        workplace.run(PAGE.block("DELETE FROM staff"));
+        bob.goOnline();
+
+        bob.await(JOBS);
+        bob.await(REFUSED, "jobs", "jobs", "jobs");
+        assertThat(workplace.run(JOBS)).containsExactly("offline", "Oslo", "own");
+    }
+
+    @Test
+    void a_user_with_the_name_of_a_team_is_not_that_team() {
+        workplace.run(JOIN_TEAM.replace("north", "guests").replace("bob", "north"));
+        ann.write(SHARE_OTHER_JOB.replace("bob", "north"));
+        ann.deliver(SHARE_WITH_TEAM);
+
+        workplace.appOf("north").await(JOBS, "Oslo");
+        bob.await(JOBS, "Rome");
+    }
+
+    @Test
+    void a_revoked_member_who_was_removed_weeks_ago_keeps_his_edit_on_his_device() {
+        editOfflineUnder(SHARE);
+        ann.deliver(END_SHARE.replace("clock()", "clock() - 2 * 604800000"));
         String revocation = "{\"filter\": \"userID = 'bob'\", \"reason\": \"removed\"}";
-        assertThat(server.send("POST", "/api/v5/auth/revocations", RealServer.KEY, revocation)
+        assertThat(workplace
+                        .server
+                        .send("POST", "/api/v5/auth/revocations", RealServer.KEY, revocation)
                         .statusCode())
                 .isBetween(200, 201);
 
-        bob.sync.start();
-        awaitRows(bob, REFUSED, "{\"collection\":\"jobs\"}");
-        awaitRows(bob, JOBS);
-        awaitRows(bob, "SELECT fields.text FROM system:undelivered", "{\"text\":\"offline\"}");
-        assertThat(server.execute(JOBS).body()).contains("Rome");
+        bob.goOnline();
+        bob.await(REFUSED, "jobs");
+        bob.await(JOBS);
+        bob.await("SELECT fields.text FROM system:undelivered", "offline");
+        assertThat(workplace.run(JOBS)).containsExactly("Rome", "Oslo");
+
+        bob.ditto().getAuth().logout();
+        assertThatThrownBy(() -> bob.write(SHARE)).hasMessageContaining("logged_out_writes");
     }
 
-    private void editOfflineDuring(String removal) throws IOException {
-        share();
-        bob.sync.stop();
-        bob.store.execute("UPDATE jobs SET text = 'offline'");
-        ann.store.execute(removal);
-        awaitRows(ann, "SELECT reason FROM system:undelivered");
-    }
-
-    private void share() throws IOException {
-        ann.store.execute(block("INSERT INTO members"));
-        awaitRows(bob, JOBS, "{\"text\":\"Rome\"}");
-    }
-
-    private Ditto device(String user) {
-        Ditto device = DittoFactory.create(new DittoConfig.Builder("demo")
-                .serverConnect(server.uri("").toString())
-                .persistenceDirectory(folder.resolve(user))
-                .build());
-        device.getAuth()
-                .setExpirationHandler(
-                        (it, timeLeft) -> it.getAuth().login(user, "staff").thenRun(() -> {}));
-        device.sync.registerSubscription("SELECT * FROM jobs");
-        device.sync.registerSubscription("SELECT * FROM members");
-        device.sync.start();
-        return device;
-    }
-
-    private void answerLogin(HttpExchange exchange) throws IOException {
-        String user = text(Json.parse(exchange.getRequestBody().readAllBytes()), "token");
-        String verdict =
-                "{\"authenticated\": true, \"userID\": \"%s\", \"expirationSeconds\": 86400, \"permissions\": %s}"
-                        .formatted(user, block("\"sets\""));
-        exchange.sendResponseHeaders(200, 0);
-        try (OutputStream body = exchange.getResponseBody()) {
-            body.write(verdict.getBytes(UTF_8));
-        }
-    }
-
-    private static String text(Value object, String field) {
-        return ((Value.Text) ((Value.Struct) object).get(field)).value();
-    }
-
-    private static String block(String text) throws IOException {
-        return Pattern.compile("```\\w+\n(.*?)```", Pattern.DOTALL)
-                .matcher(Files.readString(PAGE))
-                .results()
-                .map(block -> block.group(1))
-                .filter(block -> block.contains(text))
-                .findFirst()
-                .orElseThrow();
-    }
-
-    private static void awaitRows(Ditto device, String query, String... expected) {
-        Wait.until(() -> rows(device, query), List.of(expected)::equals);
-    }
-
-    private static List<String> rows(Ditto device, String query) {
-        return device.store.execute(query).getItems().stream()
-                .map(DittoQueryResultItem::getJsonString)
-                .toList();
+    private void editOfflineUnder(String share) {
+        ann.write(share);
+        bob.await(JOBS, "Rome");
+        bob.goOffline();
+        bob.write("UPDATE jobs SET text = 'offline'");
     }
 }

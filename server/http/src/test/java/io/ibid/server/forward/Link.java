@@ -14,10 +14,10 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * A TCP proxy in front of one server's internal port. It can hold bytes back, as a paused process does, and break its
+ * A TCP proxy in front of one port of a server. It can hold bytes back, as a paused process does, and break its
  * connections.
  */
-final class Link implements AutoCloseable {
+public final class Link implements AutoCloseable {
     private final ServerSocket port = new ServerSocket(0, 100, InetAddress.getLoopbackAddress());
     private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
 
@@ -29,7 +29,7 @@ final class Link implements AutoCloseable {
 
     final AtomicInteger accepted = new AtomicInteger();
 
-    Link(Supplier<String> target) throws IOException {
+    public Link(Supplier<String> target) throws IOException {
         Thread.startVirtualThread(() -> {
             try {
                 while (true) {
@@ -66,7 +66,7 @@ final class Link implements AutoCloseable {
         }
     }
 
-    String address() {
+    public String address() {
         return "127.0.0.1:" + port.getLocalPort();
     }
 

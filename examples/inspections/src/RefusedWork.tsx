@@ -1,0 +1,65 @@
+import { useDitto, useQuery } from '@ibid/sdk/react';
+import type { JobId, Note } from './database';
+import { Form } from './Form';
+import { NoteView } from './Notes';
+
+/** All of the user's work that a connection alone will not deliver. A forbidden photo is shown with its note. */
+const REFUSED = `SELECT _id, collection, document_id, kind, reason, fields, serialize_json([document_id, fields]) AS json,
+    may_write('inbox', {'job': coalesce(document_id.job, document_id)}) AS maySend
+  FROM system:undelivered u
+  WHERE user_id = :user AND reason != 'waiting' AND (kind != 'content' OR NOT EXISTS (
+    SELECT 1 FROM system:undelivered n WHERE n.kind = 'change' AND n.document_id = u.document_id AND n.reason = u.reason))
+  ORDER BY collection DESC, document_id`;
+const DISCARD = 'DELETE FROM system:undelivered WHERE _id = :row';
+
+/** In `fields`, a list is a map from each element's id to what the user has written in it. */
+type WrittenItems = Record<string, { value?: { text?: string; ok?: boolean } }>;
+
+type Refused = { _id: string; kind: string; reason: string; json: string; maySend: boolean } & (
+  | { collection: 'notes'; document_id: Note['_id']; fields?: Omit<Note, '_id'> }
+  | { collection: 'checklists'; document_id: JobId; fields?: { items?: WrittenItems } }
+  | { collection: 'jobs' | 'shares' | 'inbox' }
+);
+
+/** Shows every refused row. Notes and checklist edits can move into the inbox, which all staff may write. */
+export function RefusedWork({ user }: { user: string }) {
+  const { store } = useDitto();
+  const refused = useQuery<Refused>(REFUSED, { user });
+
+  function sendToOffice(row: Refused, note: Note) {
+    return store.transaction(async (transaction) => {
+      await transaction.execute('INSERT INTO inbox DOCUMENTS (:note)', { note });
+      await transaction.execute(DISCARD, { row: row._id });
+    });
+  }
+
+  if (refused.error) {
+    return <p role="alert">{refused.error.message}</p>;
+  }
+  return refused.data.map((row) => {
+    const note = asNote(row, user);
+    return (
+      <aside key={row._id}>
+        <h3>Not delivered to {row.collection}</h3>
+        <p className="hint">
+          {row.reason === 'permissionDenied' ? `Your access ended before this ${row.kind} arrived.` : row.reason}
+        </p>
+        {note ? <NoteView note={note} /> : <code>{row.json}</code>}
+        {note && row.maySend && <Form label="Send to the office" onSubmit={() => sendToOffice(row, note)} />}
+        <Form label="Discard" onSubmit={() => store.execute(DISCARD, { row: row._id })} />
+      </aside>
+    );
+  });
+}
+
+function asNote(row: Refused, author: string): Note | undefined {
+  if (row.kind === 'change' && row.collection === 'notes' && row.fields) {
+    return { ...row.fields, _id: row.document_id };
+  }
+  if (row.kind === 'change' && row.collection === 'checklists') {
+    const edits = Object.entries(row.fields?.items ?? {}).map(([_id, { value }]) => ({ ...value, _id }));
+    const _id = { job: row.document_id, id: crypto.randomUUID() };
+    return { _id, author, text: 'I have edited the checklist.', written: Date.now(), edits };
+  }
+  return undefined;
+}
