@@ -162,6 +162,7 @@ class MembershipProcessesTest {
                     .collect(Collectors.joining(", ", "INSERT INTO jobs DOCUMENTS ", "")));
             awaitRow(recent, "SELECT COUNT(*) AS n FROM jobs", "501");
             awaitRow(recent, "SELECT cause FROM system:sync_diagnosis", "set_exceeds_credential");
+            assertThat(export(server, tokenOf(recent))).hasLineCount(501);
             awaitRow(old, "SELECT _id FROM jobs", "00000");
             awaitRow(server, "SELECT message FROM system:sync_diagnosis WHERE cause = 'set_truncated'", "before 0.6.0");
             assertThat(Files.readString(server.log())).containsOnlyOnce("devices before 0.6.0 lack");

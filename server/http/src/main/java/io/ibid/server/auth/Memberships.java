@@ -21,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.WeakHashMap;
+import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,6 +50,9 @@ final class Memberships {
         private final Membership membership;
         private final long templateBytes;
         private volatile boolean hasOlderDevice;
+
+        /** Lets a client that retries during a long evaluation wait for it, instead of starting another. */
+        private final ReentrantLock evaluating = new ReentrantLock();
 
         Shared(Key key) {
             this.key = key;
@@ -126,14 +130,17 @@ final class Memberships {
      * @throws SetsUnavailableException if a set cannot be evaluated, or the database is closed
      */
     FilledSets evaluate(PermissionsTemplate template, Grant login) {
-        Membership membership = of(template, login);
+        Shared shared = shared(template, login);
+        shared.evaluating.lock();
         try {
-            return database.read(membership::at);
+            return database.read(shared.membership::at);
         } catch (SetsUnavailableException failure) {
             logFailure(login, failure);
             throw failure;
         } catch (IbidException closed) {
             throw new SetsUnavailableException("the sets", closed);
+        } finally {
+            shared.evaluating.unlock();
         }
     }
 

@@ -348,9 +348,9 @@ final class MemberDevicesTest {
         assertThat(server.send("POST", "/api/v5/store/execute", token, update).statusCode())
                 .isEqualTo(200);
         awaitNotes(2);
-        assertThat(server.send("GET", "/api/v5/export?collection=members", token, null)
-                        .body())
-                .hasLineCount(100_002);
+        String count = RealServer.body("SELECT COUNT(*) AS n FROM members", "{}");
+        assertThat(server.send("POST", "/api/v5/store/execute", token, count).body())
+                .contains("100002");
         assertThat(server.send("GET", "/api/v5/whoami", token, null).body()).hasSizeLessThan(70_000);
         assertThat(report("ann")).hasSizeLessThan(1 << 20).contains("\"count\":100002");
     }
