@@ -65,6 +65,9 @@ public enum Rule {
     APPLYCLOCK(Invariants.REPLICAS),
     UNGATEDSEND(Invariants.MEMBERSHIP),
     UNGATEDWRITE(Invariants.MEMBERSHIP),
+    KEEP_SELF_GRANTS(Invariants.MEMBERSHIP),
+    WRITE_LOGGED_OUT(Invariants.MEMBERSHIP),
+    CREDENTIAL_ONLY(Invariants.MEMBERSHIP),
     NOFENCE(Invariants.FAILOVER);
 
     /** A group of related invariants. */
@@ -79,7 +82,7 @@ public enum Rule {
         FORBIDDEN("I10"),
         BOUNDS("I11, I12"),
         REPLICAS("I14"),
-        MEMBERSHIP("M1, M2, with --teams"),
+        MEMBERSHIP("M1 to M8, with --teams"),
         FAILOVER("C1 to C6, with --cluster");
 
         private final String names;

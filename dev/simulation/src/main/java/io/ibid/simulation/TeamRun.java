@@ -2,6 +2,7 @@ package io.ibid.simulation;
 
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.threshold.Ablation;
+import io.ibid.core.threshold.TransportThreshold;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.simulation.machine.RunTuning;
 import io.ibid.simulation.network.VirtualTime;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One seeded run in which memberships change at random, under the faults of devices, networks and servers.
- * docs/internals/verification.md lists its invariants M1 to M4.
+ * docs/internals/verification.md lists its invariants M1 to M8.
  *
  * @param counts what the oracles have checked and exempted, and how often the rarer events occurred
  * @param trace the last lines of the trace
@@ -26,14 +27,19 @@ import org.jspecify.annotations.Nullable;
  */
 public record TeamRun(
         long seed, SortedMap<String, Long> counts, @Nullable Violation violation, List<String> trace, long hash) {
+    private static final int CREDENTIAL_BYTES = 2_500;
+
     /**
-     * Runs one seed. Odd seeds have tiny thresholds.
+     * Runs one seed. Odd seeds have tiny thresholds. Credentials are always small, so that a few memberships fill one.
      *
      * @param listener receives every line of the trace
      */
     public static TeamRun run(long seed, Ablation ablation, Consumer<String> listener) {
         Tuning tuning = seed % 2 == 0 ? Tuning.production() : Tuning.tiny(seed);
-        return RunTuning.run(tuning.with(ablation), () -> play(seed, UnaryOperator.identity(), listener));
+        return RunTuning.run(
+                tuning.with(TransportThreshold.PERMISSIONS_BYTES, CREDENTIAL_BYTES)
+                        .with(ablation),
+                () -> play(seed, UnaryOperator.identity(), listener));
     }
 
     /** @param planted alters each message that the server receives, to test the oracles */

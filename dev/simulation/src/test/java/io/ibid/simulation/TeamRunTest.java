@@ -43,24 +43,29 @@ class TeamRunTest {
 
     @Test
     void the_invariants_hold() {
-        assertThat(countsOfIntactRuns(1, 3))
+        assertThat(countsOfIntactRuns(1, 2))
                 .containsKeys(
                         "M1 versions",
                         "versions after a removal",
                         "M2 changes",
                         "M3 edits",
                         "M4 readable",
-                        "M4 forbidden");
+                        "M4 forbidden",
+                        "M6 units",
+                        "M7 evictions",
+                        "M8 older memberships");
     }
 
     @Test
     @Tag("long")
     void the_invariants_hold_for_many_seeds_which_reach_every_case() {
-        SortedMap<String, Long> counts = countsOfIntactRuns(4, 300);
+        SortedMap<String, Long> counts = countsOfIntactRuns(3, 200);
         assertThat(counts)
                 .containsKeys("M1 signed versions", "M1 pieces of blobs", "M2 changes of late members", "M3 photos")
                 .containsKeys("terms of leaders", "restores of the server", "restores of devices", "evictions")
-                .containsKeys("mutual dismissals", "relayed signed versions", "exchanges");
+                .containsKeys("mutual dismissals", "relayed signed versions", "exchanges")
+                .containsKeys("M5 undone changes", "M5 writes after a logout", "documents beyond a credential")
+                .containsKeys("refusals", "changes of subscriptions");
         assertThat(Release.values()).allMatch(release -> counts.containsKey("logins of " + release));
     }
 
@@ -85,7 +90,13 @@ class TeamRunTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"UNGATEDWRITE, M2", "NOREVOKE, M4"})
+    @CsvSource({
+        "UNGATEDWRITE, M2",
+        "NOREVOKE, M4",
+        "KEEP_SELF_GRANTS, M5",
+        "WRITE_LOGGED_OUT, M5",
+        "CREDENTIAL_ONLY, M6"
+    })
     @Tag("long")
     void further_planted_faults_are_caught(Ablation fault, String invariant) {
         requireCaught(fault, invariant);

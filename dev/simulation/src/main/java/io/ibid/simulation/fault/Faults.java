@@ -46,19 +46,31 @@ public final class Faults {
             }
             case 7 -> {
                 PowerCutStorage.Fault[] faults = PowerCutStorage.Fault.values();
-                PowerCutStorage.Fault fault = faults[random.nextInt(faults.length)];
-                SimulatedPeer.Process process = peer.process();
-                if (process != null && peer.files() == null) {
-                    peer.disk().inject(fault);
-                    fleet.trace(peer.address(), "disk", fault);
-                    if (fault == PowerCutStorage.Fault.WRITE_ERROR || !hasWritten(process) || random.nextInt(4) == 0) {
-                        dieSoon(peer);
-                    } else {
-                        repairSoon(peer);
-                    }
-                }
+                failDisk(peer, faults[random.nextInt(faults.length)]);
             }
             default -> die(peer);
+        }
+    }
+
+    /** Fills the peer's disk, or kills its process. */
+    public void strike(SimulatedPeer peer) {
+        if (random.nextBoolean()) {
+            failDisk(peer, PowerCutStorage.Fault.DISK_FULL);
+        } else {
+            die(peer);
+        }
+    }
+
+    private void failDisk(SimulatedPeer peer, PowerCutStorage.Fault fault) {
+        SimulatedPeer.Process process = peer.process();
+        if (process != null && peer.files() == null) {
+            peer.disk().inject(fault);
+            fleet.trace(peer.address(), "disk", fault);
+            if (fault == PowerCutStorage.Fault.WRITE_ERROR || !hasWritten(process) || random.nextInt(4) == 0) {
+                dieSoon(peer);
+            } else {
+                repairSoon(peer);
+            }
         }
     }
 

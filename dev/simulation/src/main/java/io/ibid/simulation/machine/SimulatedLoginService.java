@@ -19,16 +19,18 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.SplittableRandom;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Responds to a device's login requests after a delay, and drops some. The token of a login is its encoded grant.
  *
- * @param issuer returns the login for a request, or null if the service is unavailable
+ * @param issuer calls back with the login for a request, or with null if the service is unavailable
  */
 public record SimulatedLoginService(
-        Timers timers, SplittableRandom random, Function<Value.Struct, @Nullable IssuedLogin> issuer)
+        Timers timers, SplittableRandom random, BiConsumer<Value.Struct, Consumer<@Nullable IssuedLogin>> issuer)
         implements LoginHttp {
     private static final int DELAY_MS_MAX = 30;
     private static final int REQUESTS_PER_FAILURE = 12;
@@ -59,6 +61,12 @@ public record SimulatedLoginService(
         }
     }
 
+    /** Creates a service whose issuer decides at once. */
+    public SimulatedLoginService(
+            Timers timers, SplittableRandom random, Function<Value.Struct, @Nullable IssuedLogin> issuer) {
+        this(timers, random, (request, done) -> done.accept(issuer.apply(request)));
+    }
+
     public LoginHost host(String peerKey, LoginStore file, Offload offload) {
         return new LoginHost(
                 peerKey, challenge -> challenge, SimulatedLoginService::readCredential, file, this, offload);
@@ -77,28 +85,35 @@ public record SimulatedLoginService(
     }
 
     public static Grant decode(Value base64) {
-        return Grant.decode(Base64.getDecoder().decode(((Value.Text) base64).value()));
+        return DecodedGrants.of(Base64.getDecoder().decode(((Value.Text) base64).value()));
     }
 
     @Override
     public Connection open(ServerAddress server) {
         return new Connection() {
             private Timers.Timer pending = () -> {};
+            private boolean isClosed;
 
             @Override
             public void send(URI uri, @Nullable String json, Listener listener) {
-                pending = timers.after(random.nextInt(DELAY_MS_MAX), () -> respond(json, listener));
+                pending = timers.after(
+                        random.nextInt(DELAY_MS_MAX),
+                        () -> handle(json, response -> {
+                            if (!isClosed) {
+                                respond(response, listener);
+                            }
+                        }));
             }
 
             @Override
             public void close() {
+                isClosed = true;
                 pending.cancel();
             }
         };
     }
 
-    private void respond(@Nullable String json, Listener listener) {
-        Value.Struct response = random.nextInt(REQUESTS_PER_FAILURE) == 0 ? null : responseTo(json);
+    private static void respond(Value.@Nullable Struct response, Listener listener) {
         if (response == null) {
             listener.onFailure(new ConnectionFailure(ConnectionFailure.Kind.CLOSED, "the connection was reset"));
             return;
@@ -107,14 +122,18 @@ public record SimulatedLoginService(
         listener.onComplete(200);
     }
 
-    private Value.@Nullable Struct responseTo(@Nullable String json) {
-        if (json == null) {
-            return Value.Struct.EMPTY.with("challenge", Value.of("challenge"));
+    private void handle(@Nullable String json, Consumer<Value.@Nullable Struct> done) {
+        if (random.nextInt(REQUESTS_PER_FAILURE) == 0) {
+            done.accept(null);
+        } else if (json == null) {
+            done.accept(Value.Struct.EMPTY.with("challenge", Value.of("challenge")));
+        } else {
+            issuer.accept(
+                    (Value.Struct) Json.parse(json), login -> done.accept(login == null ? null : acceptance(login)));
         }
-        IssuedLogin login = issuer.apply((Value.Struct) Json.parse(json));
-        if (login == null) {
-            return null;
-        }
+    }
+
+    private static Value.Struct acceptance(IssuedLogin login) {
         Value.Struct response = acceptance(login.grant());
         return login.sets() == null
                 ? response

@@ -43,6 +43,7 @@ import io.ibid.core.value.Value;
 import io.ibid.runtime.Engine;
 import io.ibid.runtime.login.LoginHost;
 import io.ibid.runtime.login.Logins;
+import io.ibid.runtime.statement.StatementRunner;
 import io.ibid.simulation.disk.Inspection;
 import io.ibid.simulation.network.Air;
 import io.ibid.simulation.network.Antenna;
@@ -50,6 +51,7 @@ import io.ibid.simulation.network.SimulatedNetwork;
 import io.ibid.simulation.network.VirtualTime;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -111,6 +113,9 @@ public final class SimulatedPeer {
 
     /** The {@code stale_peer_policy} from the next start on. */
     public String stalePeerPolicy = "QUARANTINE";
+
+    /** Further settings from the next start on, as environment variables. */
+    public final Map<String, String> environment = new TreeMap<>();
 
     /** The {@code power_profile} from the next start on. */
     public String powerProfile = "FOREGROUND";
@@ -449,7 +454,7 @@ public final class SimulatedPeer {
                     stagingBytesMax,
                     machine.unitBytesMax(),
                     standard.tombstoneTtlHours());
-            TreeMap<String, String> parameters = new TreeMap<>();
+            TreeMap<String, String> parameters = new TreeMap<>(environment);
             parameters.put("DITTO_INITIAL_SYNC", machine.isProgressive() ? "PROGRESSIVE" : "STRICT");
             parameters.put("DITTO_STALE_PEER_POLICY", stalePeerPolicy);
             parameters.put("DITTO_POWER_PROFILE", powerProfile);
@@ -582,7 +587,7 @@ public final class SimulatedPeer {
         }
 
         private void report(byte[] shown, BiConsumer<Logins, String> verdict) {
-            post(() -> verdict.accept(logins(), SimulatedLoginService.encode(Grant.decode(shown))));
+            post(() -> verdict.accept(logins(), SimulatedLoginService.encode(DecodedGrants.of(shown))));
         }
 
         private Logins logins() {
@@ -598,7 +603,7 @@ public final class SimulatedPeer {
                 return weakened(Grant.unrestricted(claimsServer && believesServers), withoutLogin)
                         .encode();
             }
-            Grant shown = Grant.decode(credential);
+            Grant shown = DecodedGrants.of(credential);
             return weakened(shown, shown.permissions()).encode();
         }
 
@@ -628,6 +633,11 @@ public final class SimulatedPeer {
         /** See {@link io.ibid.core.sync.peer.Access#ownPermissions}. */
         public Permissions rights() {
             return database.sync().access().ownPermissions();
+        }
+
+        /** Requires that the peer has an app. */
+        public StatementRunner statements() {
+            return Objects.requireNonNull(engine).runner();
         }
 
         public Database database() {

@@ -10,6 +10,7 @@ import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.context.SessionContext;
 import io.ibid.core.sync.session.Interceptor;
 import io.ibid.core.sync.wire.Message;
+import io.ibid.simulation.machine.DecodedGrants;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashSet;
@@ -43,7 +44,7 @@ final class AcceptanceOracle {
             @Override
             public Message inbound(SessionContext session, Message message) {
                 if (message instanceof Message.Hello hello && hello.credential().length > 0) {
-                    Grant login = Grant.decode(hello.credential());
+                    Grant login = DecodedGrants.of(hello.credential());
                     recorders.put(session, entry -> onReceived(hello.storeId(), login, entry));
                 } else if (message instanceof Message.Chunk chunk) {
                     chunk.entries().forEach(Objects.requireNonNull(recorders.get(session)));
@@ -80,7 +81,10 @@ final class AcceptanceOracle {
                     && (before == null || !offer.version().isAtMost(before.vv()))) {
                 MembershipModel model = new MembershipModel(commit.before(), offer.user());
                 if (offer.isSigned() || model.mayWrite(key, offer.loginMs())) {
-                    checks.count(offer.isSigned() || model.mayRead(key) ? "M2 changes" : "M2 changes of late members");
+                    checks.count(
+                            offer.isSigned() || model.mayRead(key, ClockRange.ALWAYS)
+                                    ? "M2 changes"
+                                    : "M2 changes of late members");
                     return;
                 }
             }

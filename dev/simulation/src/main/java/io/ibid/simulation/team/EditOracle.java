@@ -85,7 +85,8 @@ final class EditOracle {
                 if (edit.device() == device
                         && edit.user().equals(login.userId())
                         && model.mayWrite(edit.write().key(), login.issuedAtMs())
-                        && (!needsRequest(edit) || model.mayRead(edit.write().key()))) {
+                        && (!needsRequest(edit) || model.mayRead(edit.write().key(), ClockRange.now(server)))
+                        && (!HoldingsOracle.isBounded(device, model) || isWithinCredential(edit, login))) {
                     String outcome =
                             outcomeOf(edit, server, state.record(edit.write().key()));
                     if (outcome == null) {
@@ -97,6 +98,12 @@ final class EditOracle {
             }
         }
         return null;
+    }
+
+    private static boolean isWithinCredential(Edit edit, Grant login) {
+        DocumentKey key = edit.write().key();
+        return login.permissions().mayWrite(key.collection(), key.id())
+                && (!needsRequest(edit) || login.permissions().mayRead(key.collection(), key.id()));
     }
 
     /** A device without receipts cannot offer a photo, and the server requests one only from readers of its document. */

@@ -6,6 +6,7 @@ import io.ibid.core.database.Database;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
+import io.ibid.simulation.machine.Release;
 import io.ibid.simulation.machine.SimulatedPeer;
 import io.ibid.simulation.oracle.Violation;
 import java.util.HashSet;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class HoldingsOracle {
     private final Checks checks;
 
-    /** A device may keep what its user wrote without the right to read it, until the read rules change. */
+    /** A device may keep what its user wrote without the right to read it, until it loses that right or its rules change. */
     private final Set<Authored> authored = new HashSet<>();
 
     private record Authored(SimulatedPeer device, String user, DocumentKey key) {}
@@ -30,14 +31,18 @@ final class HoldingsOracle {
         authored.add(new Authored(device, user, key));
     }
 
-    /** Call it when the writes have ended, and the read rules of every user are about to change. */
+    /** Call it when the writes have ended, and every user is about to lose jobs. That changes the rules only before 0.6.0. */
     void endExemptions() {
-        authored.clear();
+        authored.removeIf(own -> own.device().release != Release.CURRENT
+                || rightsOf(own.device())
+                        .mayRead(own.key().collection(), own.key().id()));
     }
 
     /** Returns the first difference between the device and the model, or null if there is none. */
     @Nullable
-    Violation difference(Database server, SimulatedPeer device, Grant login) {
+    Violation difference(Database server, TeamApp app, Grant login) {
+        SimulatedPeer device = app.device();
+        Permissions rights = rightsOf(device);
         try (Published truth = server.published();
                 Published state =
                         Objects.requireNonNull(device.process()).database().published()) {
@@ -45,11 +50,22 @@ final class HoldingsOracle {
             for (DocumentKey key : TeamSchema.ALL) {
                 Record held = state.record(key);
                 String wrong = null;
-                if (!agree(device, login, model, key)) {
+                boolean mayRead = rights.mayRead(key.collection(), key.id());
+                boolean isBounded = isBounded(device, model);
+                if (differs(mayRead, model.mayRead(key, ClockRange.now(server)), isBounded)
+                        || differs(
+                                rights.mayWrite(key.collection(), key.id()),
+                                model.mayWrite(key, login.issuedAtMs()),
+                                isBounded)) {
                     wrong = "has other rights than the model for ";
-                } else if (model.mayRead(key) && isBehind(held, truth.record(key))) {
+                } else if (differs(
+                        login.permissions().mayRead(key.collection(), key.id()), mayRead, model.isFlooded())) {
+                    wrong = "has an outdated credential for ";
+                } else if (mayRead
+                        && app.subscriptions().selects(key, truth.record(key))
+                        && isBehind(held, truth.record(key))) {
                     wrong = "lacks the server's version of ";
-                } else if (!model.mayRead(key) && isShown(held) && !isExempt(device, login, key)) {
+                } else if (!mayRead && isShown(held) && !isExempt(device, login, key)) {
                     wrong = "still sees ";
                 }
                 if (wrong != null) {
@@ -68,6 +84,10 @@ final class HoldingsOracle {
                 if (isShown(truth.record(key))) {
                     String forbidden = isExempt(device, login, key) ? "M4 exempt as own" : "M4 forbidden";
                     checks.count(rightsOf(device).mayRead(key.collection(), key.id()) ? "M4 readable" : forbidden);
+                    if (rightsOf(device).mayRead(key.collection(), key.id())
+                            && !login.permissions().mayRead(key.collection(), key.id())) {
+                        checks.count("documents beyond a credential");
+                    }
                 }
             }
         }
@@ -81,10 +101,13 @@ final class HoldingsOracle {
         return authored.contains(new Authored(device, login.userId(), key));
     }
 
-    private static boolean agree(SimulatedPeer device, Grant login, MembershipModel model, DocumentKey key) {
-        Permissions rights = rightsOf(device);
-        return rights.mayRead(key.collection(), key.id()) == model.mayRead(key)
-                && rights.mayWrite(key.collection(), key.id()) == model.mayWrite(key, login.issuedAtMs());
+    /** A device before 0.6.0 has only its credential, which may be full. */
+    static boolean isBounded(SimulatedPeer device, MembershipModel model) {
+        return device.release != Release.CURRENT && model.isFlooded();
+    }
+
+    private static boolean differs(boolean actual, boolean expected, boolean mayLack) {
+        return actual != expected && (actual || !mayLack);
     }
 
     /** A device needs no tombstone of a document that it does not show. */
@@ -94,7 +117,7 @@ final class HoldingsOracle {
                 && (held == null || !truth.vv().isAtMost(held.vv()));
     }
 
-    private static boolean isShown(@Nullable Record record) {
+    static boolean isShown(@Nullable Record record) {
         return record != null && record.isVisible(/* hideHusks= */ false);
     }
 }

@@ -10,9 +10,12 @@ import io.ibid.core.store.record.AttachmentToken;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.sync.wire.Message;
+import io.ibid.core.value.Value;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -27,6 +30,7 @@ final class RemovalOracle {
     private static final int BLOB_ID_AT = 3;
 
     private final Database server;
+    private final ClockHistory clocks;
     private final Checks checks;
     private final Map<String, Reader> readers = new TreeMap<>();
     private long newestCommit = -1;
@@ -36,9 +40,16 @@ final class RemovalOracle {
         private final Map<DocumentKey, VersionVector> versions = new HashMap<>();
         private final Set<AttachmentId> blobs = new HashSet<>();
         private final Set<DocumentKey> readable = new HashSet<>();
+
+        /** The versions of the last observed state that only the time keeps from the user. */
+        private final List<Timed> timed = new ArrayList<>();
     }
 
-    RemovalOracle(Database server, Checks checks) {
+    private record Timed(DocumentKey key, VersionVector version, List<Value.Struct> photos, MembershipModel model) {}
+
+    RemovalOracle(Database server, ClockHistory clocks, Checks checks) {
+        this.clocks = clocks;
+        clocks.read(server);
         this.server = server;
         this.checks = checks;
         catchUp();
@@ -66,6 +77,7 @@ final class RemovalOracle {
                 observe(state);
             }
         }
+        readers.values().forEach(this::admitDue);
     }
 
     private void observe(Published state) {
@@ -73,16 +85,29 @@ final class RemovalOracle {
         for (String user : TeamSchema.USERS) {
             MembershipModel model = new MembershipModel(state, user);
             Reader reader = readerOf(user);
+            admitDue(reader);
+            reader.timed.clear();
             reader.readable.clear();
             for (DocumentKey key : TeamSchema.ALL) {
-                Record record = model.mayRead(key) ? state.record(key) : null;
+                Record record = model.mayRead(key, ClockRange.ALWAYS) ? state.record(key) : null;
                 if (record != null) {
-                    reader.readable.add(key);
-                    reader.versions.merge(key, record.vv(), VersionVector::join);
-                    TeamSchema.photosIn(record).forEach(token -> reader.blobs.add(AttachmentToken.idOf(token)));
+                    reader.timed.add(new Timed(key, record.vv(), TeamSchema.photosIn(record), model));
                 }
             }
+            admitDue(reader);
         }
+    }
+
+    private void admitDue(Reader reader) {
+        ClockRange times = clocks.lastMinute();
+        for (Timed due : reader.timed) {
+            if (due.model().mayRead(due.key(), times)) {
+                reader.readable.add(due.key());
+                reader.versions.merge(due.key(), due.version(), VersionVector::join);
+                due.photos().forEach(token -> reader.blobs.add(AttachmentToken.idOf(token)));
+            }
+        }
+        reader.timed.removeIf(version -> reader.readable.contains(version.key()));
     }
 
     /** Checks a change, a deletion or a digest that the server sends. */

@@ -4,6 +4,7 @@ import io.ibid.core.auth.Grant;
 import io.ibid.core.database.Database;
 import io.ibid.core.store.decision.Transaction;
 import io.ibid.core.store.read.Published;
+import io.ibid.core.value.Value;
 import io.ibid.simulation.machine.SimulatedPeer;
 import io.ibid.simulation.network.VirtualTime;
 import io.ibid.simulation.oracle.Violation;
@@ -18,10 +19,12 @@ import org.jspecify.annotations.Nullable;
  * The end of a run, without faults. The peers must come to rest with M3 and M4 holding after each of these steps:
  *
  * <ol>
- *   <li>Nobody does anything, so the devices must follow the memberships by themselves.
+ *   <li>Nobody does anything but end a logout, so the devices must follow the memberships by themselves.
  *   <li>The backend gives everyone every job, so refused work must arrive.
+ *   <li>The other tenant withdraws its memberships, and the apps subscribe to everything again.
  *   <li>Each user logs in at the devices that have edits of that user left.
  *   <li>The backend takes the jobs back, so the devices must evict.
+ *   <li>Shares begin and end by the clock, without a commit.
  * </ol>
  */
 record Settlement(TeamFleet fleet, Checks checks, EditOracle edits, HoldingsOracle holdings) {
@@ -30,9 +33,13 @@ record Settlement(TeamFleet fleet, Checks checks, EditOracle edits, HoldingsOrac
     private static final long LIMIT_US = 180_000_000;
 
     void run() {
+        fleet.apps().forEach(app -> app.endLogout(TeamSchema.USERS.getFirst()));
         settle("calm");
         writeAsBackend(TeamEdits::openOffice);
         settle("all jobs");
+        writeAsBackend(TeamEdits::drain);
+        fleet.apps().forEach(app -> app.subscriptions().selectAll());
+        settle("no flood");
         for (String user : TeamSchema.USERS) {
             fleet.apps().stream()
                     .filter(app -> edits.hasPending(app.device(), user))
@@ -42,8 +49,30 @@ record Settlement(TeamFleet fleet, Checks checks, EditOracle edits, HoldingsOrac
         holdings.endExemptions();
         writeAsBackend(TeamEdits::closeOffice);
         settle("own jobs");
+        passTimeOfShares();
         edits.countForbidden();
         fleet.server().requireNoAccusation();
+    }
+
+    /** Half of the shares end at one moment, and the others begin. */
+    private void passTimeOfShares() {
+        long dueMs = fleet.server().wallMs() + 10_000;
+        writeAsBackend(transaction -> {
+            for (String user : TeamSchema.USERS) {
+                for (Value job : TeamSchema.JOB_IDS) {
+                    boolean ends = TeamSchema.JOB_IDS.indexOf(job) % 2 == 0;
+                    TeamEdits.shareBetween(
+                            transaction, TeamSchema.share(job, user), ends ? 0 : dueMs, ends ? dueMs : Long.MAX_VALUE);
+                }
+            }
+        });
+        VirtualTime time = fleet.time();
+        time.runUntil(time.nowUs() + Math.max(0, dueMs - fleet.server().wallMs()) * 1_000);
+        settle("times");
+        checks.count("M4 times of shares");
+        if (fleet.server().wallMs() - fleet.idleUs() / 1_000 > dueMs + ClockHistory.DELAY_MS_MAX) {
+            throw new Violation("M4", "the devices follow the times of shares only after more than a minute");
+        }
     }
 
     /** Repeats the write until it is acknowledged, since the last fault of a cluster may still depose its leader. */
@@ -53,7 +82,7 @@ record Settlement(TeamFleet fleet, Checks checks, EditOracle edits, HoldingsOrac
             if (outcomes.contains(true)) {
                 return null;
             }
-            fleet.write("backend", server, statements, outcomes::add);
+            fleet.writeAsBackend(server, statements, outcomes::add);
             return new Violation("M3", "the server acknowledges no write");
         });
     }
@@ -78,7 +107,7 @@ record Settlement(TeamFleet fleet, Checks checks, EditOracle edits, HoldingsOrac
             if (missing != null) {
                 return missing;
             }
-            difference = difference == null ? holdings.difference(server, app.device(), login) : difference;
+            difference = difference == null ? holdings.difference(server, app, login) : difference;
         }
         return difference;
     }

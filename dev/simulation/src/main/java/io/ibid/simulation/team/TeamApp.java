@@ -32,7 +32,15 @@ final class TeamApp implements App {
     private final SplittableRandom random;
     private final SimulatedLoginFile file;
     private final EditOracle edits;
+    private final TeamSubscriptions subscriptions;
+
+    /** The user who has logged in last, or is about to. */
     private String user;
+
+    private boolean wantsLogout;
+
+    /** Whether a login had taken effect in the present store before the last logout. */
+    private boolean hasHadUser;
 
     /** Null while the device has no process. */
     private @Nullable Running running;
@@ -50,6 +58,7 @@ final class TeamApp implements App {
         this.server = server;
         this.fleet = fleet;
         this.random = random;
+        this.subscriptions = new TeamSubscriptions(device, random.split());
         this.file = new SimulatedLoginFile(random);
     }
 
@@ -57,10 +66,39 @@ final class TeamApp implements App {
         return device;
     }
 
+    TeamSubscriptions subscriptions() {
+        return subscriptions;
+    }
+
+    /** Requires a {@link #login}. The app repeats the logout if a restart brings the login back. */
+    void logOut() {
+        fleet.trace(device.address(), "log out", user);
+        wantsLogout = true;
+        hasHadUser = true;
+        Objects.requireNonNull(running).logOut();
+    }
+
+    /** Returns whether the device runs, and is between a logout and the next login. */
+    boolean isLoggedOut() {
+        return wantsLogout && hasHadUser && running != null && running.present == null;
+    }
+
+    void endLogout(String next) {
+        if (wantsLogout) {
+            logIn(next);
+        }
+    }
+
+    void onRestored() {
+        hasHadUser = false;
+        server.continuityOf(device).reset();
+    }
+
     /** Begins a login, which is repeated until it succeeds. */
     void logIn(String next) {
         fleet.trace(device.address(), "log in", next);
         user = next;
+        wantsLogout = false;
         if (running != null) {
             running.logIn();
         }
@@ -77,7 +115,11 @@ final class TeamApp implements App {
 
     @Override
     public LoginHost loginHost(String peerKey, Timers timers, Offload offload) {
-        return new SimulatedLoginService(timers, random, request -> server.issue(device, request))
+        return new SimulatedLoginService(
+                        timers,
+                        random,
+                        (request, done) ->
+                                server.respond(device, request, login -> timers.after(0, () -> done.accept(login))))
                 .host(peerKey, file, offload);
     }
 
@@ -87,7 +129,9 @@ final class TeamApp implements App {
         running = started;
         logins.whenChanged(() -> started.onChanged(onChanged));
         logins.handlers(SERVER).add(started);
-        if (!started.hasUser()) {
+        if (wantsLogout) {
+            started.logOut();
+        } else if (!started.hasUser()) {
             started.logIn();
         }
         logins.setDialled(List.of(SERVER.toString()));
@@ -127,11 +171,20 @@ final class TeamApp implements App {
                     ? null
                     : Objects.requireNonNull(login.certified()).grant();
             listener.accept(present);
+            server.continuityOf(device).onLogin(present == null ? null : present.userId());
             if (present != null && !present.equals(before)) {
                 fleet.trace(device.address(), "logged in", present.userId() + " " + present.permissions());
                 edits.onLogin(device, present);
                 fleet.network().renewed(device.address());
+            } else if (present == null && before != null) {
+                fleet.network().died(device.address(), /* notifiesPeers= */ true); // a transport closes its links
             }
+        }
+
+        void logOut() {
+            discardAttempt.run();
+            retry.cancel();
+            logins.logOut(SERVER, () -> {});
         }
 
         void logIn() {
@@ -139,6 +192,10 @@ final class TeamApp implements App {
         }
 
         private void logIn(Runnable done) {
+            if (wantsLogout) {
+                done.run();
+                return;
+            }
             discardAttempt.run();
             retry.cancel();
             discardAttempt = logins.logIn(SERVER, new Logins.Secret("team", user), null, outcome -> {

@@ -14,9 +14,12 @@ import io.ibid.core.store.record.AttachmentToken;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.value.Value;
+import io.ibid.runtime.statement.ExecuteOptions;
+import io.ibid.runtime.statement.StatementRun;
 import io.ibid.simulation.failover.FailoverContext;
 import io.ibid.simulation.fault.Faults;
 import io.ibid.simulation.fault.Restores;
+import io.ibid.simulation.machine.Release;
 import io.ibid.simulation.machine.SimulatedPeer;
 import io.ibid.simulation.network.VirtualTime;
 import java.util.ArrayList;
@@ -42,6 +45,11 @@ public final class TeamDay {
         BACKEND_MEMBERSHIP(2),
         DISMISS_EACH_OTHER(1),
         REMOVE_OFFLINE_WORKER(1),
+        REJOIN(1),
+        FLOOD(1),
+        SUBSCRIBE(2),
+        LOG_OUT(1),
+        INTERRUPTED_CHANGE(1),
         PHOTO(2),
         FETCH(3),
         EVICT(1),
@@ -117,17 +125,20 @@ public final class TeamDay {
             case NOTE -> write(app, (transaction, rights) -> edits.addNote(transaction, drawNoted(rights)));
             case MEMBERSHIP -> write(app, edits::changeMembership);
             case BACKEND_NOTE -> writeAsBackend(transaction -> edits.addNote(transaction, drawNoted(Permissions.ALL)));
-            case BACKEND_MEMBERSHIP ->
-                writeAsBackend(transaction ->
-                        fleet.trace("backend", "write", edits.changeMembership(transaction, Permissions.ALL)));
+            case BACKEND_MEMBERSHIP -> changeMembershipAsBackend();
             case DISMISS_EACH_OTHER -> dismissEachOther(app, pick(fleet.apps()));
             case REMOVE_OFFLINE_WORKER -> removeOfflineWorker(app);
+            case REJOIN -> rejoinThroughNeighbours(app);
+            case FLOOD -> floodOrDrain(pick(TeamSchema.USERS));
+            case SUBSCRIBE -> ifRunning(app, database -> changeSubscriptions(app));
+            case LOG_OUT -> logOutAndEnrol(app);
+            case INTERRUPTED_CHANGE -> interruptChange(app);
             case PHOTO -> ifRunning(app, database -> takePhoto(app, database.attachments()));
             case FETCH -> ifRunning(app, database -> fetchPhotos(app, database.attachments()));
             case EVICT -> ifRunning(app, database -> evict(app, database));
             case LOG_IN -> app.logIn(pick(TeamSchema.USERS));
             case INDEX -> createIndex();
-            case OUTAGE -> cutUplink(app.device().address());
+            case OUTAGE -> cutUplink(app, random.nextLong(random.nextInt(4) == 0 ? BUSY_US : OUTAGE_US_MAX));
             case FAULT -> faults.injectOne();
             case RESTORE ->
                 restores.backUpOrRestore(
@@ -168,7 +179,13 @@ public final class TeamDay {
                 transaction -> {
                     writes.clear();
                     writes.addAll(statements.apply(transaction, rights));
-                    writes.forEach(write -> holdings.onWritten(device, login.userId(), write.key()));
+                    for (TeamEdits.Write write : writes) {
+                        holdings.onWritten(device, login.userId(), write.key());
+                        fleet.server()
+                                .grants()
+                                .onWritten(
+                                        device.address(), login.userId(), write.key(), write.dot(), write.canGrant());
+                    }
                     fleet.trace(device.address(), "write", login.userId() + " " + writes);
                 },
                 isAcknowledged -> {
@@ -182,7 +199,7 @@ public final class TeamDay {
     private void writeAsBackend(Consumer<Transaction> statements) {
         Database server = fleet.server().database();
         if (server != null) {
-            fleet.write("backend", server, statements, isAcknowledged -> isPopulated |= isAcknowledged);
+            fleet.writeAsBackend(server, statements, isAcknowledged -> isPopulated |= isAcknowledged);
         }
     }
 
@@ -202,9 +219,95 @@ public final class TeamDay {
         Grant login = app.login();
         if (login != null) {
             DocumentKey work = edits.draw(login.permissions(), TeamSchema.WORK);
-            cutUplink(app.device().address());
+            cutUplink(app, random.nextLong(OUTAGE_US_MAX));
             write(app, (transaction, rights) -> edits.addNote(transaction, work));
             writeAsBackend(transaction -> edits.takeAway(transaction, TeamSchema.subjectOf(work), login.userId()));
+        }
+    }
+
+    private void changeMembershipAsBackend() {
+        writeAsBackend(
+                transaction -> fleet.trace("backend", "write", edits.changeMembership(transaction, Permissions.ALL)));
+    }
+
+    /** Aims a fault at the moment in which a device learns of a change. */
+    private void interruptChange(TeamApp app) {
+        changeMembershipAsBackend();
+        within(
+                random.nextBoolean() ? 20_000 : 400_000,
+                random.nextInt(3) == 0 ? fleet.network()::resetOne : () -> faults.strike(app.device()));
+    }
+
+    /** Removes a user whose device reaches only its neighbours. The user then inserts the membership again. */
+    private void rejoinThroughNeighbours(TeamApp app) {
+        Grant login = app.login();
+        if (login == null) {
+            return;
+        }
+        DocumentKey key = edits.drawOwn(login.permissions(), login.userId());
+        cutUplink(app, OUTAGE_US_MAX);
+        writeAsBackend(transaction -> {
+            if (key.collection().equals(TeamSchema.MEMBERS)) {
+                edits.takeAway(transaction, TeamSchema.subjectOf(key), login.userId());
+            }
+            if (key.collection().equals(TeamSchema.STAFF) || random.nextBoolean()) {
+                transaction.delete(key.collection(), key.id());
+            }
+        });
+        within(3_000_000, () -> write(app, (transaction, rights) -> TeamEdits.enrol(transaction, key)));
+    }
+
+    private void floodOrDrain(String user) {
+        writeAsBackend(random.nextInt(4) == 0 ? TeamEdits::drain : transaction -> TeamEdits.flood(transaction, user));
+    }
+
+    private void changeSubscriptions(TeamApp app) {
+        checks.count("changes of subscriptions");
+        app.subscriptions().change(random);
+        fleet.trace(app.device().address(), "subscribe", app.subscriptions().queries());
+    }
+
+    /** Lets a user log out and try to become an admin, before anyone logs in. An app before 0.6.0 locks its screen. */
+    private void logOutAndEnrol(TeamApp app) {
+        Grant login = app.login();
+        if (login == null) {
+            return;
+        }
+        app.logOut();
+        DocumentKey key = edits.drawOwn(Permissions.ALL, login.userId());
+        within(2_000_000, () -> {
+            if (app.isLoggedOut() && app.device().release == Release.CURRENT) {
+                enrolByStatement(app, key);
+            }
+            within(1_000_000, () -> app.endLogout(pick(TeamSchema.USERS)));
+        });
+    }
+
+    private void enrolByStatement(TeamApp app, DocumentKey key) {
+        String device = app.device().address();
+        SimulatedPeer.Process process = Objects.requireNonNull(app.device().process());
+        String text = "INSERT INTO " + key.collection()
+                + " DOCUMENTS ({'_id': :id, 'role': 'admin'}) ON ID CONFLICT DO UPDATE";
+        StatementRun run = process.statements()
+                .begin(text, Value.Struct.EMPTY.with("id", key.id().value()), ExecuteOptions.FLEXIBLE);
+        fleet.write(
+                device,
+                process.database(),
+                transaction -> {
+                    if (app.isLoggedOut()) {
+                        checks.count("M5 writes after a logout");
+                        run.runIn(transaction).close();
+                        fleet.recordGrants(device, GrantOracle.NOBODY, transaction);
+                    }
+                },
+                isAcknowledged -> run.finish());
+    }
+
+    /** Runs the action after a random delay, unless the busy phase has ended by then. */
+    private void within(long delayUsMax, Runnable action) {
+        long delayUs = random.nextLong(delayUsMax);
+        if (time.nowUs() + delayUs < BUSY_US) {
+            time.after(delayUs, action);
         }
     }
 
@@ -215,7 +318,7 @@ public final class TeamDay {
         fleet.write(
                 app.device().address(),
                 database,
-                edits::evict,
+                transaction -> fleet.server().continuityOf(app.device()).onEvicting(edits.evict(transaction)),
                 isAcknowledged -> photos.forEach(photo -> database.attachments().discard(photo.id())));
     }
 
@@ -277,12 +380,13 @@ public final class TeamDay {
         }
     }
 
-    private void cutUplink(String device) {
+    private void cutUplink(TeamApp app, long durationUs) {
+        String device = app.device().address();
         String server = fleet.server().address();
         fleet.trace(device, "cut", server);
         fleet.network().cut(device, server);
         fleet.network().cut(server, device);
-        time.after(random.nextLong(OUTAGE_US_MAX), () -> {
+        time.after(durationUs, () -> {
             fleet.trace(device, "heal", server);
             fleet.network().heal(device, server);
         });

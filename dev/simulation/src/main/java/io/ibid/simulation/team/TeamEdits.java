@@ -31,6 +31,14 @@ final class TeamEdits {
      * @param note a field that no other write touches, so that it keeps the value. Null for a change of membership
      */
     record Write(DocumentKey key, Dot dot, @Nullable String note, Value value) {
+        /** Returns false for a write that cannot be meant to give anyone a right. */
+        boolean canGrant() {
+            return note == null
+                    && !value.equals(Value.of("delete"))
+                    && !value.equals(Value.of("end"))
+                    && (key.collection().equals(TeamSchema.STAFF) || !value.equals(Value.of("update")));
+        }
+
         @Override
         public String toString() {
             String what = note == null ? Json.write(value) : (AttachmentToken.is(value) ? "photo " : "") + note;
@@ -56,7 +64,7 @@ final class TeamEdits {
 
     /** Gives every user every job. */
     static void openOffice(Transaction transaction) {
-        TeamSchema.ALL.stream()
+        TeamSchema.OF_COMPANY.stream()
                 .filter(key -> !TeamSchema.EDITED.contains(key))
                 .forEach(key -> put(transaction, key, "title", Value.of("office")));
     }
@@ -66,11 +74,51 @@ final class TeamEdits {
                 TeamSchema.STAFF, TeamSchema.staff(TeamSchema.OFFICE, user).id()));
     }
 
+    static void flood(Transaction transaction, String user) {
+        TeamSchema.floodOf(user).forEach(key -> put(transaction, key, "title", Value.of("flood")));
+    }
+
+    static void drain(Transaction transaction) {
+        TeamSchema.FLOOD.forEach(key -> transaction.delete(key.collection(), key.id()));
+    }
+
+    static void shareBetween(Transaction transaction, DocumentKey share, long opensMs, long closesMs) {
+        put(transaction, share, "opens", Value.of(opensMs));
+        put(transaction, share, "closes", Value.of(closesMs));
+    }
+
+    /** Makes the user of a document in the staff or the members an admin, whether or not it exists or has ended. */
+    static List<Write> enrol(Transaction transaction, DocumentKey key) {
+        add(transaction, key, TeamSchema.ADMIN);
+        return written(transaction, key, null, Value.of("add"));
+    }
+
+    private static void add(Transaction transaction, DocumentKey key, Value role) {
+        put(transaction, key, "role", role);
+        Stream.of("ended", "opens", "closes")
+                .forEach(field -> update(transaction, key, new Modification.Unset(Path.of(field))));
+    }
+
+    /** Draws a document that would name the user in the staff or the members, if possible a writable one. */
+    DocumentKey drawOwn(Permissions rights, String user) {
+        return drawWritable(rights, naming(user).toList());
+    }
+
+    private static Stream<DocumentKey> naming(String user) {
+        return Stream.concat(
+                TeamSchema.TEAMS.stream().map(team -> TeamSchema.staff(team, user)),
+                TeamSchema.JOB_IDS.stream().map(job -> TeamSchema.member(job, user)));
+    }
+
     /** Draws a document of these collections, nearly always one that the permissions cover, if there is one. */
     DocumentKey draw(Permissions rights, String... collections) {
         List<DocumentKey> all = TeamSchema.EDITED.stream()
                 .filter(key -> List.of(collections).contains(key.collection()))
                 .toList();
+        return drawWritable(rights, all);
+    }
+
+    private DocumentKey drawWritable(Permissions rights, List<DocumentKey> all) {
         List<DocumentKey> writable = all.stream()
                 .filter(key -> rights.mayWrite(key.collection(), key.id()))
                 .toList();
@@ -119,9 +167,19 @@ final class TeamEdits {
         } else if (choice == 3) {
             update(transaction, key, new Modification.Set(Path.of("role"), role));
             return "update";
+        } else if (choice == 4 && key.collection().equals(TeamSchema.STAFF)) {
+            Value jobs = new Value.Array(Stream.generate(() -> pick(TeamSchema.JOB_IDS))
+                    .limit(random.nextInt(4))
+                    .toList());
+            put(transaction, key, "watches", jobs);
+            return "watch " + Json.write(jobs);
+        } else if (choice == 4 && key.collection().equals(TeamSchema.SHARES)) {
+            long opensMs = nowMs() + random.nextLong(-3_000, 5_000);
+            long closesMs = opensMs + random.nextLong(8_000);
+            shareBetween(transaction, key, opensMs, closesMs);
+            return "share from " + opensMs + " to " + closesMs;
         }
-        put(transaction, key, "role", role);
-        update(transaction, key, new Modification.Unset(Path.of("ended")));
+        add(transaction, key, role);
         return "add";
     }
 
@@ -133,33 +191,35 @@ final class TeamEdits {
         update(transaction, TeamSchema.job(job), new Modification.Unset(Path.of("assignee")));
     }
 
+    private long nowMs() {
+        return SimulatedPeer.WALL_START_MS + time.nowUs() / 1_000;
+    }
+
     private void end(Transaction transaction, DocumentKey membership) {
-        long nowMs = SimulatedPeer.WALL_START_MS + time.nowUs() / 1_000;
-        update(transaction, membership, new Modification.Set(Path.of("ended"), Value.of(nowMs)));
+        update(transaction, membership, new Modification.Set(Path.of("ended"), Value.of(nowMs())));
     }
 
     /** Takes a user out of all teams and off all jobs, as far as the permissions allow. */
     static List<Write> dismiss(Transaction transaction, Permissions rights, String user) {
         List<Write> writes = new ArrayList<>();
-        Stream.concat(
-                        TeamSchema.TEAMS.stream().map(team -> TeamSchema.staff(team, user)),
-                        TeamSchema.JOB_IDS.stream().map(job -> TeamSchema.member(job, user)))
-                .filter(key -> rights.mayWrite(key.collection(), key.id()))
-                .forEach(key -> {
-                    transaction.delete(key.collection(), key.id());
-                    writes.addAll(written(transaction, key, null, Value.of("delete")));
-                });
+        naming(user).filter(key -> rights.mayWrite(key.collection(), key.id())).forEach(key -> {
+            transaction.delete(key.collection(), key.id());
+            writes.addAll(written(transaction, key, null, Value.of("delete")));
+        });
         return writes;
     }
 
-    /** Evicts about half of the documents of one collection. */
-    void evict(Transaction transaction) {
+    /** Evicts about half of the documents of one collection, and returns them. */
+    List<DocumentKey> evict(Transaction transaction) {
+        List<DocumentKey> evicted = new ArrayList<>();
         String collection = random.nextBoolean() ? TeamSchema.WORK : pick(TeamSchema.COLLECTIONS);
         for (DocumentKey key : TeamSchema.EDITED) {
             if (key.collection().equals(collection) && random.nextBoolean()) {
                 transaction.evict(collection, key.id());
+                evicted.add(key);
             }
         }
+        return evicted;
     }
 
     private static List<Write> written(Transaction transaction, DocumentKey key, @Nullable String note, Value value) {

@@ -2,12 +2,15 @@ package io.ibid.simulation.team;
 
 import io.ibid.core.auth.Grant;
 import io.ibid.core.auth.Login;
+import io.ibid.core.crdt.Dot;
 import io.ibid.core.database.Database;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.store.Commit;
 import io.ibid.core.store.Decided;
 import io.ibid.core.store.decision.Transaction;
 import io.ibid.core.store.read.Published;
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.threshold.Ablation;
 import io.ibid.simulation.failover.FailoverContext;
 import io.ibid.simulation.failover.SimulatedLog;
 import io.ibid.simulation.machine.Fleet;
@@ -26,8 +29,6 @@ import java.util.function.Consumer;
 
 /** The machines of a run: three to five devices of any release, some of them neighbours, and a server or a cluster. */
 final class TeamFleet implements Fleet {
-    private static final List<String> QUERIES =
-            TeamSchema.COLLECTIONS.stream().map(name -> "SELECT * FROM " + name).toList();
 
     private final VirtualTime time;
     private final FailoverContext.Events trace;
@@ -68,7 +69,7 @@ final class TeamFleet implements Fleet {
             peer.logIn(Grant.SERVER);
             peer.interceptor = server::interceptor;
         }
-        int neighbourPercent = 30 * random.nextInt(3);
+        int neighbourPercent = 30 * random.nextInt(4);
         for (int left = random.nextInt(3, 6); left > 0; left--) {
             addDevice(addPeer(machine, random, /* isServer= */ false), neighbourPercent, random);
         }
@@ -90,6 +91,9 @@ final class TeamFleet implements Fleet {
         dials.put(device.address(), addresses);
         if (random.nextBoolean()) {
             device.release = Release.values()[random.nextInt(Release.values().length)];
+        }
+        if (device.release == Release.CURRENT && !Ablation.WRITE_LOGGED_OUT.isOn()) {
+            device.environment.put("DITTO_LOGGED_OUT_WRITES", "FAIL");
         }
         String user = TeamSchema.USERS.get(apps.size() % TeamSchema.USERS.size());
         TeamApp app = new TeamApp(device, user, server, this, edits, random.split());
@@ -117,8 +121,10 @@ final class TeamFleet implements Fleet {
     @Override
     public void start(SimulatedPeer peer) {
         List<String> addresses = dials.getOrDefault(peer.address(), List.of());
-        Database database =
-                peer.start(addresses, isServer(peer) ? List.of() : QUERIES).database();
+        Database database = peer.start(
+                        addresses,
+                        isServer(peer) ? List.of() : appOn(peer).subscriptions().queries())
+                .database();
         trace(peer.address(), "start", "as " + peer.release + ", dials " + addresses);
         database.listen(commit -> onCommit(peer.address(), commit));
         if (isServer(peer)) {
@@ -126,11 +132,17 @@ final class TeamFleet implements Fleet {
             return;
         }
         database.sync().deliveries().expectServer();
+        database.listen(server.continuityOf(peer)::onCommit);
         if (peer.takeRestored()) {
+            appOn(peer).onRestored();
             try (Published backup = database.published()) {
                 edits.onDeviceRestored(peer, backup);
             }
         }
+    }
+
+    private TeamApp appOn(SimulatedPeer device) {
+        return apps.stream().filter(app -> app.device() == device).findFirst().orElseThrow();
     }
 
     private boolean isServer(SimulatedPeer peer) {
@@ -173,12 +185,16 @@ final class TeamFleet implements Fleet {
         checks.count(isServer(peer) ? "restores of the server" : "restores of devices");
         if (isServer(peer)) {
             edits.onServerRestored();
+            server.authors().onServerRestored();
+        } else {
+            server.authors().onDeviceRestored(peer.address());
         }
     }
 
     @Override
     public void timeJumped() {
         checks.count("jumps of clocks");
+        server.onClockJumped();
     }
 
     @Override
@@ -199,6 +215,24 @@ final class TeamFleet implements Fleet {
     @Override
     public void trace(String who, String what, Object with) {
         trace.add(who, what, with);
+    }
+
+    void writeAsBackend(Database database, Consumer<Transaction> statements, Consumer<Boolean> done) {
+        write(
+                "backend",
+                database,
+                statements.andThen(transaction -> recordGrants("backend", GrantOracle.BACKEND, transaction)),
+                done);
+    }
+
+    /** Reports each write of the transaction as one that can grant a right. */
+    void recordGrants(String who, String author, Transaction transaction) {
+        for (DocumentKey key : TeamSchema.ALL) {
+            Dot dot = transaction.dotOf(key);
+            if (dot != null) {
+                server.grants().onWritten(who, author, key, dot, /* canGrant= */ true);
+            }
+        }
     }
 
     /** Submits a transaction, and reports whether it has succeeded. */

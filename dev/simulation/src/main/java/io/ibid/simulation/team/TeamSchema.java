@@ -18,9 +18,10 @@ import org.jspecify.annotations.Nullable;
  * The documents and the permissions of the simulated app.
  *
  * <ul>
- *   <li>{@code staff} puts a user into a team. The admins of a team may change its staff.
+ *   <li>{@code staff} puts a user into a team. The admins of a team may change its staff, and list jobs
+ *       that the user watches.
  *   <li>{@code members} puts a user or a team on a job. Each member may change the job and all its memberships.
- *   <li>{@code shares} lets a guest read a job and its work.
+ *   <li>{@code shares} lets a guest read a job and its work, perhaps only between two times.
  *   <li>{@code jobs} names an assignee, who may read the job, and read and write its work.
  *   <li>{@code work} also accepts the writes of a member whose membership has ended lately.
  * </ul>
@@ -56,13 +57,15 @@ final class TeamSchema {
               {"name": "lately", "query": "SELECT _id.job FROM members WHERE (_id.who = :user OR _id.who IN :teams) \
             AND coalesce(ended, :now) > :now - %d"},
               {"name": "assigned", "query": "SELECT _id FROM jobs WHERE assignee = :user OR assignee IN :teams"},
-              {"name": "shared", "query": "SELECT _id.job FROM shares WHERE _id.guest = :user"}],
+              {"name": "shared", "query": "SELECT _id.job FROM shares WHERE _id.guest = :user \
+            AND (opens IS MISSING OR opens <= clock()) AND (closes IS MISSING OR closes > clock())"},
+              {"name": "watched", "query": "SELECT watches FROM staff WHERE _id.user = :user", "flatten": true}],
              "read": {"queriesByCollection": {
               "staff": ["_id.team IN {{teams}}"],
               "members": ["_id.job IN {{mine}}"],
               "shares": ["_id.job IN {{mine}}"],
-              "jobs": ["_id IN {{mine}}", "_id IN {{assigned}}", "_id IN {{shared}}"],
-              "work": ["_id.job IN {{mine}}", "_id.job IN {{assigned}}", "_id.job IN {{shared}}"]}},
+              "jobs": ["_id IN {{mine}}", "_id IN {{assigned}}", "_id IN {{shared}}", "_id IN {{watched}}"],
+              "work": ["_id.job IN {{mine}}", "_id.job IN {{assigned}}", "_id.job IN {{shared}} OR _id.job IN {{watched}}"]}},
              "write": {"queriesByCollection": {
               "staff": ["_id.team IN {{led}}"],
               "members": ["_id.job IN {{mine}}"],
@@ -74,9 +77,19 @@ final class TeamSchema {
     /** The documents that users write. */
     static final List<DocumentKey> EDITED = documents(TEAMS);
 
+    /** The memberships with which another tenant can fill a user's credential. Their jobs sort before most others. */
+    static final List<DocumentKey> FLOOD = USERS.stream()
+            .flatMap(user ->
+                    Stream.of(120, 80, 40, 20, 10, 5, 2, 1).map(length -> member(Value.of("!".repeat(length)), user)))
+            .toList();
+
+    /** The documents that users write, and those of the {@link #OFFICE}. */
+    static final List<DocumentKey> OF_COMPANY =
+            documents(Stream.concat(TEAMS.stream(), Stream.of(OFFICE)).toList());
+
     /** All documents that can exist. */
     static final List<DocumentKey> ALL =
-            documents(Stream.concat(TEAMS.stream(), Stream.of(OFFICE)).toList());
+            Stream.concat(OF_COMPANY.stream(), FLOOD.stream()).toList();
 
     static final List<IndexShape> INDEXES = List.of(
             index(WORK, "job", Path.of("_id", "job")),
@@ -138,6 +151,28 @@ final class TeamSchema {
 
     static Value part(DocumentKey key, String name) {
         return ((Value.Struct) key.id().value()).get(name);
+    }
+
+    static List<DocumentKey> floodOf(String user) {
+        return FLOOD.stream()
+                .filter(key -> part(key, "who").equals(Value.of(user)))
+                .toList();
+    }
+
+    /** Returns the documents that can give the user a right. The staff comes first. */
+    static List<DocumentKey> grantingTo(String user) {
+        List<Value> others = USERS.stream()
+                .filter(other -> !other.equals(user))
+                .<Value>map(Value::of)
+                .toList();
+        return ALL.stream()
+                .filter(key -> switch (key.collection()) {
+                    case STAFF -> !others.contains(part(key, "user"));
+                    case MEMBERS -> !others.contains(part(key, "who"));
+                    case SHARES -> !others.contains(part(key, "guest"));
+                    default -> key.collection().equals(JOBS);
+                })
+                .toList();
     }
 
     static String name(DocumentKey key) {

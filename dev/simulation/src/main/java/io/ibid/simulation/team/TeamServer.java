@@ -2,16 +2,21 @@ package io.ibid.simulation.team;
 
 import io.ibid.core.auth.Grant;
 import io.ibid.core.auth.Permissions;
+import io.ibid.core.crdt.HybridClock;
 import io.ibid.core.database.Database;
 import io.ibid.core.membership.FilledSets;
 import io.ibid.core.membership.Membership;
 import io.ibid.core.membership.PermissionsTemplate;
 import io.ibid.core.membership.SetsUnavailableException;
+import io.ibid.core.removal.LoginOnDevice;
 import io.ibid.core.store.read.Published;
+import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.session.Interceptor;
 import io.ibid.core.sync.wire.Message;
+import io.ibid.core.threshold.Ablation;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
+import io.ibid.simulation.machine.DecodedGrants;
 import io.ibid.simulation.machine.Fleet;
 import io.ibid.simulation.machine.Release;
 import io.ibid.simulation.machine.SimulatedLoginService;
@@ -19,6 +24,9 @@ import io.ibid.simulation.machine.SimulatedLoginService.IssuedLogin;
 import io.ibid.simulation.machine.SimulatedPeer;
 import io.ibid.simulation.network.SimulatedNetwork;
 import io.ibid.simulation.oracle.MessageLog;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -33,12 +41,19 @@ final class TeamServer {
     /** No login expires during a run, so that only the sets can end a right. */
     private static final long LOGIN_MS = 30 * 86_400_000L;
 
+    private static final boolean TRACES_MESSAGES = Boolean.getBoolean("ibid.simulation.messages");
+
     private final PermissionsTemplate template =
             PermissionsTemplate.parseWithoutClaims((Value.Struct) Json.parse(TeamSchema.PERMISSIONS));
     private final Fleet fleet;
     private final Deployment deployment;
     private final Checks checks;
     private final AcceptanceOracle acceptance;
+    private final KnownAuthors authors;
+    private final GrantOracle grants;
+    private final RightsHistory history;
+    private final ClockHistory clocks;
+    private final Map<String, ContinuityOracle> continuityByAddress = new HashMap<>();
     private final MessageLog messages = new MessageLog();
 
     /** The sets of each login, by its time. They outlive failovers and restores, as a cache of tokens may. */
@@ -52,11 +67,15 @@ final class TeamServer {
 
     private UnaryOperator<Message> planted = UnaryOperator.identity();
 
-    private record Opened(Database database, RemovalOracle removals) {}
+    /** @param committedUs the virtual time of each commit */
+    private record Opened(Database database, RemovalOracle removals, Map<Long, Long> committedUs) {}
 
     /** Holds the user that a connection's HELLO has named; before that, a user without rights. */
     private static final class DeviceEnd {
         private String user = "";
+
+        /** Null on a connection between neighbours. */
+        private ContinuityOracle.@Nullable Uplink uplink;
     }
 
     TeamServer(Fleet fleet, Deployment deployment, Checks checks) {
@@ -64,6 +83,10 @@ final class TeamServer {
         this.deployment = deployment;
         this.checks = checks;
         this.acceptance = new AcceptanceOracle(checks);
+        this.authors = new KnownAuthors(fleet.time());
+        this.grants = new GrantOracle(fleet.time(), authors, checks);
+        this.history = new RightsHistory(fleet.time());
+        this.clocks = new ClockHistory(fleet.time());
         fleet.network().listen(this::readerOf);
     }
 
@@ -77,17 +100,63 @@ final class TeamServer {
         return newest != null && deployment.serves(newest.database()) ? newest.database() : null;
     }
 
+    KnownAuthors authors() {
+        return authors;
+    }
+
+    GrantOracle grants() {
+        return grants;
+    }
+
+    ContinuityOracle continuityOf(SimulatedPeer device) {
+        return continuityByAddress.computeIfAbsent(
+                device.address(), first -> new ContinuityOracle(device, fleet.time(), history, checks));
+    }
+
+    void onClockJumped() {
+        if (newest != null) {
+            clocks.read(newest.database());
+        }
+    }
+
+    private void observe(Opened opened, Published state) {
+        opened.committedUs().put(state.commitId(), fleet.time().nowUs());
+        if (opened.equals(newest)) {
+            history.observe(state);
+        }
+    }
+
     void onOpened(Database database) {
-        newest = new Opened(database, new RemovalOracle(database, checks));
+        Opened opened = new Opened(database, new RemovalOracle(database, clocks, checks), new HashMap<>());
+        newest = opened;
+        try (Published state = database.published()) {
+            observe(opened, state);
+        }
+        database.listen(commit -> observe(opened, commit.after()));
+        database.listen(grants::onCommit);
         database.sync().setMemberships((device, grant, credential) -> memberships.get(grant.issuedAtMs()));
         database.listen(database.attachments().fetchAutomatically());
         database.listen(acceptance::onCommit);
         database.indexing().resume();
     }
 
-    /** Responds to a login or an exchange. Returns null if the device cannot reach the server, or if the sets are unavailable. */
-    @Nullable
-    IssuedLogin issue(SimulatedPeer device, Value.Struct request) {
+    /** Responds to a login or an exchange once it is recorded. A device before 0.6.0 does not name its store. */
+    void respond(SimulatedPeer device, Value.Struct request, Consumer<@Nullable IssuedLogin> done) {
+        IssuedLogin login = issue(device, request);
+        if (login == null) {
+            done.accept(null);
+            return;
+        }
+        Database database = Objects.requireNonNull(database());
+        StoreId store = device.release == Release.CURRENT && request.get("storeId") instanceof Value.Text(String hex)
+                ? StoreId.of(HexFormat.of().parseHex(hex))
+                : null;
+        new LoginOnDevice(device.peerKey(), store, login.grant(), template, /* clockAheadMs= */ 0)
+                .record(database.writer(), database::published, () -> done.accept(login));
+    }
+
+    /** Returns null if the device cannot reach the server, or if the sets are unavailable. */
+    private @Nullable IssuedLogin issue(SimulatedPeer device, Value.Struct request) {
         Database database = database();
         if (database == null || fleet.network().isApart(device.address(), address())) {
             return null;
@@ -101,9 +170,15 @@ final class TeamServer {
             FilledSets filled = membership.at(state);
             membership.onIssued(filled);
             checks.count(isExchange ? "exchanges" : "logins of " + device.release);
+            Grant credential = grant(login.userId(), filled.permissions(), login.issuedAtMs());
+            continuityOf(device).onIssued(credential);
+            authors.onIssued(device.address(), login.userId());
+            authors.onClockRead(wallMs());
             return new IssuedLogin(
-                    grant(login.userId(), filled.permissions(), login.issuedAtMs()),
-                    device.release == Release.CURRENT ? filled.forLogin(wallMs()) : null);
+                    credential,
+                    device.release == Release.CURRENT && !Ablation.CREDENTIAL_ONLY.isOn()
+                            ? filled.forLogin(wallMs())
+                            : null);
         } catch (SetsUnavailableException failure) {
             fleet.trace(address(), "failed", String.valueOf(failure.getMessage()));
             return null;
@@ -115,8 +190,10 @@ final class TeamServer {
     }
 
     private Grant logIn(String user) {
-        long nowMs = SimulatedPeer.WALL_START_MS + fleet.time().nowUs() / 1_000;
-        long loginMs = memberships.isEmpty() ? nowMs : Math.max(nowMs, memberships.lastKey() + 1);
+        long loginMs = wallMs();
+        while (memberships.containsKey(loginMs)) {
+            loginMs++;
+        }
         memberships.put(loginMs, new Membership(template, user, loginMs, this::wallMs));
         return grant(user, Permissions.NONE, loginMs);
     }
@@ -130,10 +207,19 @@ final class TeamServer {
         if (!end.from().equals(address())) {
             DeviceEnd device = new DeviceEnd();
             dialling = device;
+            if (end.to().equals(address())) {
+                device.uplink = Objects.requireNonNull(continuityByAddress.get(end.from()))
+                        .onConnected(Objects.requireNonNull(newest).committedUs());
+            }
             return messages.reader(message -> {
-                traceError(end, message);
+                trace(end, message);
+                if (device.uplink != null) {
+                    device.uplink.onDeviceSent(message);
+                }
                 if (message instanceof Message.Hello hello && end.to().equals(address())) {
-                    device.user = Grant.decode(hello.credential()).userId();
+                    authors.onClockRead(HybridClock.milliseconds(hello.hlc()));
+                    authors.onClockRead(wallMs());
+                    device.user = DecodedGrants.of(hello.credential()).userId();
                 } else if (message instanceof Message.Chunk chunk && !end.to().equals(address())) {
                     chunk.entries()
                             .forEach(entry -> checks.count(
@@ -144,9 +230,12 @@ final class TeamServer {
         DeviceEnd device = dialling;
         RemovalOracle removals = Objects.requireNonNull(newest).removals();
         return messages.reader(message -> {
-                    traceError(end, message);
+                    trace(end, message);
+                    Objects.requireNonNull(device.uplink).onServerSent(message);
                     if (message instanceof Message.Chunk chunk) {
                         chunk.entries().forEach(entry -> removals.onSent(device.user, entry));
+                    } else if (message instanceof Message.Ack) {
+                        authors.onSynced(end.to());
                     } else if (message instanceof Message.Reuse) {
                         checks.count("M1 exempt lanes");
                     }
@@ -154,10 +243,22 @@ final class TeamServer {
                 .andThen(frame -> removals.onSent(device.user, frame));
     }
 
-    private void traceError(SimulatedNetwork.Connection end, Message message) {
+    private void trace(SimulatedNetwork.Connection end, Message message) {
         if (message instanceof Message.Fault fault) {
             fleet.trace(end.from(), "error", "to " + end.to() + ": " + fault.code() + " " + fault.text());
+        } else if (TRACES_MESSAGES && !(message instanceof Message.Ping)) {
+            fleet.trace(end.from(), "send", "to " + end.to() + ": " + describe(message));
         }
+    }
+
+    private static Object describe(Message message) {
+        return message instanceof Message.Chunk chunk
+                ? "lane " + chunk.lane() + " "
+                        + chunk.entries().stream()
+                                .map(entry -> TeamSchema.name(entry.key()) + " "
+                                        + entry.delta().vv())
+                                .toList()
+                : message;
     }
 
     /** Returns an interceptor for one database of the server. */

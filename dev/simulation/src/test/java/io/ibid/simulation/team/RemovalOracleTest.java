@@ -35,7 +35,7 @@ class RemovalOracleTest {
                     SimulatedPeer.DATABASE)
             .start(List.of(), List.of())
             .database();
-    private final RemovalOracle oracle = new RemovalOracle(server, checks);
+    private final RemovalOracle oracle = new RemovalOracle(server, new ClockHistory(time), checks);
 
     @Test
     void the_photo_of_the_removing_commit_is_a_leak_and_an_earlier_one_is_not() {

@@ -92,6 +92,12 @@ public enum Ablation {
     UNGATEDSEND,
     /** A unit is decided without a check of its sender's sets under the write lock. */
     UNGATEDWRITE,
+    /** A server does not undo the changes by which users grant themselves rights. */
+    KEEP_SELF_GRANTS,
+    /** Apps do not forbid writes after a logout. */
+    WRITE_LOGGED_OUT,
+    /** Logins state no sets, so a device has only the rights of its credential. */
+    CREDENTIAL_ONLY,
     /** Repairs are sent regardless of the sync scope. */
     REPAIR_OUT_OF_SCOPE,
     /** The stored lease of the clock is ignored at start. */

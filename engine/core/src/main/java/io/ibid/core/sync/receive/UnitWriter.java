@@ -9,6 +9,7 @@ import io.ibid.core.store.decision.UnitPrebuild;
 import io.ibid.core.sync.peer.RemotePeer;
 import io.ibid.core.sync.progress.ResumeToken;
 import io.ibid.core.sync.subscription.Subscriptions;
+import io.ibid.core.threshold.Ablation;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -71,7 +72,7 @@ final class UnitWriter {
     /** A regional server undoes nothing that its upstream has accepted. */
     private @Nullable SelfGrantReview newReview() {
         RemotePeer sender = context.remote();
-        return context.config().isServer() && !sender.isUpstream()
+        return context.config().isServer() && !sender.isUpstream() && !Ablation.KEEP_SELF_GRANTS.isOn()
                 ? new SelfGrantReview(sender.peerKey(), sender.grant().userId())
                 : null;
     }
