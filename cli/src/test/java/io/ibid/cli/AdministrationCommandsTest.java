@@ -115,7 +115,7 @@ final class AdministrationCommandsTest {
                 KEY,
                 "dql",
                 "--database=teams",
-                "INSERT INTO members DOCUMENTS ({'who': :user, 'job': :job}), ({'who': :user})",
+                "INSERT INTO members DOCUMENTS ({'who': :user, 'job': :job}), ({'_id': 'm2', 'who': :user})",
                 "--args",
                 "{\"user\": \"a+b \\u001b[2J\", \"job\": \"j\\u009b\"}");
 
@@ -133,6 +133,8 @@ final class AdministrationCommandsTest {
                   Set mine: SELECT job FROM members WHERE who = :user
                     1 value: ["j\\u009b"]
                     Skipped: 1 value that no id can hold.
+                    The set mine of the user "a+b \\u001b[2J" has skipped values that no rule can hold, and those give no access. \
+                Skipped documents: 1. The document m2 is skipped, because its value is null or missing.
 
                   Reads jobs: _id IN {{mine}}
                     _id IN ["j\\u009b"]

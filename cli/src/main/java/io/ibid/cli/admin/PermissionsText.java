@@ -66,15 +66,14 @@ final class PermissionsText {
                     : values.elements().size();
             add("    " + Count.of(count, "value") + ": " + shortened(Json.write(values)));
         }
-        if (set.get("notes") instanceof Value.Array(List<Value> notes)) { // a server before 0.6.0 sends none
-            notes.forEach(note -> add("    " + ((Value.Text) note).value()));
-            return;
-        }
         if (isTrue(set, "isTruncated")) {
             add("    Truncated: the further values do not fit into a login, and give no access.");
         }
         if (set.get("skipped") instanceof Value.Int(long skipped) && skipped > 0) {
             add("    Skipped: " + Count.of(skipped, "value") + " that no id can hold.");
+        }
+        if (set.get("notes") instanceof Value.Array(List<Value> notes)) {
+            notes.forEach(note -> add("    " + ((Value.Text) note).value()));
         }
     }
 
