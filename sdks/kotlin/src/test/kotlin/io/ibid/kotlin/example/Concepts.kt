@@ -37,6 +37,7 @@ suspend fun beginDay(ditto: Ditto, day: String, yesterday: DittoSyncSubscription
 
 suspend fun startSync(ditto: Ditto, currentToken: suspend () -> String) {
     ditto.store.execute("ALTER SYSTEM SET forbidden_writes = 'FAIL'")
+    ditto.store.execute("ALTER SYSTEM SET logged_out_writes = 'FAIL'")
     ditto.auth?.expirationHandler = { _, _ -> ditto.auth?.login(currentToken(), "staff") }
     ditto.sync.start()
 }
@@ -65,6 +66,7 @@ suspend fun orderSoup(ditto: Ditto) {
 }
 
 suspend fun changeUser(ditto: Ditto, token: String) {
+    ditto.store.execute("ALTER SYSTEM SET logged_out_writes = 'FAIL'") // at each start of the app
     ditto.auth?.logout() // stops sync
     ditto.auth?.login(token, "staff") // throws if it fails
     ditto.sync.start() // and only now show Ben's screen
