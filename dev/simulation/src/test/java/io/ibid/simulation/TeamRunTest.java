@@ -71,7 +71,7 @@ class TeamRunTest {
 
     @Test
     void a_version_that_follows_a_removal_is_caught() {
-        requireCaught(Ablation.UNGATEDSEND, "M1");
+        assertThat(run(2, Ablation.UNGATEDSEND).violation()).hasMessageStartingWith("M1");
     }
 
     @Test
