@@ -566,7 +566,7 @@ public final class SimulatedPeer {
 
         @Override
         public void credentialRefused(String remote, byte[] shown) {
-            if (app != null && app.showsTokenTo(remote)) {
+            if (shown.length > 0 && app != null && app.showsTokenTo(remote)) {
                 report(shown, (logins, token) -> logins.onRejected(App.SERVER, token));
             }
         }

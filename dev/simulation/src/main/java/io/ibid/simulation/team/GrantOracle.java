@@ -18,12 +18,11 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Checks M5: no commit of the server gives a user a right by that user's own forbidden write, or by a write between a
- * logout and a login. Conversely, the server undoes no change that its author may write. One thread.
+ * Checks M5: no commit of the server gives a user a right by that user's own forbidden write.
+ * Conversely, the server undoes no change that its author may write. One thread.
  */
 final class GrantOracle {
     static final String BACKEND = "the backend";
-    static final String NOBODY = "a user who had logged out";
 
     private final VirtualTime time;
     private final KnownAuthors authors;
@@ -128,22 +127,19 @@ final class GrantOracle {
     }
 
     private boolean isAttributed(Event event) {
-        return event.author().equals(NOBODY) || authors.knows(event.device(), event.author(), event.writtenUs());
+        return authors.knows(event.device(), event.author(), event.writtenUs());
     }
 
     /** A grant by another user always passes, since the server cannot tell an accomplice from an offline admin. */
     private static boolean isSuspect(List<Event> events, String user) {
         List<String> granters =
                 events.stream().filter(Event::canGrant).map(Event::author).toList();
-        return !granters.isEmpty() && List.of(user, NOBODY).containsAll(granters);
+        return !granters.isEmpty() && granters.stream().allMatch(user::equals);
     }
 
     /** Returns whether it has removed a suspect. */
     private static boolean admit(Map<DocumentKey, List<Event>> suspects, MembershipModel rights) {
-        return suspects.entrySet()
-                .removeIf(suspect -> mayWrite(rights, suspect.getKey())
-                        && suspect.getValue().stream()
-                                .noneMatch(event -> event.author().equals(NOBODY)));
+        return suspects.keySet().removeIf(key -> mayWrite(rights, key));
     }
 
     private static boolean mayWrite(MembershipModel rights, DocumentKey key) {

@@ -297,7 +297,7 @@ public final class TeamDay {
                     if (app.isLoggedOut()) {
                         checks.count("M5 writes after a logout");
                         run.runIn(transaction).close();
-                        fleet.recordGrants(device, GrantOracle.NOBODY, transaction);
+                        checks.report("M5", device + " writes " + TeamSchema.name(key) + " after a logout");
                     }
                 },
                 isAcknowledged -> run.finish());

@@ -218,19 +218,15 @@ final class TeamFleet implements Fleet {
     }
 
     void writeAsBackend(Database database, Consumer<Transaction> statements, Consumer<Boolean> done) {
-        write(
-                "backend",
-                database,
-                statements.andThen(transaction -> recordGrants("backend", GrantOracle.BACKEND, transaction)),
-                done);
+        write("backend", database, statements.andThen(this::recordGrants), done);
     }
 
     /** Reports each write of the transaction as one that can grant a right. */
-    void recordGrants(String who, String author, Transaction transaction) {
+    private void recordGrants(Transaction transaction) {
         for (DocumentKey key : TeamSchema.ALL) {
             Dot dot = transaction.dotOf(key);
             if (dot != null) {
-                server.grants().onWritten(who, author, key, dot, /* canGrant= */ true);
+                server.grants().onWritten("backend", GrantOracle.BACKEND, key, dot, /* canGrant= */ true);
             }
         }
     }

@@ -216,7 +216,9 @@ final class TeamServer {
                 if (device.uplink != null) {
                     device.uplink.onDeviceSent(message);
                 }
-                if (message instanceof Message.Hello hello && end.to().equals(address())) {
+                if (message instanceof Message.Hello hello
+                        && end.to().equals(address())
+                        && hello.credential().length > 0) {
                     authors.onClockRead(HybridClock.milliseconds(hello.hlc()));
                     authors.onClockRead(wallMs());
                     device.user = DecodedGrants.of(hello.credential()).userId();
