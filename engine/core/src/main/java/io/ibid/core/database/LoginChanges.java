@@ -33,9 +33,8 @@ import org.slf4j.Logger;
 
 /**
  * Applies this peer's logins, logouts and changes of sets to its store, one after another, by the steps of
- * {@link LoginDecision}. While
- * the store still shows the former user's work, no session is admitted, since it would send that work under the new
- * user's rights.
+ * {@link LoginDecision}. While the store still shows the former user's work, no session is admitted, since it would send
+ * that work under the new user's rights.
  *
  * <p>A login takes effect when the store shows nothing that the login may not see. If the storage rejects a step before
  * that, the caller gets the failure, and the login takes effect with a later retry. Loop only.
