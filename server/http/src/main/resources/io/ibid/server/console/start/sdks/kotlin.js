@@ -8,7 +8,7 @@ export const kotlin = {
   install: (version) => `tar -xzf ~/ibid-release/ibid-maven-${version}.tar.gz
 mkdir -p src/main/kotlin
 cat > build.gradle.kts << 'END'
-plugins { kotlin("jvm") version "2.2.21"; application }
+plugins { kotlin("jvm") version "2.4.21"; application }
 repositories { maven(uri("ibid-maven")); mavenCentral() }
 dependencies { implementation("io.ibid:ibid-kotlin-sdk:${version}") }
 application { mainClass = "HelloKt" }
