@@ -16,7 +16,7 @@ public enum Cause {
     NO_TRANSPORT(
             "Turn on discovery with --lan or --bluetooth, or name a peer or a server with --connect; in the SDK, use DittoTransportConfig."),
     WRONG_CLOCK("Correct the clock that is wrong."),
-    LOGINS_HELD("Repeat the removals of memberships that the restore has lost, and then run ibid logins release."),
+    LOGINS_HELD("On the server, repeat the removals of memberships that the restore has lost, and then run ibid logins release."),
     LOGIN_EXPIRED("Let the device log in again. To stay offline for longer, it needs a login with a longer lifetime."),
     LOGIN_REVOKED("Let the device log in again with a new token, if its user should still have access."),
     LOGIN_REJECTED(
@@ -77,7 +77,7 @@ public enum Cause {
     SET_VALUES_SKIPPED(SetLimit.SKIPPED.remedy()),
     MISSING_INDEX("Create the index."),
     UNDELIVERED_WORK(
-            "Log in as its author with the permission to write it, or give it up with DELETE FROM system:undelivered."),
+            "Its author must be logged in and have the permission to write it. Otherwise give it up with DELETE FROM system:undelivered."),
     CONNECTOR_HALTED("Run ibid connectors show for the cause, and then ibid connectors resync."),
     CONNECTOR_FAILING("Run ibid connectors show for the cause."),
     CONNECTOR_BEHIND("Look for locks and large transactions in PostgreSQL."),

@@ -1,5 +1,7 @@
 package io.ibid.runtime.diagnosis;
 
+import io.ibid.core.env.LoginHeldException;
+
 import io.ibid.core.env.ConnectionFailure;
 import io.ibid.core.env.ConnectionFailure.Kind;
 import io.ibid.core.env.PeerKey;
@@ -194,6 +196,9 @@ final class ConnectionCheck {
     }
 
     private static Explanation explain(ConnectionFailure failure, boolean isServer) {
+        if (isServer && failure.text().contains(LoginHeldException.REASON)) {
+            return new Explanation(Cause.LOGINS_HELD, "the server holds its logins after a restore");
+        }
         Cause unreachable = isServer ? Cause.SERVER_UNREACHABLE : Cause.PORT_BLOCKED;
         return switch (failure.kind()) {
             case UNKNOWN_HOST ->

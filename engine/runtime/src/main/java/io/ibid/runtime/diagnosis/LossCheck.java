@@ -1,5 +1,7 @@
 package io.ibid.runtime.diagnosis;
 
+import io.ibid.core.store.image.Loss;
+
 import io.ibid.core.database.DamageWatch;
 import io.ibid.core.database.Database;
 import io.ibid.core.error.IbidException;
@@ -52,11 +54,12 @@ final class LossCheck {
         long undelivered = rows.stream()
                 .filter(row -> row.get("was_undelivered").equals(Value.TRUE))
                 .count();
+        String repair = reason.equals(Loss.SELF_GRANT) ? "check the users that it names" : "enter lost work again";
         return new Finding(
                         Cause.DATA_LOST,
                         "Losses with the reason " + reason + ": " + rows.size() + ", of which " + undelivered
                                 + " had undelivered work. " + text(event, "detail"))
-                .withRemedy("Read system:losses, enter lost work again, and then dismiss the rows with DELETE FROM"
+                .withRemedy("Read system:losses, " + repair + ", and then dismiss the rows with DELETE FROM"
                         + " system:losses WHERE reason = '" + reason + "'.");
     }
 

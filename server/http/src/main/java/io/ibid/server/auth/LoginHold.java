@@ -61,8 +61,7 @@ public final class LoginHold {
 
     void requireReleased() {
         if (since != null) {
-            throw new LoginHeldException(
-                    "the server was restored, and holds logins with sets until its operator has checked the memberships");
+            throw new LoginHeldException();
         }
     }
 
