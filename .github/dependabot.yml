@@ -24,8 +24,8 @@ updates:
       - { dependency-name: "com.networknt:json-schema-validator", versions: ["[3,)"] }
       # 2.54 rejects the lookahead with which ./ibid test checks only changed files, and its wider checks need a review of the sources.
       - { dependency-name: "com.google.errorprone:error_prone_core", versions: ["[2.50,)"] }
-      # The builder must fit JDK 25.
-      - { dependency-name: "org.graalvm.nativeimage:svm", versions: ["[25.1,)"] }
+      # The builder 25.0.4 refuses to run on an earlier update of JDK 25.
+      - { dependency-name: "org.graalvm.nativeimage:svm", versions: ["[25.0.4,)"] }
       # These versions choose the Android releases that are tested.
       - { dependency-name: "org.robolectric:android-all*" }
 
@@ -35,6 +35,8 @@ updates:
     groups:
       gradle: { patterns: ["*"] }
     ignore:
+      # Version 9.2 needs a newer Gradle than conda-forge has for the tests.
+      - { dependency-name: com.android.application, versions: ["[9.2,)"] }
       - { dependency-name: "io.ibid:*" }
 
   - package-ecosystem: npm
