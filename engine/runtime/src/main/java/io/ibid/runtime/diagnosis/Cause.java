@@ -16,7 +16,8 @@ public enum Cause {
     NO_TRANSPORT(
             "Turn on discovery with --lan or --bluetooth, or name a peer or a server with --connect; in the SDK, use DittoTransportConfig."),
     WRONG_CLOCK("Correct the clock that is wrong."),
-    LOGINS_HELD("On the server, repeat the removals of memberships that the restore has lost, and then run ibid logins release."),
+    LOGINS_HELD(
+            "On the server, repeat the removals of memberships that the restore has lost, and then run ibid logins release."),
     LOGIN_EXPIRED("Let the device log in again. To stay offline for longer, it needs a login with a longer lifetime."),
     LOGIN_REVOKED("Let the device log in again with a new token, if its user should still have access."),
     LOGIN_REJECTED(

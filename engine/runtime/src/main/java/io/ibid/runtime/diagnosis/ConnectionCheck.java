@@ -1,9 +1,8 @@
 package io.ibid.runtime.diagnosis;
 
-import io.ibid.core.env.LoginHeldException;
-
 import io.ibid.core.env.ConnectionFailure;
 import io.ibid.core.env.ConnectionFailure.Kind;
+import io.ibid.core.env.LoginHeldException;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.mesh.CandidateStatus;
 import io.ibid.core.sync.status.AddressStatus;

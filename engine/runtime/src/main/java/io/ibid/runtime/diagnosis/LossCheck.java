@@ -1,11 +1,10 @@
 package io.ibid.runtime.diagnosis;
 
-import io.ibid.core.store.image.Loss;
-
 import io.ibid.core.database.DamageWatch;
 import io.ibid.core.database.Database;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.storage.file.Damage;
+import io.ibid.core.store.image.Loss;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.List;

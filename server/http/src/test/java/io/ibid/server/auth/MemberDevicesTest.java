@@ -280,7 +280,7 @@ final class MemberDevicesTest {
         assertThat(report("ben")).contains("\"count\":0");
         assertThat(rows(server, "SELECT cause FROM system:sync_diagnosis").toString())
                 .contains("logins_held");
-        awaitFinding(device, "logins_held");
+        awaitFinding("logins_held");
         assertThat(rows(device, "SELECT _id FROM jobs")).hasSize(1);
         assertThat(device.getAuth().getStatus().isAuthenticated()).isTrue();
 
