@@ -110,6 +110,13 @@ final class ChannelLab {
         lab.run(50);
     }
 
+    /** Records a login whose request began earlier, and ends now. */
+    void recordLate(SimulatedPeer device, String user, long issuedAtMs) {
+        new LoginOnDevice(device.peerKey(), null, grant(user, issuedAtMs, Grant.NEVER), TEMPLATE, 0, nowMs())
+                .record(database(server).writer(), database(server)::published, () -> {});
+        lab.run(50);
+    }
+
     static Grant grant(String user, long issuedAtMs, long expiresAtMs) {
         return new Grant(user, Permissions.ALL, Value.Struct.EMPTY, /* isServer= */ false, issuedAtMs, expiresAtMs);
     }

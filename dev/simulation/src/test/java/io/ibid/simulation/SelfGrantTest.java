@@ -151,6 +151,32 @@ class SelfGrantTest {
     }
 
     @Test
+    void the_authors_other_transactions_on_the_document_stay() {
+        chat.write(server, set("ended = 5"));
+        chat.without(server, () -> {
+            chat.write(bob, set("earlier = 'first'"));
+            chat.write(bob, set("ended = NULL, note = 'back'"));
+            chat.write(bob, set("later = 'second'"));
+        });
+
+        assertBobIsRemoved();
+        assertThat(chat.converged().toString()).contains("first", "second").doesNotContain("back");
+    }
+
+    @Test
+    void a_renewal_that_ends_after_a_change_of_user_does_not_claim_the_next_users_shares() {
+        chat.write(server, DELETE_BOB);
+        long renewalMs = chat.nowMs();
+        chat.changeUser(bob, "ann", 0);
+        chat.recordLate(bob, "bob", renewalMs);
+
+        chat.write(bob, ADD_BOB);
+
+        assertNothingIsUndone();
+        assertThat(chat.isAdmin("bob")).isTrue();
+    }
+
+    @Test
     void a_deletion_and_the_insert_after_it_arrive_in_one_unit() {
         chat.without(server, () -> {
             chat.write(cat, DELETE_BOB);
@@ -454,7 +480,6 @@ class SelfGrantTest {
                 .with(StoreThreshold.RECORDED_LOGIN_BYTES, 12_000)
                 .with(StoreThreshold.EXPIRED_LOGIN_MS, 1)
                 .with(StoreThreshold.RECORDED_USER_CHANGES, 3)
-                .with(StoreThreshold.AUTHOR_SETS_BYTES, 100_000)
                 .with(StoreThreshold.REVIEWED_DOCUMENT_BYTES, 1_000)
                 .recordingTo(coverage)
                 .install()) {

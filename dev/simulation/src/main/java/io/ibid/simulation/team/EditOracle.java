@@ -119,7 +119,7 @@ final class EditOracle {
             return endangered.contains(edit) && isListedAsLost(edit) ? "M3 listed as lost" : null;
         }
         if (write.note() != null && !record.row().field(Path.of(write.note())).equals(write.value())) {
-            return isListedAsUndone(edit, server) ? "M3 exempt as undone with a self-grant" : null;
+            return null;
         }
         AttachmentId photo = AttachmentToken.idOf(write.value());
         if (photo == null) {
@@ -150,19 +150,8 @@ final class EditOracle {
                 .filter(row -> row.get("reason").equals(Value.of(Loss.SERVER_ROLLBACK)))
                 .anyMatch(row -> row.get("collection").equals(Value.NULL)
                         ? !edit.device().release.isAtLeast(Release.V0_5_0)
-                        : names(row, key));
-    }
-
-    /** An undo takes back all that the author has changed in the document. {@link GrantOracle} checks that it was due. */
-    private static boolean isListedAsUndone(Edit edit, Database server) {
-        return server.losses().rows().stream()
-                .anyMatch(row -> row.get("reason").equals(Value.of(Loss.SELF_GRANT))
-                        && names(row, edit.write().key()));
-    }
-
-    private static boolean names(Value.Struct loss, DocumentKey key) {
-        return loss.get("collection").equals(Value.of(key.collection()))
-                && loss.get("document_id").equals(key.id().value());
+                        : row.get("collection").equals(Value.of(key.collection()))
+                                && row.get("document_id").equals(key.id().value()));
     }
 
     private static Database databaseOf(Edit edit) {

@@ -7,6 +7,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -61,8 +62,13 @@ public final class MergedEvents {
         return new Separation(isSelected).rest();
     }
 
-    /** Returns the part of the selected writers, whose undo leaves what {@link #without} shows; null if it is empty. */
-    public @Nullable Mistake asMistake(Predicate<Dot> isSelected) {
+    /**
+     * Returns the part of the selected writers; null if it is empty. Its undo leaves what {@link #without} shows. If that
+     * document exists, it also leaves the values of the transactions that have written no decisive field.
+     *
+     * @param isDecisive tests the name of a top-level field
+     */
+    public @Nullable Mistake asMistake(Predicate<Dot> isSelected, Predicate<String> isDecisive) {
         Separation separation = new Separation(isSelected);
         Document rest = separation.rest();
         rest.vv = separation.keptEvents();
@@ -71,7 +77,25 @@ public final class MergedEvents {
         }
         Mistake mistake = new Mistake();
         mistake.add(rest, merged, /* isLocal= */ false, merged::vv);
+        if (rest.exists()) {
+            spareOtherTransactions(
+                    mistake,
+                    key -> key.path().depth() == 0 || isDecisive.test(key.path().key(0)));
+        }
         return mistake;
+    }
+
+    private void spareOtherTransactions(Mistake mistake, Predicate<SlotKey> isDecisive) {
+        EventRanges mistaken = EventRanges.undoneIn(mistake.ranges);
+        Function<SlotKey, List<Dot>> eventsIn = key -> Amendment.cellsOf(merged.slots.get(key)).keySet().stream()
+                .filter(mistaken::contains)
+                .toList();
+        Set<Dot> decisive = new TreeSet<>();
+        mistake.damages.keySet().stream().filter(isDecisive).map(eventsIn).forEach(decisive::addAll);
+        mistake.damages.keySet().removeIf(key -> {
+            List<Dot> events = eventsIn.apply(key);
+            return !events.isEmpty() && events.stream().noneMatch(decisive::contains);
+        });
     }
 
     private static boolean isOfStatement(Dot event) {

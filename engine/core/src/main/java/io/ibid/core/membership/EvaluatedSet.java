@@ -58,6 +58,12 @@ record EvaluatedSet(
         return !List.copyOf(query.referencesOf(bound, row, given -> {})).equals(references.of(document));
     }
 
+    /** Returns the same values under another query, which must then run as a whole. */
+    EvaluatedSet withQuery(SetQuery other) {
+        return new EvaluatedSet(
+                other, other.compiled(), references, members, values, overflows, lacksReferences, documentsRead);
+    }
+
     /** Returns how many documents any change of the time makes the set read. */
     long polledDocuments() {
         return lacksReferences && bound.readsClock()

@@ -22,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -62,18 +63,24 @@ public final class FilledSets {
     /** Compiles and runs the queries. */
     static FilledSets evaluate(
             PermissionsTemplate template, Value.Struct login, Published snapshot, long clockMs, SetBudget budget) {
-        List<EvaluatedSet> sets = new ArrayList<>();
+        List<EvaluatedSet> sets =
+                compile(template, login).stream().map(EvaluatedSet::unevaluated).toList();
+        return new FilledSets(template, sets, new CredentialSets(template, sets, null), template.withSetParameters(), 0)
+                .update(new SetUpdate.Transition(0, 0, snapshot, clockMs, budget), null);
+    }
+
+    private static List<SetQuery> compile(PermissionsTemplate template, Value.Struct login) {
+        List<SetQuery> queries = new ArrayList<>();
         Value.Struct arguments = login;
         for (SetDefinition definition : template.sets()) {
             try {
-                sets.add(EvaluatedSet.unevaluated(new SetQuery(template, definition, arguments)));
+                queries.add(new SetQuery(template, definition, arguments));
             } catch (IbidException failure) {
                 throw unavailable(definition.name(), failure);
             }
             arguments = arguments.with(definition.name(), Value.Array.EMPTY);
         }
-        return new FilledSets(template, sets, new CredentialSets(template, sets, null), template.withSetParameters(), 0)
-                .update(new SetUpdate.Transition(0, 0, snapshot, clockMs, budget), null);
+        return queries;
     }
 
     /**
@@ -85,6 +92,25 @@ public final class FilledSets {
         return update(
                 new SetUpdate.Transition(updates, known.commit(), snapshot, clockMs, budget),
                 changesAfter(known, snapshot, budget));
+    }
+
+    /** Like {@link #advance}, for a login of the same user at another time. */
+    FilledSets advanceToLogin(
+            Value.Struct login, Published.Position known, Published snapshot, long clockMs, SetBudget budget) {
+        List<EvaluatedSet> sets = new ArrayList<>();
+        Set<String> outdated = new TreeSet<>();
+        for (SetQuery query : compile(template, login)) {
+            EvaluatedSet set = evaluated.get(sets.size());
+            if (query.mayReadLoginTime()) {
+                outdated.add(query.name());
+            }
+            sets.add(query.mayReadLoginTime() ? set.withQuery(query) : set);
+        }
+        return new FilledSets(template, sets, credential, full, updates)
+                .update(
+                        new SetUpdate.Transition(updates, known.commit(), snapshot, clockMs, budget),
+                        changesAfter(known, snapshot, budget),
+                        outdated);
     }
 
     /** Returns the changed documents by collection; null if they are unknown, or if the queries read fewer. */
@@ -112,8 +138,14 @@ public final class FilledSets {
         return changed;
     }
 
-    @SuppressWarnings("ReferenceEquality") // an unchanged set is the same object
     private FilledSets update(SetUpdate.Transition transition, @Nullable Map<String, List<DocumentId>> changed) {
+        return update(transition, changed, Collections.emptySet());
+    }
+
+    /** @param outdated the sets whose whole query must run */
+    @SuppressWarnings("ReferenceEquality") // an unchanged set is the same object
+    private FilledSets update(
+            SetUpdate.Transition transition, @Nullable Map<String, List<DocumentId>> changed, Set<String> outdated) {
         Map<String, EvaluatedSet> updated = new LinkedHashMap<>();
         boolean differs = false;
         boolean keepsCredential = true;
@@ -122,7 +154,7 @@ public final class FilledSets {
             try {
                 SetUpdate update =
                         new SetUpdate(set, transition, earlier -> Objects.requireNonNull(updated.get(earlier)));
-                EvaluatedSet next = changed == null
+                EvaluatedSet next = changed == null || outdated.contains(name)
                         ? update.evaluate()
                         : update.apply(changed.getOrDefault(set.bound().collection(), List.of()));
                 updated.put(name, next);

@@ -35,6 +35,11 @@ public final class Membership {
          */
         @Nullable
         Membership find(PeerKey device, Grant grant, byte[] credential);
+
+        /** Returns the sets of a login that need not have a session. A server shares them with its sessions. Any thread. */
+        default Membership ofLogin(PermissionsTemplate template, String user, long loginMs, LongSupplier wallMs) {
+            return new Membership(template, user, loginMs, wallMs);
+        }
     }
 
     /** The head, the published state and the snapshots of requests are a few commits apart. */
@@ -59,6 +64,9 @@ public final class Membership {
     /** The state that a watch has reached, which no number of later heads displaces. */
     private volatile @Nullable Verified followed;
 
+    /** The sets of another login of the user, from which the first evaluation starts. */
+    private volatile @Nullable Verified inherited;
+
     /** The value of {@code clock()}, which all states share. */
     private volatile long clockMs;
 
@@ -78,6 +86,22 @@ public final class Membership {
 
     public PermissionsTemplate template() {
         return template;
+    }
+
+    /**
+     * Starts from the sets of another login with the same user and template. The two then share memory, the values keep their
+     * seniority, and only the queries that read {@code :now} run again.
+     */
+    public void inheritFrom(Membership other) {
+        Verified published = other.followed;
+        inherited = published == null ? other.inherited : published;
+    }
+
+    /** Like {@link #at}, for a published state. No number of later heads displaces the result. */
+    public FilledSets atPublished(Published snapshot) {
+        FilledSets sets = at(snapshot);
+        onFollowed(sets, snapshot.position());
+        return sets;
     }
 
     /** Sets the listener for each new result. It runs on any thread, also on the loop and under the write lock. */
@@ -111,7 +135,7 @@ public final class Membership {
         try {
             long nowMs = advanceClock(base);
             sets = base == null
-                    ? FilledSets.evaluate(template, arguments, snapshot, nowMs, budget)
+                    ? evaluateFirst(snapshot, nowMs, budget)
                     : base.sets.advance(base.position, snapshot, nowMs, budget);
         } catch (SetsUnavailableException named) {
             throw named;
@@ -125,6 +149,14 @@ public final class Membership {
             onChanged.accept(sets);
         }
         return sets;
+    }
+
+    private FilledSets evaluateFirst(Published snapshot, long nowMs, SetBudget budget) {
+        Verified other = inherited;
+        inherited = null;
+        return other != null && isBetter(other, null, snapshot.position())
+                ? other.sets.advanceToLogin(arguments, other.position, snapshot, nowMs, budget)
+                : FilledSets.evaluate(template, arguments, snapshot, nowMs, budget);
     }
 
     private long advanceClock(@Nullable Verified base) {

@@ -5,6 +5,7 @@ import static io.ibid.core.membership.Placeholders.invalid;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.auth.SetMembers;
 import io.ibid.core.error.NearestName;
+import io.ibid.core.query.access.FieldUse;
 import io.ibid.core.query.data.Row;
 import io.ibid.core.threshold.TransportThreshold;
 import io.ibid.core.value.Value;
@@ -139,6 +140,13 @@ public final class PermissionsTemplate {
     /** Returns whether two versions of a document differ in a field that a set reads. */
     public boolean readsDifference(String collection, Row a, Row b) {
         return SetQuery.differIn(check.readOf(collection), a, b);
+    }
+
+    /** Returns whether a set reads this top-level field of the collection, or a part of it. */
+    public boolean readsField(String collection, String name) {
+        FieldUse read = check.readOf(collection);
+        return read.whole()
+                || read.paths().stream().anyMatch(path -> path.key(0).equals(name));
     }
 
     public boolean hasSets() {

@@ -62,6 +62,11 @@ final class SetQuery {
                         .anyMatch(path -> !Navigation.field(a, path).equals(Navigation.field(b, path)));
     }
 
+    /** Returns false only if the query does not use {@code :now}. */
+    boolean mayReadLoginTime() {
+        return text.contains(SetDefinition.NOW);
+    }
+
     static boolean isConnective(Expression node) {
         return node instanceof Expression.And || node instanceof Expression.Or || node instanceof Expression.Not;
     }

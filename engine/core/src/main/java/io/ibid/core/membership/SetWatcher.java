@@ -331,7 +331,7 @@ public final class SetWatcher {
 
     private void updateOffLoop(Membership membership) {
         try (Published snapshot = published.get()) {
-            membership.onFollowed(membership.at(snapshot), snapshot.position());
+            membership.atPublished(snapshot);
         }
     }
 

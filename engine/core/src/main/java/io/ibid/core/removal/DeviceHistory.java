@@ -67,11 +67,20 @@ record DeviceHistory(List<KnownStore> stores, List<RecordedLogin> logins, long e
                 Math.max(expiresAtMs, login.grant().expiresAtMs()));
     }
 
+    /** Returns whether the login has the last one's user and template, and a known store. */
+    boolean isRenewedBy(LoginOnDevice login) {
+        return !logins.isEmpty()
+                && logins.getLast().user.equals(login.grant().userId())
+                && logins.getLast().template.equals(hashOf(login.template()))
+                && (login.store() == null || store(login.store()) != null);
+    }
+
     private List<RecordedLogin> loginsWith(LoginOnDevice login) {
         String user = login.grant().userId();
         long timeMs = login.grant().issuedAtMs();
         RecordedLogin last = logins.isEmpty() ? null : logins.getLast();
-        if (last != null && last.user.equals(user) && timeMs < last.lastMs) {
+        // A slow request may end after the device has discarded it, and another user has logged in.
+        if (last != null && timeMs < last.lastMs && (last.user.equals(user) || last.lastMs <= login.answeredAtMs())) {
             return logins;
         }
         List<RecordedLogin> all = new ArrayList<>(logins);

@@ -79,8 +79,8 @@ final class ReviewedDocuments {
     }
 
     @Nullable
-    Mistake changesOf(DocumentKey key, Set<String> users) {
-        return merged(key).asMistake(eventsOf(key, users));
+    Mistake changesOf(DocumentKey key, Set<String> users, Predicate<String> isDecisive) {
+        return merged(key).asMistake(eventsOf(key, users), isDecisive);
     }
 
     private Record whole(DocumentKey key) {

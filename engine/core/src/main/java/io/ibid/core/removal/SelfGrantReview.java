@@ -7,6 +7,7 @@ import io.ibid.core.crdt.Known;
 import io.ibid.core.crdt.Mistake;
 import io.ibid.core.env.Logs;
 import io.ibid.core.env.PeerKey;
+import io.ibid.core.membership.Membership;
 import io.ibid.core.removal.UnitAuthors.AuthorLogin;
 import io.ibid.core.store.change.Apply;
 import io.ibid.core.store.change.Change;
@@ -39,11 +40,13 @@ public final class SelfGrantReview {
 
     private final PeerKey sender;
     private final String sendingUser;
+    private final Membership.Lookup memberships;
     private final List<Loss> losses = new ArrayList<>();
     /** The unit's newest event, which is usually the sender's own. */
     private Dot newest = Dot.ZERO;
 
-    public SelfGrantReview(PeerKey sender, String sendingUser) {
+    public SelfGrantReview(PeerKey sender, String sendingUser, Membership.Lookup memberships) {
+        this.memberships = memberships;
         this.sender = sender;
         this.sendingUser = sendingUser;
     }
@@ -101,10 +104,15 @@ public final class SelfGrantReview {
                     deltas,
                     Apply.preview(state.image(), change),
                     new UnitAuthors(state, LoginLedger.of(head).index(state)));
-            new SelfGrantRule(head, documents).findForbidden(sendingUser).forEach((key, authors) -> {
+            AuthorSets sets = new AuthorSets(head, memberships);
+            new SelfGrantRule(head, sets, documents).findForbidden(sendingUser).forEach((key, authors) -> {
                 Set<String> users = new TreeSet<>();
                 authors.forEach(author -> users.add(author.login().user()));
-                Mistake mistake = documents.changesOf(key, users);
+                Mistake mistake = documents.changesOf(
+                        key,
+                        users,
+                        field -> authors.stream()
+                                .anyMatch(author -> sets.readsField(author.login(), key.collection(), field)));
                 if (mistake == null) {
                     return;
                 }

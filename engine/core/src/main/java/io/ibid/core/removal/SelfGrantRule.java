@@ -69,9 +69,9 @@ final class SelfGrantRule {
         }
     }
 
-    SelfGrantRule(Head head, ReviewedDocuments documents) {
+    SelfGrantRule(Head head, AuthorSets sets, ReviewedDocuments documents) {
         this.head = head;
-        this.sets = AuthorSets.of(head);
+        this.sets = sets;
         this.documents = documents;
         this.keys = new TreeSet<>(documents.keys());
     }

@@ -229,8 +229,6 @@ public enum StoreThreshold implements Threshold {
     RECORDED_STORES(Range.limit(4)),
     /** How many changes of user on one device are recorded. */
     RECORDED_USER_CHANGES(Range.limit(64)),
-    /** The size of the cached sets of authors. */
-    AUTHOR_SETS_BYTES(Range.tunable(16 << 20, 0, 100_000)),
     /** The size of the merged documents that the review of a unit keeps. It merges the others again for each author. */
     REVIEWED_DOCUMENT_BYTES(Range.tunable(16 << 20, 0, 2_000));
 

@@ -88,6 +88,22 @@ final class MembershipTest {
     }
 
     @Test
+    void a_later_login_inherits_the_order_and_reads_its_own_time() {
+        store.execute("INSERT INTO members DOCUMENTS ({'_id': 3, 'job': 3, 'who': 'ann', 'ended': 1500})");
+        store.execute("INSERT INTO members DOCUMENTS ({'_id': 2, 'job': 2, 'who': 'ann'})");
+        store.execute("INSERT INTO members DOCUMENTS ({'_id': 1, 'job': 1, 'who': 'ann'})");
+        Membership first = ann("_id IN {{b}}", MINE + " AND coalesce(ended, :now) >= :now", MINE + " AND job IN :a");
+        assertThat(values(first)).hasSize(3);
+        store.execute("INSERT INTO members DOCUMENTS ({'_id': 2, 'job': 2, 'who': 'ann'}) ON ID CONFLICT DO UPDATE");
+
+        Membership later = new Membership(first.template(), "ann", 2_000);
+        later.inheritFrom(first);
+
+        assertThat(values(later)).containsExactly(Value.of(2), Value.of(1));
+        assertThat(values(first)).hasSize(3);
+    }
+
+    @Test
     void no_value_of_a_set_or_a_claim_becomes_text_or_a_placeholder() {
         List<Value> jobs = new ArrayList<>(List.of(
                 Value.of(Long.MIN_VALUE),

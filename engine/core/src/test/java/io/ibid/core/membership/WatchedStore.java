@@ -201,7 +201,7 @@ final class WatchedStore implements AutoCloseable {
 
     FilledSets sets(Membership membership) {
         try (Published snapshot = store.published()) {
-            return membership.at(snapshot);
+            return membership.atPublished(snapshot);
         }
     }
 

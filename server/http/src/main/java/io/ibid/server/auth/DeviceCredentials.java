@@ -45,6 +45,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -114,7 +115,7 @@ public final class DeviceCredentials {
         this.configuration = Configuration.of(providers, database);
         this.rotation =
                 database.options().server() ? new KeyRotation(database, tokens, providers.requiresCredentials()) : null;
-        database.loop().execute(() -> database.engine().database().sync().setMemberships(this::membershipOf));
+        database.loop().execute(() -> database.engine().database().sync().setMemberships(new SharedSets()));
         if (rotation != null) {
             database.engine()
                     .diagnosis()
@@ -240,7 +241,8 @@ public final class DeviceCredentials {
             recordDevelopmentLogin(used.developmentFingerprint());
         }
 
-        recordAuthor(new LoginOnDevice(device, wanted.store(), grant, identity.template(), /* clockAheadMs= */ 0));
+        recordAuthor(new LoginOnDevice(
+                device, wanted.store(), grant, identity.template(), /* clockAheadMs= */ 0, clock.millis()));
         known.addNew(Origin.TOKEN, unsigned.signedBy(generation, false), identity.template());
         return response;
     }
@@ -300,7 +302,8 @@ public final class DeviceCredentials {
         if (token.sets() == null) {
             throw LoginException.rejected("the token has no sets, so it cannot be exchanged; log in again");
         }
-        recordAuthor(new LoginOnDevice(device, wanted.store(), token.grant(), token.template(), /* clockAheadMs= */ 0));
+        recordAuthor(new LoginOnDevice(
+                device, wanted.store(), token.grant(), token.template(), /* clockAheadMs= */ 0, clock.millis()));
         long leftMs = token.grant().expiresAtMs() - clock.millis();
         return issue(token, token.template(), token.generation(), wanted)
                 .put("expirationSeconds", Value.of(TimeUnit.MILLISECONDS.toSeconds(leftMs)))
@@ -482,6 +485,18 @@ public final class DeviceCredentials {
                     Kind.LOGIN_EXPIRED, "the server has retired the previous CA of this login");
         }
         return token;
+    }
+
+    private final class SharedSets implements Membership.Lookup {
+        @Override
+        public @Nullable Membership find(PeerKey device, Grant grant, byte[] credential) {
+            return membershipOf(device, grant, credential);
+        }
+
+        @Override
+        public Membership ofLogin(PermissionsTemplate template, String user, long loginMs, LongSupplier wallMs) {
+            return memberships.of(template, user, loginMs);
+        }
     }
 
     /** See {@link Membership.Lookup}. Only a token has sets: the peer port rejects the certificate of such a login. */

@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.SequencedMap;
 import java.util.WeakHashMap;
 import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,6 +39,8 @@ final class Memberships {
     /** Larger sets count only so much, and stay only while the heap has room. So one user cannot displace all others. */
     private static final long LARGE_BYTES = 256 << 10;
 
+    private static final long ANY_TIME = -1;
+
     private record Key(PermissionsTemplate template, String userId, long issuedAtMs) {
         Key(PermissionsTemplate template, Grant login) {
             this(template, login.userId(), login.issuedAtMs());
@@ -47,6 +50,10 @@ final class Memberships {
     /** The sets of one login. Its membership refers to it, so it lives as long as a session or a request uses them. */
     private final class Shared {
         private final Key key;
+
+        /** Finds the newest login of this user and template. */
+        private final Key userKey;
+
         private final Membership membership;
         private final long templateBytes;
         private volatile boolean hasOlderDevice;
@@ -56,6 +63,7 @@ final class Memberships {
 
         Shared(Key key) {
             this.key = key;
+            this.userKey = new Key(key.template(), key.userId(), ANY_TIME);
             this.membership = new Membership(key.template(), key.userId(), key.issuedAtMs(), clock::millis);
             this.templateBytes =
                     (long) HEAP_PER_BYTE * Cbor.encode(key.template().toValue()).length;
@@ -109,19 +117,36 @@ final class Memberships {
         return shared(template, login).membership;
     }
 
+    Membership of(PermissionsTemplate template, String userId, long issuedAtMs) {
+        return shared(new Key(template, userId, issuedAtMs)).membership;
+    }
+
     private Shared shared(PermissionsTemplate template, Grant login) {
-        Key key = new Key(template, login);
+        return shared(new Key(template, login));
+    }
+
+    private Shared shared(Key key) {
         synchronized (live) {
             WeakReference<Shared> known = live.get(key);
             Shared shared = known == null ? null : known.get();
             if (shared == null) {
                 shared = new Shared(key);
-                live.remove(key); // a put would leave the former key in the map
-                live.put(key, new WeakReference<>(shared));
+                Shared former = replace(shared.userKey, shared);
+                if (former != null) {
+                    shared.membership.inheritFrom(former.membership);
+                }
+                replace(key, shared);
             }
             kept.computeIfPresent(key, (same, used) -> used); // counts as a use
             return shared;
         }
+    }
+
+    /** Returns the former entry. A plain put would leave the former key in the map. */
+    private @Nullable Shared replace(Key key, Shared next) {
+        WeakReference<Shared> former = live.remove(key);
+        live.put(key, new WeakReference<>(next));
+        return former == null ? null : former.get();
     }
 
     /**
@@ -133,7 +158,7 @@ final class Memberships {
         Shared shared = shared(template, login);
         shared.evaluating.lock();
         try {
-            return database.read(shared.membership::at);
+            return database.read(shared.membership::atPublished);
         } catch (SetsUnavailableException failure) {
             logFailure(login, failure);
             throw failure;

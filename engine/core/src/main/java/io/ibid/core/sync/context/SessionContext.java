@@ -1,6 +1,7 @@
 package io.ibid.core.sync.context;
 
 import io.ibid.core.env.LinkProfile;
+import io.ibid.core.membership.Membership;
 import io.ibid.core.store.Decided;
 import io.ibid.core.store.Writer;
 import io.ibid.core.store.decision.Decision;
@@ -28,6 +29,8 @@ public interface SessionContext {
 
     /** Runs an {@link #event} as soon as {@link #areRightsCurrent}. */
     void whenRightsAreCurrent(Runnable body);
+
+    Membership.Lookup memberships();
 
     /** Requests a new credential for neighbours. The session continues. */
     void refreshCredential();

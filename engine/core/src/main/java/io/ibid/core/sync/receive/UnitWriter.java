@@ -73,7 +73,10 @@ final class UnitWriter {
     private @Nullable SelfGrantReview newReview() {
         RemotePeer sender = context.remote();
         return context.config().isServer() && !sender.isUpstream() && !Ablation.KEEP_SELF_GRANTS.isOn()
-                ? new SelfGrantReview(sender.peerKey(), sender.grant().userId())
+                ? new SelfGrantReview(
+                        sender.peerKey(),
+                        sender.grant().userId(),
+                        context.session().memberships())
                 : null;
     }
 

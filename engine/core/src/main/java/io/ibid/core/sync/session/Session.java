@@ -584,6 +584,11 @@ public final class Session implements Link.Handler, SessionContext {
     }
 
     @Override
+    public Membership.Lookup memberships() {
+        return owner.memberships();
+    }
+
+    @Override
     public void refreshCredential() {
         link.refreshCredential();
     }
