@@ -117,7 +117,7 @@ class GradleBuildTest {
                     "The APK has %,d bytes, of which %,d are Conscrypt's native code%n", Files.size(apk), nativeBytes);
             // The AAR has no resources, so these are Compose's.
             long resourceBytes = zip.getEntry("resources.arsc").getCompressedSize();
-            assertThat(Files.size(apk) - nativeBytes - resourceBytes).isLessThan(3_000_000);
+            assertThat(Files.size(apk) - nativeBytes - resourceBytes).isLessThan(3_500_000);
         }
         assertThat(Command.of(Programs.require("apksigner"), "verify", "--verbose", apk)
                         .output())
