@@ -12,6 +12,7 @@ import io.ibid.core.store.image.DeliveredEviction;
 import io.ibid.core.store.image.DeliveredEvictions;
 import io.ibid.core.store.image.LoginTable;
 import io.ibid.core.store.image.Loss;
+import io.ibid.core.store.image.Metadata;
 import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
@@ -19,6 +20,8 @@ import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.MalformedException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -47,6 +50,12 @@ final class LossInquiry {
 
     /** The last document of this pass that was asked about or skipped; null before the first. */
     private @Nullable DocumentKey position;
+
+    /**
+     * The unreadable documents of the page that were written under a former store id. The server reveals only this store's own
+     * events of an unreadable document, and does not recognize those.
+     */
+    private final Set<DocumentKey> unverifiable = new TreeSet<>();
 
     private boolean needsAnotherPass;
     private int pageBytes = FIRST_PAGE_BYTES;
@@ -109,11 +118,19 @@ final class LossInquiry {
         ByteWriter encoded = new ByteWriter();
         try (Published now = published.get()) {
             Permissions login = LoginTable.presentPermissions(now.image());
+            long inheritedUpTo = Metadata.inheritedUpTo(now.image().snapshot());
+            unverifiable.clear();
             new DeliveredEvictions(now.image()).forEachInDoubt(position, entry -> {
                 position = entry.key();
                 if (mayAskAbout(entry, login)) {
                     page.add(new Delivered(entry.key(), entry.uncopied()));
                     page.getLast().write(encoded);
+                    if (inheritedUpTo > 0
+                            && entry.commit() <= inheritedUpTo
+                            && !login.mayRead(
+                                    entry.key().collection(), entry.key().id())) {
+                        unverifiable.add(entry.key());
+                    }
                 }
                 return page.size() < LossMessage.DOCUMENTS_MAX && encoded.size() < pageBytes;
             });
@@ -146,9 +163,19 @@ final class LossInquiry {
         for (int i = 0; i < page.size(); i++) {
             if (missing.positions().get(i)) {
                 losses.add(loss.withDocument(page.get(i).key()));
+            } else if (unverifiable.contains(page.get(i).key())) {
+                losses.add(possibleLoss().withDocument(page.get(i).key()));
             }
         }
         record(page, losses);
+    }
+
+    private Loss possibleLoss() {
+        return new Loss(
+                Loss.SERVER_ROLLBACK,
+                "The server " + link.peerKey()
+                        + " may have lost changes that it had acknowledged, and this peer keeps no copy of them."
+                        + " This peer was restored too, and may not read the document, so check it at the server.");
     }
 
     private void record(List<Delivered> page, List<Loss> losses) {
