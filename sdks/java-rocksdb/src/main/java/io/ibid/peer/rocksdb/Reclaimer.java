@@ -60,6 +60,9 @@ final class Reclaimer implements AutoCloseable {
      */
     private volatile long pinningSnapshot = NO_SNAPSHOT;
 
+    /** Whether a read still held replaced files at the last visit. Its snapshot may be younger than their compaction. */
+    private volatile boolean awaitsReaders;
+
     /**
      * @param isInPlace tells whether the directory is still the one that was opened
      * @param checkpoint flushes the memtable and deletes the journal
@@ -120,7 +123,7 @@ final class Reclaimer implements AutoCloseable {
     }
 
     void snapshotClosed() {
-        if (pinningSnapshot != NO_SNAPSHOT) {
+        if (pinningSnapshot != NO_SNAPSHOT || awaitsReaders) {
             setTimer();
         }
     }
@@ -189,6 +192,8 @@ final class Reclaimer implements AutoCloseable {
      * deletions makes it look for them at once. That scans the directory, which must not be another store's by now.
      */
     private void deleteObsoleteFiles() throws RocksDBException {
+        awaitsReaders = true; // first, since the reader may end during the next line
+        awaitsReaders = property("rocksdb.num-live-versions") > 1;
         if (property("rocksdb.obsolete-sst-files-size") > 0 && isInPlace.getAsBoolean()) {
             database.disableFileDeletions();
             database.enableFileDeletions();
