@@ -301,6 +301,24 @@ class FollowedSetsTest {
     }
 
     @Test
+    void changes_of_any_size_arrive_online_and_after_a_return() {
+        connect(ALL_PHOTOS, 3_000);
+        create(0, 1, 1);
+        lab.run(1_000);
+        create(1, 50, 1);
+        lab.run(3_000);
+        assertThat(held(device, 0, 50)).isEqualTo(50);
+
+        offline(() -> {
+            create(50, 100, 1);
+            unshare(id(0));
+        });
+        lab.run(5_000);
+        assertThat(held(device, 0, 1)).isZero();
+        assertThat(held(device, 1, 100)).isEqualTo(99);
+    }
+
+    @Test
     void work_beyond_the_credential_bypasses_neighbours_without_a_refusal() {
         create(0, 1, 1);
         create(1, 400, 1);

@@ -88,6 +88,12 @@ class SyncThresholdTest extends SessionFixture {
                         .after_a_long_failure_the_sender_knows_the_cause_and_sync_resumes_within_seconds(
                                 PowerCutStorage.Fault.DISK_FULL));
         under(production.with(SyncThreshold.ID_ORDER_DOCUMENTS, 1), this::smallDocumentsStayInCommitOrder);
+        under(
+                production
+                        .with(SyncThreshold.SETS_PAGE_BYTES, 200)
+                        .with(SyncThreshold.SETS_READY_BYTES, 200)
+                        .with(SyncThreshold.SETS_RESPONSE_BYTES, 600),
+                () -> new FollowedSetsTest().changes_of_any_size_arrive_online_and_after_a_return());
         tooManyNeeds();
         storms();
 
