@@ -12,11 +12,12 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * The machine's PostgreSQL with logical replication, in a temporary folder and on a free port of loopback. It can be
- * killed and started again, and never outlives this JVM. Closing it deletes the folder.
+ * killed, started again and rolled back, and never outlives this JVM. Closing it deletes the folder.
  */
 public final class LocalPostgres extends ChildProcess implements AutoCloseable {
     /** The superuser, whose password is {@link #password}. */
@@ -209,13 +210,57 @@ public final class LocalPostgres extends ChildProcess implements AutoCloseable {
         super.stop();
     }
 
-    @Override
-    public void close() {
+    /**
+     * Copies the folder with its replication slots, as a snapshot of the volume does, and replaces the previous copy.
+     * A running server is paused meanwhile, and keeps its connections.
+     */
+    public void snapshot() {
+        if (!isAlive()) {
+            FolderMirror.mirror(data(), snapshotFolder());
+            return;
+        }
+        // The checkpoint shortens the recovery after a rollback.
+        sql("postgres", "CHECKPOINT");
+        pause();
+        try {
+            signalChildren("STOP");
+            FolderMirror.mirror(data(), snapshotFolder());
+        } finally {
+            signalChildren("CONT");
+            resume();
+        }
+    }
+
+    /** Ends all connections, puts the last {@link #snapshot} back, and starts the server. The snapshot stays. */
+    public void rollBack() {
+        if (!Files.exists(snapshotFolder())) {
+            throw new IllegalStateException("PostgreSQL has no snapshot; call snapshot() first");
+        }
+        quit();
+        FolderMirror.mirror(snapshotFolder(), data());
+        start();
+    }
+
+    /** The server must be paused, so that it neither starts nor reaps a child. */
+    private void signalChildren(String signal) {
+        String children = ProcessHandle.of(pid()).stream()
+                .flatMap(ProcessHandle::children)
+                .map(child -> " " + child.pid())
+                .collect(Collectors.joining());
+        run("kill", new ProcessBuilder("sh", "-c", "kill -" + signal + children), "");
+    }
+
+    private void quit() {
         if (isAlive() && !isPaused()) {
             // Unlike SIGKILL, this lets the server release its shared memory.
             signal("QUIT");
         }
         super.stop();
+    }
+
+    @Override
+    public void close() {
+        quit();
         try (Stream<Path> files = Files.walk(folder)) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
                 Files.delete(file);
@@ -227,6 +272,10 @@ public final class LocalPostgres extends ChildProcess implements AutoCloseable {
 
     private Path data() {
         return folder.resolve("data");
+    }
+
+    private Path snapshotFolder() {
+        return folder.resolve("snapshot");
     }
 
     private List<String> unprivileged(String program) {

@@ -32,4 +32,24 @@ class LocalPostgresTest {
         }
         assertThat(folder).doesNotExist();
     }
+
+    @Test
+    void aRollbackReturnsToTheRowsAndSlotsOfTheLastSnapshot() {
+        Programs.require("postgres", LocalPostgres.find());
+        try (LocalPostgres postgres = LocalPostgres.create("fsync=off")) {
+            postgres.sql("postgres", "SELECT pg_create_logical_replication_slot('kept', 'pgoutput')");
+            postgres.snapshot();
+            postgres.sql("postgres", "CREATE TABLE notes AS SELECT 1 AS id");
+            postgres.snapshot();
+            for (int round = 0; round < 2; round++) {
+                postgres.sql("postgres", "UPDATE notes SET id = 2; CREATE TABLE later (); CHECKPOINT");
+                postgres.sql("postgres", "SELECT pg_drop_replication_slot('kept')");
+
+                postgres.rollBack();
+
+                assertThat(postgres.sql("postgres", "TABLE notes; SELECT slot_name FROM pg_replication_slots"))
+                        .containsExactly("1", "kept");
+            }
+        }
+    }
 }
