@@ -1,8 +1,10 @@
 package io.ibid.peer.runtime;
 
 import io.ibid.core.database.DatabaseConfig;
+import io.ibid.core.env.Clock;
 import io.ibid.core.env.Env;
 import io.ibid.core.env.Offload;
+import io.ibid.core.env.Randomness;
 import io.ibid.core.query.execution.Procedures;
 import io.ibid.core.store.LocalState;
 import io.ibid.core.store.read.SystemCollection;
@@ -14,9 +16,7 @@ import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.folder.LoginFile;
 import io.ibid.peer.runtime.folder.MetadataFile;
 import io.ibid.peer.runtime.thread.DatabaseThreads;
-import io.ibid.peer.runtime.thread.SecureRandomness;
 import io.ibid.peer.runtime.thread.StatementThread;
-import io.ibid.peer.runtime.thread.SystemClock;
 import io.ibid.peer.transport.Transport;
 import io.ibid.runtime.EngineHost;
 import io.ibid.runtime.device.LogUploads;
@@ -35,6 +35,8 @@ final class JvmHost implements EngineHost {
     private final DatabaseDirectory directory;
     private final DatabaseThreads threads;
     private final Transport transport;
+    private final Clock clock;
+    private final Randomness randomness;
 
     /** Still under construction when this host is created. */
     private final OpenDatabase database;
@@ -44,19 +46,23 @@ final class JvmHost implements EngineHost {
             DatabaseDirectory directory,
             DatabaseThreads threads,
             Transport transport,
+            Clock clock,
+            Randomness randomness,
             OpenDatabase database) {
         this.options = options;
         this.directory = directory;
         this.threads = threads;
         this.transport = transport;
+        this.clock = clock;
+        this.randomness = randomness;
         this.database = database;
     }
 
     @Override
     public Env env() {
         return new Env(
-                new SystemClock(),
-                new SecureRandomness(),
+                clock,
+                randomness,
                 threads.timers(),
                 threads.workers(),
                 options.leadership() == null ? threads.workers() : threads.transfers(),

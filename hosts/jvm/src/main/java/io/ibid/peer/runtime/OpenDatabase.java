@@ -5,7 +5,9 @@ import static io.ibid.runtime.threshold.SdkThreshold.CLOSE_WORKERS_MS;
 
 import io.ibid.core.auth.Revocation;
 import io.ibid.core.database.Database;
+import io.ibid.core.env.Clock;
 import io.ibid.core.env.PeerKey;
+import io.ibid.core.env.Randomness;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.LiveSelect;
@@ -45,6 +47,8 @@ import io.ibid.peer.runtime.thread.CommitWatch;
 import io.ibid.peer.runtime.thread.DatabaseThreads;
 import io.ibid.peer.runtime.thread.InFlight;
 import io.ibid.peer.runtime.thread.Loop;
+import io.ibid.peer.runtime.thread.SecureRandomness;
+import io.ibid.peer.runtime.thread.SystemClock;
 import io.ibid.peer.transport.Transport;
 import io.ibid.runtime.Engine;
 import io.ibid.runtime.encryption.DataCipher;
@@ -107,22 +111,32 @@ public final class OpenDatabase implements AutoCloseable {
      *     {@code store/backend}, naming the directory
      */
     public static OpenDatabase open(DatabaseOptions options) {
-        return open(options, new DatabaseDirectory(options));
+        return open(options, new SystemClock(), new SecureRandomness());
+    }
+
+    /** As {@link #open(DatabaseOptions)}, for a seeded model. Several threads use the clock and the randomness. */
+    public static OpenDatabase open(DatabaseOptions options, Clock clock, Randomness randomness) {
+        return open(options, new DatabaseDirectory(options), clock, randomness);
     }
 
     /** As {@link #open}, for a device without an operator: it salvages a damaged store, now and while it runs. */
     public static OpenDatabase openDevice(DatabaseOptions options) {
-        return open(options, new DatabaseDirectory(options, DatabaseDirectory.OnDamage.SALVAGE));
+        return open(
+                options,
+                new DatabaseDirectory(options, DatabaseDirectory.OnDamage.SALVAGE),
+                new SystemClock(),
+                new SecureRandomness());
     }
 
-    private static OpenDatabase open(DatabaseOptions options, DatabaseDirectory directory) {
+    private static OpenDatabase open(
+            DatabaseOptions options, DatabaseDirectory directory, Clock clock, Randomness randomness) {
         try {
             SalvagingStorage salvaging = directory.salvaging();
             if (salvaging == null) {
-                return new OpenDatabase(options, directory);
+                return new OpenDatabase(options, directory, clock, randomness);
             }
-            OpenDatabase opened =
-                    salvaging.openSalvaged(directory.durable(), () -> new OpenDatabase(options, directory));
+            OpenDatabase opened = salvaging.openSalvaged(
+                    directory.durable(), () -> new OpenDatabase(options, directory, clock, randomness));
             opened.database.salvageWith(salvaging);
             return opened;
         } catch (Throwable e) {
@@ -131,7 +145,7 @@ public final class OpenDatabase implements AutoCloseable {
         }
     }
 
-    private OpenDatabase(DatabaseOptions options, DatabaseDirectory directory) {
+    private OpenDatabase(DatabaseOptions options, DatabaseDirectory directory, Clock clock, Randomness randomness) {
         this.options = options;
         this.directory = directory;
         this.threads = DatabaseThreads.of("ibid-" + options.databaseId(), options.workers(), this::onTaskFailed);
@@ -148,7 +162,7 @@ public final class OpenDatabase implements AutoCloseable {
             throw e;
         }
         try {
-            this.engine = new Engine(new JvmHost(options, directory, threads, transport, this));
+            this.engine = new Engine(new JvmHost(options, directory, threads, transport, clock, randomness, this));
         } catch (Throwable e) {
             stopThreads();
             throw e;
@@ -259,6 +273,11 @@ public final class OpenDatabase implements AutoCloseable {
     /** Returns the engine. Most of its parts are confined to the loop. */
     public Engine engine() {
         return engine;
+    }
+
+    /** Returns the clock from which the store takes the times of its writes. */
+    public Clock clock() {
+        return engine.env().clock();
     }
 
     /** Returns the loop, for a caller that wants to borrow it. */
