@@ -8,7 +8,7 @@ import io.ibid.cli.terminal.Console;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.MalformedException;
 import io.ibid.core.value.Value;
-import io.ibid.postgres.SqlErrors;
+import io.ibid.postgres.session.SqlErrors;
 import io.ibid.postgres.table.OptionsDraft;
 import io.ibid.postgres.table.SetupSql;
 import io.ibid.postgres.table.TableChoice;

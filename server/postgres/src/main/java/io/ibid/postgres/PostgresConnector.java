@@ -1,36 +1,69 @@
 package io.ibid.postgres;
 
 import io.ibid.core.error.IbidException;
+import io.ibid.postgres.pull.Puller;
+import io.ibid.postgres.push.Pusher;
+import io.ibid.postgres.retry.SetAsideWrites;
+import io.ibid.postgres.session.Activity;
+import io.ibid.postgres.session.CatalogWatch;
+import io.ibid.postgres.session.ConnectorSession;
+import io.ibid.postgres.session.ConnectorTask;
+import io.ibid.postgres.session.SlotMonitor;
+import io.ibid.postgres.session.SqlErrors;
+import io.ibid.postgres.session.TaskScheduler;
+import io.ibid.postgres.store.ConnectedDocuments;
+import io.ibid.postgres.store.ConnectorStore;
+import io.ibid.postgres.store.CopyPlan;
 import io.ibid.server.feed.Connector;
 import io.ibid.server.feed.UnappliedWrites;
 import io.ibid.server.http.Fields;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 
-/** One connector of an open database, which runs one {@link Session} after another. */
+/** One connector of an open database, which runs one {@link ConnectorSession} after another. */
 final class PostgresConnector implements Connector {
     private final ConnectorStore store;
     private final Runnable requireAllowed;
+    private final TaskScheduler scheduler;
     private final Activity activity = new Activity();
 
     /** The running session, or else one that has stopped or not yet started. */
-    private volatile Session session;
+    private volatile ConnectorSession session;
 
     private boolean isRunning;
 
-    PostgresConnector(ConnectorStore store, Runnable requireAllowed) {
+    PostgresConnector(ConnectorStore store, Runnable requireAllowed, TaskScheduler scheduler) {
         this.store = store;
         this.requireAllowed = requireAllowed;
-        this.session = new Session(store, requireAllowed, activity);
+        this.scheduler = scheduler;
+        this.session = newSession();
+    }
+
+    private ConnectorSession newSession() {
+        return new ConnectorSession(
+                store,
+                requireAllowed,
+                activity,
+                scheduler,
+                Map.of(
+                        ConnectorTask.Kind.PULL,
+                        Puller::open,
+                        ConnectorTask.Kind.PUSH,
+                        Pusher.factory(store),
+                        ConnectorTask.Kind.WATCH,
+                        CatalogWatch::new,
+                        ConnectorTask.Kind.MONITOR,
+                        SlotMonitor::new));
     }
 
     @Override
     public void requestFirstCopy() throws InterruptedException {
         // The feed exists already, so a document that is not seen here has an event.
         List<String> uploads = session.settings().collections().stream()
-                .filter(collection -> StoredDocuments.hasDocuments(store.database(), collection))
+                .filter(collection -> ConnectedDocuments.hasDocuments(store.database(), collection))
                 .toList();
         planCopy(CopyPlan.Kind.FIRST, uploads);
     }
@@ -65,8 +98,8 @@ final class PostgresConnector implements Connector {
 
     @Override
     public void start() {
-        session = new Session(store, requireAllowed, activity);
-        session.start();
+        session = newSession();
+        scheduler.start(session);
         isRunning = true;
     }
 

@@ -2,11 +2,19 @@ package io.ibid.postgres;
 
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
+import io.ibid.postgres.change.ColumnValues;
+import io.ibid.postgres.session.SqlErrors;
+import io.ibid.postgres.session.TaskScheduler;
+import io.ibid.postgres.store.ConnectedDocuments;
+import io.ibid.postgres.store.ConnectorStore;
+import io.ibid.postgres.store.StoredConfiguration;
+import io.ibid.postgres.store.TableRecords;
 import io.ibid.postgres.table.Catalog;
 import io.ibid.postgres.table.ConnectorSettings;
 import io.ibid.postgres.table.Halt;
 import io.ibid.postgres.table.Table;
 import io.ibid.postgres.table.TableChoice;
+import io.ibid.postgres.waiting.WaitSetting;
 import io.ibid.server.feed.Connector;
 import io.ibid.server.feed.ConnectorType;
 import io.ibid.server.http.Fields;
@@ -18,14 +26,21 @@ import java.util.HexFormat;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The entry point of this module, which a server finds through {@link java.util.ServiceLoader}. Stateless. */
+/** The entry point of this module, which a server finds through {@link java.util.ServiceLoader}. Immutable. */
 public final class PostgresConnectorType implements ConnectorType {
-    /** The field of a stored configuration that names the replication slot. */
-    static final String SLOT = "slot";
-
     private static final String ADDRESS = "postgres";
     private static final String KEEP = "keep";
     private static final String PASSWORD = "password";
+
+    private final TaskScheduler scheduler;
+
+    public PostgresConnectorType() {
+        this(TaskScheduler.THREADS);
+    }
+
+    PostgresConnectorType(TaskScheduler scheduler) {
+        this.scheduler = scheduler;
+    }
 
     @Override
     public String name() {
@@ -50,7 +65,7 @@ public final class PostgresConnectorType implements ConnectorType {
         return configured
                 .put("type", Value.of(POSTGRES))
                 .put(TableChoice.MAPPING, Value.of(2))
-                .put(SLOT, Value.of(slot))
+                .put(StoredConfiguration.SLOT, Value.of(slot))
                 .build();
     }
 
@@ -74,14 +89,14 @@ public final class PostgresConnectorType implements ConnectorType {
             // The options of the tables say all that the two lists could.
             changed = changed.with("readOnly", Value.MISSING).with("counters", Value.MISSING);
         }
-        for (String name : Values.names(changes.with(KEEP, Value.MISSING))) {
+        for (String name : ColumnValues.names(changes.with(KEEP, Value.MISSING))) {
             changed = changed.with(name, changes.get(name));
         }
         if (!changed.get("name").equals(stored.get("name"))) {
             throw Fields.invalid("a connector keeps its name");
         }
         boolean isElsewhere = !changed.get(ADDRESS).equals(stored.get(ADDRESS))
-                || !Values.areSame(changed.get("ca"), stored.get("ca"));
+                || !ColumnValues.areSame(changed.get("ca"), stored.get("ca"));
         if (isElsewhere && changes.indexOf(PASSWORD) < 0 && new Fields(stored).has(PASSWORD)) {
             throw Fields.invalid("a new address or CA needs the \"password\" again, which would be sent there");
         }
@@ -120,7 +135,7 @@ public final class PostgresConnectorType implements ConnectorType {
                 .describe()
                 .with("type", Value.of(POSTGRES))
                 .with(WaitSetting.FIELD, Value.of(WaitSetting.seconds(configuration)))
-                .with(SLOT, configuration.get(SLOT));
+                .with(StoredConfiguration.SLOT, configuration.get(StoredConfiguration.SLOT));
     }
 
     @Override
@@ -134,7 +149,7 @@ public final class PostgresConnectorType implements ConnectorType {
         try (Connection sql = settings.connect()) {
             for (Table table : Catalog.check(sql, settings.only(update.changed()))) {
                 boolean isNew = update.earlier(table.choice()) == null;
-                if (isNew && keep == null && StoredDocuments.hasDocuments(database, table.collection())) {
+                if (isNew && keep == null && ConnectedDocuments.hasDocuments(database, table.collection())) {
                     requireUploadable(sql, table);
                 }
             }
@@ -169,6 +184,6 @@ public final class PostgresConnectorType implements ConnectorType {
 
     @Override
     public Connector open(OpenDatabase database, int feed, Runnable requireAllowed) {
-        return new PostgresConnector(new ConnectorStore(database, feed), requireAllowed);
+        return new PostgresConnector(new ConnectorStore(database, feed), requireAllowed, scheduler);
     }
 }

@@ -2,6 +2,11 @@ package io.ibid.postgres;
 
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
+import io.ibid.postgres.change.ColumnValues;
+import io.ibid.postgres.store.ConnectedDocuments;
+import io.ibid.postgres.store.CopyPlan;
+import io.ibid.postgres.store.Reread;
+import io.ibid.postgres.store.TableRecords;
 import io.ibid.postgres.table.ConnectorSettings;
 import io.ibid.postgres.table.TableChoice;
 import io.ibid.server.feed.Connector;
@@ -44,7 +49,7 @@ record TableUpdate(List<TableChoice> before, ConnectorSettings after) {
             String collection = table.collection();
             TableChoice earlier = earlier(table);
             if (earlier == null) {
-                boolean uploads = keep == null && StoredDocuments.hasDocuments(database, collection);
+                boolean uploads = keep == null && ConnectedDocuments.hasDocuments(database, collection);
                 CopyPlan plan = uploads
                         ? CopyPlan.of(CopyPlan.Kind.FIRST, List.of(collection))
                         : CopyPlan.of(CopyPlan.Kind.keeping(keep == null ? Connector.Keep.POSTGRES : keep), List.of());
@@ -74,7 +79,7 @@ record TableUpdate(List<TableChoice> before, ConnectorSettings after) {
     private static List<String> resetFields(TableChoice earlier, TableChoice now, Value shape) {
         Set<String> reset = new TreeSet<>();
         if (shape instanceof Value.Struct stored && stored.get("columns") instanceof Value.Struct columns) {
-            for (String column : Values.names(columns)) {
+            for (String column : ColumnValues.names(columns)) {
                 if (now.omits(column)
                         || earlier.counters().contains(column) != now.counters().contains(column)) {
                     reset.add(column);

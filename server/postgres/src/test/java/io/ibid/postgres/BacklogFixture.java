@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
+import io.ibid.postgres.change.ColumnValues;
 import io.ibid.postgres.table.SetupSql;
 import io.ibid.runtime.statement.ExecuteOptions;
 import io.ibid.runtime.statement.Execution;
@@ -39,7 +40,7 @@ abstract class BacklogFixture extends ConnectorFixture {
 
     /** Connects tables, given with their options, and lets the device copy them. */
     void connectTables(String tables) throws Exception {
-        collections = Values.names(json(tables));
+        collections = ColumnValues.names(json(tables));
         sql(SetupSql.of("shop", LocalPostgres.USER, collections, List.of()));
         Value.Struct request = json("{'name':'shop','tables':" + tables + "}")
                 .with("postgres", Value.of(postgres.url(sql.getCatalog())))

@@ -1,6 +1,6 @@
 package io.ibid.postgres;
 
-import static io.ibid.postgres.ConnectorThreshold.CONNECTOR_PUSH_BYTES;
+import static io.ibid.postgres.store.ConnectorThreshold.CONNECTOR_PUSH_BYTES;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.threshold.Tuning;

@@ -6,6 +6,8 @@ import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.postgres.WriteOracle.Row;
+import io.ibid.postgres.change.ColumnValues;
+import io.ibid.postgres.store.ConnectorThreshold;
 import io.ibid.server.feed.Connector;
 import io.ibid.server.feed.Connectors;
 import java.sql.SQLException;
@@ -158,8 +160,8 @@ class ConnectorModelTest extends ConnectorFixture {
     }
 
     private static boolean hasFields(Value.Struct document, Value.Struct row) {
-        return Values.names(row).stream()
-                .allMatch(name -> name.equals("id") || row.get(name).equals(Values.orNull(document.get(name))));
+        return ColumnValues.names(row).stream()
+                .allMatch(name -> name.equals("id") || row.get(name).equals(ColumnValues.orNull(document.get(name))));
     }
 
     private Map<Row, Value.Struct> rows() throws SQLException {

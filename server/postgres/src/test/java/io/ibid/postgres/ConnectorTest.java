@@ -1,11 +1,11 @@
 package io.ibid.postgres;
 
-import static io.ibid.postgres.ConnectorThreshold.CONNECTOR_HEARTBEAT_MS;
-import static io.ibid.postgres.ConnectorThreshold.CONNECTOR_PATIENCE_MS;
-import static io.ibid.postgres.ConnectorThreshold.CONNECTOR_PULL_MEMORY_BYTES;
-import static io.ibid.postgres.ConnectorThreshold.CONNECTOR_PULL_ROWS;
-import static io.ibid.postgres.ConnectorThreshold.CONNECTOR_PUSH_BYTES;
-import static io.ibid.postgres.ConnectorThreshold.CONNECTOR_RETAINED_WAL_BYTES;
+import static io.ibid.postgres.store.ConnectorThreshold.CONNECTOR_HEARTBEAT_MS;
+import static io.ibid.postgres.store.ConnectorThreshold.CONNECTOR_PATIENCE_MS;
+import static io.ibid.postgres.store.ConnectorThreshold.CONNECTOR_PULL_MEMORY_BYTES;
+import static io.ibid.postgres.store.ConnectorThreshold.CONNECTOR_PULL_ROWS;
+import static io.ibid.postgres.store.ConnectorThreshold.CONNECTOR_PUSH_BYTES;
+import static io.ibid.postgres.store.ConnectorThreshold.CONNECTOR_RETAINED_WAL_BYTES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -27,6 +27,7 @@ import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.Cbor;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
+import io.ibid.postgres.store.ConnectedDocuments;
 import io.ibid.postgres.table.SetupSql;
 import io.ibid.postgres.table.Sql;
 import io.ibid.runtime.statement.ExecuteOptions;
@@ -775,7 +776,7 @@ class ConnectorTest extends ConnectorFixture {
         AtomicBoolean stopsAfterOneBatch = new AtomicBoolean(true);
         connectors = new Connectors(
                 database,
-                () -> stopsAfterOneBatch.get() && StoredDocuments.hasDocuments(database, "stock") ? none : allowed);
+                () -> stopsAfterOneBatch.get() && ConnectedDocuments.hasDocuments(database, "stock") ? none : allowed);
         sql(SetupSql.of("shop", LocalPostgres.USER, List.of("stock"), List.of()));
         String request = "{'name':'shop','postgres':'%s','password':'%s','tables':['stock'],'counters':['stock.shelf']}"
                 .formatted(postgres.url("postgres"), postgres.password());
@@ -864,7 +865,8 @@ class ConnectorTest extends ConnectorFixture {
                 INSERT INTO stock SELECT n, 'it''s', 1 FROM generate_series(1, 2500) n ORDER BY md5(n::text)""");
         connectors.close();
         FeedHosts none = new FeedHosts(List.of());
-        connectors = new Connectors(database, () -> StoredDocuments.hasDocuments(database, "stock") ? none : allowed);
+        connectors =
+                new Connectors(database, () -> ConnectedDocuments.hasDocuments(database, "stock") ? none : allowed);
         create("stock", "staff");
         awaitState(Connector.State.FAILING);
         connectors.close();

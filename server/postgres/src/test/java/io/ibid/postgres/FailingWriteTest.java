@@ -1,6 +1,6 @@
 package io.ibid.postgres;
 
-import static io.ibid.postgres.ConnectorThreshold.CONNECTOR_STATEMENT_MS;
+import static io.ibid.postgres.store.ConnectorThreshold.CONNECTOR_STATEMENT_MS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.threshold.Tuning;

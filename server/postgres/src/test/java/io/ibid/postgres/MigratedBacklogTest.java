@@ -3,6 +3,7 @@ package io.ibid.postgres;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.threshold.Tuning;
+import io.ibid.postgres.store.ConnectorThreshold;
 import io.ibid.server.feed.Connector;
 import io.ibid.server.feed.Connectors;
 import org.junit.jupiter.api.Tag;

@@ -1,9 +1,10 @@
 package io.ibid.postgres;
 
-import static io.ibid.postgres.ConnectorThreshold.CONNECTOR_PULL_MEMORY_BYTES;
+import static io.ibid.postgres.store.ConnectorThreshold.CONNECTOR_PULL_MEMORY_BYTES;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.threshold.Tuning;
+import io.ibid.postgres.pull.Puller;
 import io.ibid.server.feed.Connectors;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;

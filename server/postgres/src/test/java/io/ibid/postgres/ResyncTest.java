@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
+import io.ibid.postgres.pull.RowComparison;
+import io.ibid.postgres.store.ConnectedDocuments;
 import io.ibid.postgres.wal.Slots;
 import io.ibid.server.feed.Connector;
 import io.ibid.server.feed.Connectors;
@@ -54,7 +56,7 @@ class ResyncTest extends ConnectorFixture {
     private boolean hasNewNote(int id) {
         DocumentKey key = new DocumentKey("stock", DocumentId.of(Value.of(id)));
         return database.feeds().readPublished(published -> {
-            Value.Struct document = StoredDocuments.document(published.image(), key);
+            Value.Struct document = ConnectedDocuments.document(published.image(), key);
             return document != null && document.get("note").equals(Value.of("new"));
         });
     }
@@ -155,6 +157,6 @@ class ResyncTest extends ConnectorFixture {
 
     private static boolean isComparing() {
         return StackWalker.getInstance()
-                .walk(frames -> frames.anyMatch(frame -> frame.getClassName().equals(Comparison.class.getName())));
+                .walk(frames -> frames.anyMatch(frame -> frame.getClassName().equals(RowComparison.class.getName())));
     }
 }

@@ -1,7 +1,7 @@
 package io.ibid.postgres;
 
-import static io.ibid.postgres.WaitThreshold.CONNECTOR_WAITING_BYTES;
-import static io.ibid.postgres.WaitThreshold.CONNECTOR_WAITING_WRITES;
+import static io.ibid.postgres.waiting.WaitThreshold.CONNECTOR_WAITING_BYTES;
+import static io.ibid.postgres.waiting.WaitThreshold.CONNECTOR_WAITING_WRITES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,6 +11,8 @@ import io.ibid.core.store.record.Keys;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
+import io.ibid.postgres.store.ConnectorThreshold;
+import io.ibid.postgres.waiting.WaitThreshold;
 import io.ibid.server.feed.Connector;
 import io.ibid.server.feed.Connectors;
 import io.ibid.server.feed.UnappliedWrites;

@@ -1,6 +1,7 @@
 package io.ibid.postgres;
 
 import io.ibid.core.value.Value;
+import io.ibid.postgres.push.StaleWrites;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

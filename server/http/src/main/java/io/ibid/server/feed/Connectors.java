@@ -16,6 +16,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,6 +48,7 @@ public final class Connectors implements AutoCloseable {
 
     private final OpenDatabase database;
     private final Supplier<FeedHosts> allowedHosts;
+    private final Supplier<@Nullable ConnectorType> types;
     private final NavigableMap<String, Running> byName = new ConcurrentSkipListMap<>();
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
 
@@ -59,6 +61,13 @@ public final class Connectors implements AutoCloseable {
     private boolean isClosed;
 
     public Connectors(OpenDatabase database, Supplier<FeedHosts> allowedHosts) {
+        this(database, allowedHosts, ConnectorType::load);
+    }
+
+    /** @param types gives null if this program lacks the connector's module */
+    public Connectors(
+            OpenDatabase database, Supplier<FeedHosts> allowedHosts, Supplier<@Nullable ConnectorType> types) {
+        this.types = types;
         this.database = database;
         this.allowedHosts = allowedHosts;
         database.feeds().feeds().definitions().forEach((feed, definition) -> {
@@ -69,7 +78,7 @@ public final class Connectors implements AutoCloseable {
     }
 
     private void resume(int feed, String name) {
-        ConnectorType type = ConnectorType.load();
+        ConnectorType type = types.get();
         if (type == null) {
             LOG.error(
                     "The connector {} of database {} cannot run, because this program lacks ibid-postgres;"
@@ -121,7 +130,7 @@ public final class Connectors implements AutoCloseable {
 
     /** Checks the request against PostgreSQL, stores the connector, and starts its first copy. */
     public ConnectorStatus create(Value.Struct request, Role role) throws InterruptedException {
-        ConnectorType type = ConnectorType.load();
+        ConnectorType type = types.get();
         if (type == null) {
             throw Fields.invalid("this program lacks the module ibid-postgres");
         }

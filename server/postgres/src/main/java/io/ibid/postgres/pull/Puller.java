@@ -1,0 +1,288 @@
+package io.ibid.postgres.pull;
+
+import io.ibid.core.store.image.Outbox;
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.value.Value;
+import io.ibid.postgres.session.ConnectorSession;
+import io.ibid.postgres.session.ConnectorTask;
+import io.ibid.postgres.session.Positions;
+import io.ibid.postgres.session.Worker;
+import io.ibid.postgres.store.ConnectorCheckpoint;
+import io.ibid.postgres.store.ConnectorStore;
+import io.ibid.postgres.store.CopyPlan;
+import io.ibid.postgres.store.PreparedUpdate;
+import io.ibid.postgres.store.Reread;
+import io.ibid.postgres.store.RowIds;
+import io.ibid.postgres.store.StoredConfiguration;
+import io.ibid.postgres.table.Column;
+import io.ibid.postgres.table.RowImage;
+import io.ibid.postgres.table.Table;
+import io.ibid.postgres.waiting.PushSettlement;
+import io.ibid.postgres.wal.ChangeStream;
+import io.ibid.postgres.wal.WalMessage;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** Turns PostgreSQL's transactions into commits. One instance for each connection, confined to the pull's thread. */
+public final class Puller implements ConnectorTask {
+    private final ConnectorSession session;
+    private final ConnectorStore store;
+    private final Worker worker;
+    private final Connection sql;
+    private final ChangeStream stream;
+    private final Unconfirmed unconfirmed;
+    private ConnectorCheckpoint stored;
+    private @Nullable Backfill backfill;
+
+    // What the next commit will store.
+    private PulledRows rows;
+    private RowIds rowIds;
+    private PushSettlement settlement = new PushSettlement();
+    private Outbox.Position confirmed;
+    private long lsn;
+    private long commitTimeMs;
+    private boolean hasOwnPosition;
+
+    /** By collection, why its table must be read again. */
+    private final Map<String, String> gaps = new HashMap<>();
+
+    private Puller(
+            ConnectorSession session, Worker worker, Connection sql, ChangeStream stream, ConnectorCheckpoint stored) {
+        this.worker = worker;
+        this.stream = stream;
+        this.session = session;
+        this.store = session.store();
+        this.sql = sql;
+        this.stored = stored;
+        this.unconfirmed = new Unconfirmed(session.feed(), stored.confirmed());
+        this.rows = new PulledRows(store.database());
+        this.rowIds = new RowIds(session.feed().entries());
+        this.confirmed = stored.confirmed();
+        this.lsn = stored.lsn();
+    }
+
+    /** Runs a copy if one is due, and then opens the stream. */
+    public static Puller open(ConnectorSession session, Worker worker) throws SQLException, InterruptedException {
+        ConnectorCheckpoint stored = session.store().checkpoint().get();
+        session.feed().events(stored.confirmed()); // a restored server must halt before it touches the slot
+        try (Connection brief = worker.own(session.connect())) {
+            session.ledger().open(brief);
+            stored = followPublication(session, brief, stored);
+        }
+        if (stored.copy() != null) {
+            stored = Reconciler.copy(session, worker, stored);
+        }
+        Connection sql = worker.own(session.connect());
+        session.reloadTables(sql);
+        session.positions().takeOver(sql, stored);
+        Connection replication = worker.own(session.settings().connectForReplication());
+        // The worker aborts the connection, which ends the stream without waiting for PostgreSQL.
+        ChangeStream stream = ChangeStream.open(
+                replication, session.settings(), session.slot(), stored.lsn(), session.followed(), sql);
+        session.onStreaming(stored);
+        session.positions().heartbeat(sql);
+        return new Puller(session, worker, sql, stream, stored);
+    }
+
+    /** Waits for a transaction that concerns the connector, stores it, and reads the next page of a backfill. */
+    @Override
+    public void step() throws SQLException, InterruptedException {
+        pullBatch();
+        advanceBackfill();
+        worker.onSuccess();
+    }
+
+    /** Plans a new slot if the publication has had an outage. The old one lacks changes, or fails there for ever. */
+    private static ConnectorCheckpoint followPublication(
+            ConnectorSession session, Connection sql, ConnectorCheckpoint stored)
+            throws SQLException, InterruptedException {
+        long publication = session.followed().requirePublication(sql);
+        StoredConfiguration configuration = session.store().configuration();
+        if (configuration.continuesPublication(publication)) {
+            return stored;
+        }
+        session.suspendPush();
+        CopyPlan due = stored.copy();
+        if (due == null) {
+            session.positions().takeOver(sql, stored); // any other loss needs an operator's choice
+            due = CopyPlan.of(CopyPlan.Kind.FIRST, List.of()).withLossless(true);
+        }
+        ConnectorCheckpoint planned = session.store().writer().commit(stored, stored.withCopy(due.withoutProgress()));
+        configuration.storePublication(publication);
+        return planned;
+    }
+
+    /** Waits for a transaction, and stores it together with those that have arrived behind it. */
+    private void pullBatch() throws SQLException, InterruptedException {
+        while (rows.count() == 0 && !hasOwnPosition && gaps.isEmpty()) {
+            readTransaction(stream.read());
+        }
+        while (!rows.isFull() && !confirmed.isAfter(stored.confirmed())) {
+            WalMessage next = stream.poll();
+            if (next == null) {
+                break;
+            }
+            readTransaction(next);
+        }
+        commit();
+        stream.confirm(stored.lsn());
+        session.ledger().recordAuthors(sql);
+    }
+
+    private void advanceBackfill() throws SQLException, InterruptedException {
+        Backfill running = backfill;
+        if (running != null && !running.isOutdated()) {
+            stored = running.advance(stored);
+            session.onStreaming(stored);
+            if (!running.isComplete()) {
+                return;
+            }
+        }
+        backfill = Backfill.start(session, sql, unconfirmed);
+    }
+
+    private void readTransaction(WalMessage first) throws SQLException {
+        Confirmation confirmation = null;
+        long xid = 0;
+        for (WalMessage message = first; ; message = stream.read()) {
+            switch (message) {
+                case WalMessage.Begin begin -> {
+                    commitTimeMs = begin.commitTimeMs();
+                    xid = begin.xid();
+                }
+                case WalMessage.Gap(String collection, String reason) -> gaps.put(collection, reason);
+                case WalMessage.Row(Table table, RowImage image) -> onRow(table, image, xid, confirmation);
+                case WalMessage.Replaced replaced -> onReplaced(replaced, xid, confirmation);
+                case WalMessage.Position position -> {
+                    if (position.connector().equals(session.slot())) {
+                        confirmation = onOwnPosition(position);
+                    }
+                }
+                case WalMessage.Rejected rejected -> {
+                    if (confirmation != null && rejected.connector().equals(session.slot())) {
+                        confirmation.onRejected(rejected);
+                    }
+                }
+                case WalMessage.Commit(long endLsn) -> {
+                    if (endLsn <= lsn) {
+                        throw new AssertionError("PostgreSQL repeats the transaction that ends at " + endLsn);
+                    }
+                    if (confirmation != null) {
+                        settlement = confirmation.finish(session, sql, rows);
+                        confirmed = confirmation.end();
+                    }
+                    lsn = endLsn;
+                    return;
+                }
+            }
+        }
+    }
+
+    private void onRow(Table table, RowImage row, long xid, @Nullable Confirmation confirmation) {
+        rows.add(table, row);
+        if (!table.locator().isEmpty()) {
+            session.feed().read(image -> {
+                rowIds.record(image, table, row);
+                return row;
+            });
+        }
+        if (backfill != null) {
+            backfill.onStreamed(table, row, xid);
+        }
+        if (confirmation != null) {
+            confirmation.onRow(table, row);
+        }
+    }
+
+    private void onReplaced(WalMessage.Replaced replaced, long xid, @Nullable Confirmation confirmation) {
+        Table table = replaced.table();
+        if (backfill != null) {
+            backfill.onReplaced(table, replaced.locator(), xid);
+        }
+        if (mayBeRenumbered(table)) {
+            return;
+        }
+        session.feed()
+                .read(image -> Optional.ofNullable(rowIds.find(image, table, replaced.locator())))
+                .filter(oldId -> !oldId.equals(replaced.newId()))
+                .ifPresent(oldId -> onRow(table, new RowImage(oldId, null), xid, confirmation));
+    }
+
+    /** Whether a stored locator may belong to another row by now. The backfill then finds the deletions at its end. */
+    private boolean mayBeRenumbered(Table table) {
+        if (table.key().containsAll(table.locator())) {
+            return false;
+        }
+        Reread due = store.configuration().tables().rereads().get(table.collection());
+        return due != null && due.isStale() && (backfill == null || !backfill.hasReadRowsOf(table));
+    }
+
+    /** A push moves the position before it writes any row. Returns null for a heartbeat. */
+    private @Nullable Confirmation onOwnPosition(WalMessage.Position position) {
+        Positions.requireOwn(position.generation(), position.sequence(), stored.advanced(lsn, confirmed));
+        hasOwnPosition = true;
+        return position.sequence() > confirmed.sequence()
+                ? new Confirmation(session.feed(), confirmed, position.sequence())
+                : null;
+    }
+
+    private void commit() throws InterruptedException {
+        session.requireAllowed();
+        // Before the checkpoint, after which the stream never shows these gaps again.
+        for (Map.Entry<String, String> gap : gaps.entrySet()) {
+            Reread reread = Reread.whole(gap.getValue());
+            store.configuration().updateTables(records -> records.withReread(gap.getKey(), reread));
+        }
+        gaps.clear();
+        unconfirmed.confirm(confirmed, settlement);
+        unconfirmed.catchUp(session.tables());
+        PulledRows pulled = rows;
+        RowIds located = rowIds;
+        PushSettlement settled = settlement;
+        stored = store.writer().commit(stored, stored.advanced(lsn, confirmed), (head, documents) -> {
+            unconfirmed.catchUp(head);
+            Predicate<PreparedUpdate> shortcut = update ->
+                    unconfirmed.hasNothingFor(head, update.key()) && update.holdsIn(head) && documents.tryApply(update);
+            pulled.forEach(shortcut, (table, row) -> {
+                DocumentKey key = documents.keyOf(table, row);
+                if (key != null) {
+                    documents.write(
+                            table, key, withoutUnsent(table, row, unconfirmed.replay(head, table, key, row.fields())));
+                }
+            });
+            documents.changeRowIds(located);
+            settled.write(documents);
+        });
+        session.activity().onPulled(pulled.count(), commitTimeMs);
+        session.onStreaming(stored);
+        pulled.close();
+        rows = new PulledRows(store.database());
+        rowIds = new RowIds(session.feed().entries());
+        settlement = new PushSettlement();
+        hasOwnPosition = false;
+    }
+
+    /** Leaves out the columns that the row lacks, so that their fields keep their values, whatever patches are pending. */
+    private static Value.@Nullable Struct withoutUnsent(Table table, RowImage row, Value.@Nullable Struct replayed) {
+        Value.Struct sent = row.fields();
+        if (sent == null || replayed == null || sent.equals(replayed)) {
+            return replayed;
+        }
+        Value.Struct wanted = replayed;
+        for (Column column : table.columns()) {
+            wanted = sent.indexOf(column.name()) < 0 ? wanted.with(column.name(), Value.MISSING) : wanted;
+        }
+        return wanted;
+    }
+
+    @Override
+    public void close() {
+        rows.close();
+    }
+}

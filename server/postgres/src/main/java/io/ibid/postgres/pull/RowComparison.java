@@ -1,0 +1,217 @@
+package io.ibid.postgres.pull;
+
+import io.ibid.core.store.image.ConnectorEvent;
+import io.ibid.core.store.image.FieldWrite;
+import io.ibid.core.store.image.Image;
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.Record;
+import io.ibid.core.value.Value;
+import io.ibid.postgres.change.ColumnValues;
+import io.ibid.postgres.change.ConnectorEvents;
+import io.ibid.postgres.change.Refusal;
+import io.ibid.postgres.change.RejectionListing;
+import io.ibid.postgres.change.RowChange;
+import io.ibid.postgres.session.ConnectorSession;
+import io.ibid.postgres.session.PushLedger;
+import io.ibid.postgres.store.ConnectedDocuments;
+import io.ibid.postgres.store.ConnectorCheckpoint;
+import io.ibid.postgres.store.ConnectorDocumentWriter;
+import io.ibid.postgres.store.ConnectorStore;
+import io.ibid.postgres.store.CopyPlan;
+import io.ibid.postgres.store.Reread;
+import io.ibid.postgres.store.RowIds;
+import io.ibid.postgres.table.Column;
+import io.ibid.postgres.table.RowImage;
+import io.ibid.postgres.table.Table;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Settles each difference that a copy or a backfill finds. Where the row wins, the document is written. Where the
+ * document wins, an event is added to the feed, and the push delivers it like any other. The {@link PushLedger} learns
+ * which writes a winning document includes, even if it needs no event. Confined to the pull's thread.
+ */
+public final class RowComparison {
+    private final ConnectorSession session;
+    private final ConnectorStore store;
+    private final Unconfirmed unconfirmed;
+    private final Reread reread;
+
+    /** Has autocommit. */
+    private final Connection ledgerSql;
+
+    /** The winning documents of the current batch that need no event. */
+    private final List<PushLedger.Matched> matched = new ArrayList<>();
+
+    RowComparison(ConnectorSession session, Connection ledgerSql, Unconfirmed unconfirmed, Reread reread) {
+        this.session = session;
+        this.store = session.store();
+        this.ledgerSql = ledgerSql;
+        this.unconfirmed = unconfirmed;
+        this.reread = reread;
+    }
+
+    private CopyPlan plan() {
+        return reread.plan();
+    }
+
+    /** Compares rows with their documents, and stores the next checkpoint with the result. Returns that checkpoint. */
+    ConnectorCheckpoint settle(ConnectorCheckpoint stored, ConnectorCheckpoint next, Table table, List<RowImage> rows)
+            throws SQLException, InterruptedException {
+        session.requireAllowed();
+        unconfirmed.catchUp(session.tables());
+        Map<DocumentKey, RowImage> losingRows = new LinkedHashMap<>();
+        AtomicLong eventBytes = new AtomicLong();
+        ConnectorCheckpoint written = store.writer().commit(stored, next, (head, documents) -> {
+            unconfirmed.catchUp(head);
+            RowIds rowIds = new RowIds(session.feed().entries());
+            rows.forEach(row -> rowIds.record(head, table, row));
+            documents.changeRowIds(rowIds);
+            for (RowImage row : rows) {
+                DocumentKey key = documents.keyOf(table, row);
+                ConnectorEvent event = key == null ? null : settle(head, documents, table, key, row);
+                if (event != null) {
+                    losingRows.put(event.key(), row);
+                    eventBytes.addAndGet(event.encode(plan().startedMs()).sizeBytes());
+                }
+            }
+        });
+        if (!losingRows.isEmpty()) {
+            store.configuration().extendRetention(eventBytes.get());
+            store.writer().append(written, head -> eventsFor(head, table, losingRows));
+        }
+        session.ledger().recordMatched(ledgerSql, matched);
+        matched.clear();
+        session.activity()
+                .onCopied(rows.stream().filter(row -> row.fields() != null).count());
+        return written;
+    }
+
+    /** Lists the losing values, and writes the document if the row wins. Returns the event that the row needs, if any. */
+    private @Nullable ConnectorEvent settle(
+            Image head, ConnectorDocumentWriter documents, Table table, DocumentKey key, RowImage row) {
+        Value.Struct expected = unconfirmed.replay(head, table, key, row.fields());
+        boolean documentWins = plan().documentWins(table, row.fields() != null) && isKnown(head, key);
+        if (plan().listsLosses()) {
+            Value.Struct document = ConnectedDocuments.document(head, key);
+            Value.Struct lost =
+                    documentWins ? lostValues(table, expected, document) : lostValues(table, document, expected);
+            if (lost != null) {
+                String message = "a resync has kept the values of " + (documentWins ? "Ibid" : "PostgreSQL");
+                documents.list(new RejectionListing(
+                        key.collection(),
+                        row.id(),
+                        -plan().startedMs(),
+                        "resync",
+                        lost,
+                        new Refusal(null, null, message)));
+            }
+        }
+        if (documentWins) {
+            return eventFor(head, table, key, expected);
+        }
+        if (expected != null) {
+            documents.unset(key, reread.resetFields());
+        }
+        ConnectorEvent early = earlyValues(head, table, key, expected);
+        documents.write(table, key, early == null ? expected : early.after());
+        return early;
+    }
+
+    /** Returns the event that gives added columns the values which devices have written before the migration, or null. */
+    private @Nullable ConnectorEvent earlyValues(
+            Image head, Table table, DocumentKey key, Value.@Nullable Struct expected) {
+        Value.Struct document = reread.addedColumns().isEmpty() ? null : ConnectedDocuments.document(head, key);
+        if (document == null || expected == null || table.isReadOnly()) {
+            return null;
+        }
+        Value.Struct wanted = expected;
+        for (String name : reread.addedColumns()) {
+            Column column = table.column(name);
+            Value own = document.get(name);
+            if (column != null
+                    && !column.isGenerated()
+                    && !column.isReadOnly()
+                    && !ColumnValues.isNull(own)
+                    && !ColumnValues.areSame(own, expected.get(name))) {
+                wanted = wanted.with(name, own);
+            }
+        }
+        return wanted.equals(expected)
+                ? null
+                : new ConnectorEvent(
+                        ConnectorEvents.COPY_COMMIT,
+                        key,
+                        expected,
+                        wanted,
+                        false,
+                        ConnectorEvent.Origin.STORE,
+                        List.of());
+    }
+
+    /** Returns the values that only the loser has, or null if it loses none. */
+    private static Value.@Nullable Struct lostValues(
+            Table table, Value.@Nullable Struct loser, Value.@Nullable Struct winner) {
+        if (loser == null || winner == null) {
+            return loser == null ? null : table.withoutOmitted(loser).with(ColumnValues.ID, Value.MISSING);
+        }
+        Value.Struct.Builder lost = Value.Struct.builder();
+        for (Column column : table.columns()) {
+            Value value = loser.get(column.name());
+            if (!ColumnValues.isNull(value) && !ColumnValues.areSame(value, winner.get(column.name()))) {
+                lost.put(column.name(), value);
+            }
+        }
+        Value.Struct values = lost.build();
+        return values.isEmpty() ? null : values;
+    }
+
+    private List<ConnectorEvent> eventsFor(Image head, Table table, Map<DocumentKey, RowImage> rows) {
+        unconfirmed.catchUp(head);
+        List<ConnectorEvent> events = new ArrayList<>();
+        rows.forEach((key, row) -> {
+            Value.Struct expected = unconfirmed.replay(head, table, key, row.fields());
+            ConnectorEvent event = plan().documentWins(table, row.fields() != null)
+                    ? eventFor(head, table, key, expected)
+                    : earlyValues(head, table, key, expected);
+            if (event != null) {
+                events.add(event);
+            }
+        });
+        return events;
+    }
+
+    /**
+     * Returns the event that makes a row equal to its document. If the pending events do that already, this returns
+     * null, and adds the document to the {@link #matched} ones.
+     */
+    private @Nullable ConnectorEvent eventFor(
+            Image head, Table table, DocumentKey key, Value.@Nullable Struct expected) {
+        Record record = head.record(key);
+        if (record == null) {
+            return null;
+        }
+        Value.Struct document = ConnectedDocuments.document(head, key);
+        List<FieldWrite> writes = session.ledger().writesOf(record);
+        ConnectorEvent event = new ConnectorEvent(
+                ConnectorEvents.COPY_COMMIT, key, expected, document, false, ConnectorEvent.Origin.STORE, writes);
+        if ((document != null || expected != null) && new RowChange(table, event).concernsRow()) {
+            return event;
+        }
+        if (!writes.isEmpty()) {
+            matched.add(new PushLedger.Matched(key, writes, unconfirmed.writes(head, key)));
+        }
+        return null;
+    }
+
+    /** Whether the store has the document or its deletion. One that is only absent may be evicted, so its row stays. */
+    private static boolean isKnown(Image head, DocumentKey key) {
+        return head.record(key) != null;
+    }
+}

@@ -1,0 +1,130 @@
+package io.ibid.postgres.retry;
+
+import io.ibid.core.store.change.Change;
+import io.ibid.core.store.image.Image;
+import io.ibid.core.store.image.SidePut;
+import io.ibid.core.value.DocumentId;
+import io.ibid.core.value.Json;
+import io.ibid.core.value.Value;
+import io.ibid.postgres.change.Refusal;
+import io.ibid.postgres.change.RejectionListing;
+import io.ibid.postgres.change.WaitingWrite;
+import io.ibid.postgres.session.ConnectorSession;
+import io.ibid.postgres.waiting.WaitingWrites;
+import io.ibid.server.feed.Connector;
+import io.ibid.server.feed.UnappliedWrites;
+import io.ibid.server.http.Failure;
+import io.ibid.server.http.Fields;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/** What the operator sees of a connector's waiting and rejected writes, and does with them. Thread-safe. */
+public record SetAsideWrites(ConnectorSession session) implements UnappliedWrites {
+    /** The rejections that one request for all retries, since it sorts them in memory. The others count as skipped. */
+    private static final int RETRIES_MAX = 100_000;
+
+    private static final int ENDINGS_PER_BATCH = 10_000;
+
+    @Override
+    public Waiting waiting() {
+        return WaitingWrites.read(session.feed(), waiting -> {
+            WaitingWrites.Totals totals = waiting.totals();
+            WaitingWrite oldest = totals.writes() == 0 ? null : waiting.find(waiting.next(0));
+            if (oldest == null) {
+                return Waiting.NONE;
+            }
+            WaitingWrite refused = oldest.isRefused() ? oldest : waiting.oldestRefused();
+            return new Waiting(
+                    totals.writes(),
+                    totals.bytes(),
+                    Instant.ofEpochMilli(oldest.sinceMs()),
+                    refused == null ? null : problemOf(refused));
+        });
+    }
+
+    private static Connector.Problem problemOf(WaitingWrite write) {
+        Refusal refusal = write.refusal();
+        return new Connector.Problem(
+                write.event().key().collection() + ": " + refusal.message() + " (" + refusal.sqlState() + ")",
+                WaitingWrite.remedyOf(refusal),
+                Instant.ofEpochMilli(write.sinceMs()));
+    }
+
+    @Override
+    public Retried retry(@Nullable Value rejection) throws InterruptedException {
+        if (!session.isStreaming()) {
+            throw Fields.invalid(
+                    "cannot retry: the connector " + session.settings().name() + " is not streaming");
+        }
+        Retries retries = new Retries(session);
+        if (rejection == null) {
+            AtomicLong listed = new AtomicLong();
+            List<DocumentId> ids = session.feed().read(image -> listedRejections(retries, image, listed));
+            long retried = Collections.frequency(retries.retry(ids), Retries.Result.RETRIED);
+            return new Retried(retried, listed.get() - retried);
+        }
+        DocumentId id = DocumentId.of(rejection);
+        if (!session.feed().read(image -> Retries.isListed(image, id))) {
+            throw unknown("rejection", rejection);
+        }
+        Retries.Result result = retries.retry(List.of(id)).getFirst();
+        if (result != Retries.Result.RETRIED) {
+            throw Fields.invalid("cannot retry the rejection " + Json.write(rejection) + ": " + result.reason);
+        }
+        return new Retried(1, 0);
+    }
+
+    private static List<DocumentId> listedRejections(Retries retries, Image image, AtomicLong count) {
+        List<DocumentId> ids = new ArrayList<>();
+        for (List<DocumentId> page = retries.copied(image, null, RETRIES_MAX);
+                !page.isEmpty();
+                page = retries.copied(image, page.getLast(), RETRIES_MAX)) {
+            for (DocumentId id : page) {
+                if (Retries.isListed(image, id) && count.incrementAndGet() <= RETRIES_MAX) {
+                    ids.add(id);
+                }
+            }
+        }
+        return ids;
+    }
+
+    @Override
+    public long giveUp(@Nullable Value rejection) throws InterruptedException {
+        if (rejection != null) {
+            DocumentId id = DocumentId.of(rejection);
+            WaitingWrite write = WaitingWrites.findPublished(session.feed(), RejectionListing.sequenceOf(id));
+            if (write == null || !RejectionListing.idOf(write).equals(id)) {
+                throw unknown("waiting write", rejection);
+            }
+            end(List.of(write.sequence()));
+            return 1;
+        }
+        List<Long> all = WaitingWrites.read(session.feed(), WaitingWrites::sequences);
+        for (int start = 0; start < all.size(); start += ENDINGS_PER_BATCH) {
+            end(all.subList(start, Math.min(all.size(), start + ENDINGS_PER_BATCH)));
+        }
+        return all.size();
+    }
+
+    private void end(List<Long> sequences) throws InterruptedException {
+        session.feed().database().feeds().write(head -> {
+            WaitingWrites waiting =
+                    WaitingWrites.of(session.feed(), head.newest().image());
+            List<SidePut> endings = sequences.stream()
+                    .filter(waiting::contains)
+                    .map(waiting::ending)
+                    .toList();
+            return endings.isEmpty() ? Change.NOTHING : head.localState(endings);
+        });
+        session.activity().onEnded();
+    }
+
+    private RuntimeException unknown(String kind, Value id) {
+        return Failure.notFound("the connector " + session.settings().name() + " has no " + kind + " " + Json.write(id))
+                .rejection();
+    }
+}

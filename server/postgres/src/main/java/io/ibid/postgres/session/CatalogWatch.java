@@ -1,0 +1,48 @@
+package io.ibid.postgres.session;
+
+import static io.ibid.postgres.store.ConnectorThreshold.CONNECTOR_CATALOG_POLL_MS;
+import static io.ibid.postgres.store.ConnectorThreshold.CONNECTOR_HEARTBEAT_MS;
+
+import io.ibid.postgres.table.Table;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.Map;
+
+/** Polls the catalog, since a migration leaves no trace in the replication stream. Confined to its worker's thread. */
+public final class CatalogWatch implements ConnectorTask {
+    private final ConnectorSession session;
+    private final Worker worker;
+    private final Connection sql;
+
+    /** By collection, the catalog's version at the last attempt to publish a replacement of its table. */
+    private final Map<String, String> declined = new HashMap<>();
+
+    public CatalogWatch(ConnectorSession session, Worker worker) throws SQLException, InterruptedException {
+        this.session = session;
+        this.worker = worker;
+        this.sql = worker.own(session.connect());
+    }
+
+    @Override
+    public void step() throws SQLException {
+        session.requireAllowed();
+        Map<String, Table> current;
+        try {
+            current = session.reloadTables(sql);
+        } catch (PublicationOutage outage) {
+            session.restartPull(); // from version 18 on, the stream only falls silent
+            throw outage;
+        }
+        session.followed().publishReplacements(sql, declined);
+        if (session.store().configuration().tables().rereads().keySet().stream().anyMatch(current::containsKey)) {
+            session.positions().heartbeat(sql); // wakes the pull, which runs the backfill
+        }
+        worker.onSuccess();
+    }
+
+    @Override
+    public void awaitWork() throws InterruptedException {
+        Thread.sleep(CONNECTOR_HEARTBEAT_MS.cap(CONNECTOR_CATALOG_POLL_MS.value()));
+    }
+}

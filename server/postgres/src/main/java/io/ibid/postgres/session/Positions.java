@@ -1,0 +1,282 @@
+package io.ibid.postgres.session;
+
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.value.Json;
+import io.ibid.postgres.change.Refusal;
+import io.ibid.postgres.store.ConnectorCheckpoint;
+import io.ibid.postgres.table.Halt;
+import io.ibid.postgres.table.Sql;
+import io.ibid.postgres.wal.Slots;
+import io.ibid.postgres.wal.WalMessage;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Savepoint;
+import java.util.Collection;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.UnaryOperator;
+
+/** The connector's own rows in PostgreSQL's schema {@code ibid}, and its claim on the slot. Immutable. */
+public record Positions(String slot) {
+    private static final String REJECTIONS_KEPT = "30 days";
+
+    /** Begins the {@code sql_state} of an event that waits. Its row in {@code ibid.rejections} only tells the pull so. */
+    private static final String WAITS = "waits:";
+
+    /** Why an event was not applied, and whether it waits or is rejected. */
+    public record Outcome(long sequence, Refusal refusal, boolean waits) {
+        public static Outcome of(WalMessage.Rejected row) {
+            boolean waits = row.sqlState().startsWith(WAITS);
+            Refusal refusal = waits
+                    ? new Refusal(row.sqlState().substring(WAITS.length()), row.constraint(), row.message(), true)
+                    : Refusal.stored(row.sqlState(), row.constraint(), row.message());
+            return new Outcome(row.sequence(), refusal, waits);
+        }
+    }
+
+    /** An event of this document that was not applied. */
+    public record Unapplied(DocumentKey key, Outcome outcome) {}
+
+    /** Halts the connector unless PostgreSQL's position continues the stored one. */
+    public static void requireOwn(String generation, long sequence, ConnectorCheckpoint stored) {
+        if (!generation.equals(stored.generation())) {
+            throw new Halt("another server has taken the connector over, or PostgreSQL was restored", "");
+        }
+        if (sequence < stored.confirmed().sequence()) {
+            throw new Halt("PostgreSQL lacks changes that it has confirmed: it was restored, or has failed over", "");
+        }
+    }
+
+    /** Returns the number of events that PostgreSQL has applied, and halts the connector if that cannot be right. */
+    public long applied(Connection sql, ConnectorCheckpoint stored) throws SQLException {
+        try (PreparedStatement select =
+                        prepare(sql, "SELECT generation, sequence FROM ibid.positions WHERE connector = ?", slot);
+                ResultSet row = select.executeQuery()) {
+            if (!row.next()) {
+                throw new Halt("the connector's row in ibid.positions is gone", "");
+            }
+            requireOwn(row.getString(1), row.getLong(2), stored);
+            return row.getLong(2);
+        }
+    }
+
+    /** Claims the position for a copy, and returns the number of events that PostgreSQL has applied. */
+    public long claim(Connection sql, ConnectorCheckpoint planned) throws SQLException {
+        update(sql, """
+                INSERT INTO ibid.positions AS p (connector, generation, sequence) VALUES (?, ?, ?)
+                ON CONFLICT (connector) DO UPDATE SET generation = EXCLUDED.generation, seen_at = now(),
+                    sequence = CASE WHEN p.generation = EXCLUDED.generation
+                        THEN GREATEST(p.sequence, EXCLUDED.sequence) ELSE EXCLUDED.sequence END""", slot, planned.generation(), planned.confirmed().sequence());
+        return applied(sql, planned);
+    }
+
+    /** Halts the connector unless PostgreSQL has all that the checkpoint includes. */
+    public void requireContinued(Connection sql, ConnectorCheckpoint stored) throws SQLException {
+        applied(sql, stored);
+        if (currentLsn(sql) < stored.lsn()) {
+            throw new Halt("PostgreSQL lacks transactions that this server has, so it was restored", "");
+        }
+    }
+
+    /**
+     * Checks that the slot continues at the checkpoint, and ends the stream of a former leader, which may be frozen or
+     * cut off.
+     */
+    public void takeOver(Connection sql, ConnectorCheckpoint stored) throws SQLException {
+        requireContinued(sql, stored);
+        Slots.State state = Slots.state(sql, slot);
+        if (state == null) {
+            throw new Halt("the replication slot " + slot + " is gone", "");
+        }
+        if (state.isLost()) {
+            throw invalidated(Objects.requireNonNullElse(state.invalidationReason(), "wal_removed"));
+        }
+        if (state.confirmedLsn() > stored.lsn()) {
+            throw new Halt("the replication slot " + slot + " has passed transactions that this server lacks", "");
+        }
+        number(
+                sql,
+                "SELECT count(pg_terminate_backend(active_pid)) FROM pg_replication_slots WHERE slot_name = ?",
+                slot);
+    }
+
+    private Halt invalidated(String reason) {
+        String subject = "the replication slot " + slot;
+        return switch (reason) {
+            case "wal_removed" -> new Halt(subject + " has lost its log", "consider a larger max_slot_wal_keep_size");
+            case "idle_timeout" ->
+                new Halt(subject + " was idle for too long", "consider a larger idle_replication_slot_timeout");
+            default -> new Halt("PostgreSQL has invalidated " + subject + " for the reason " + reason, "");
+        };
+    }
+
+    /** Locks the position and moves it. Returns false if PostgreSQL is not at the checkpoint. */
+    public boolean advance(Connection sql, ConnectorCheckpoint from, long sequence) throws SQLException {
+        String text =
+                "UPDATE ibid.positions SET sequence = ?, seen_at = now() WHERE connector = ? AND generation = ? AND sequence = ?";
+        return update(
+                        sql,
+                        text,
+                        sequence,
+                        slot,
+                        from.generation(),
+                        from.confirmed().sequence())
+                == 1;
+    }
+
+    /** Causes a transaction in the stream, so that the slot advances even if only other tables change. */
+    public void heartbeat(Connection sql) throws SQLException {
+        update(sql, """
+                UPDATE ibid.positions SET seen_at = now()
+                WHERE connector = (SELECT connector FROM ibid.positions WHERE connector = ? FOR UPDATE SKIP LOCKED)""", slot);
+    }
+
+    /** Returns a position after all that readers have seen so far, and makes the stream pass it soon. */
+    public long markStream(Connection sql) throws SQLException {
+        long lsn = currentLsn(sql);
+        heartbeat(sql);
+        return lsn;
+    }
+
+    private static long currentLsn(Connection sql) throws SQLException {
+        return number(sql, "SELECT CAST(pg_current_wal_insert_lsn() - '0/0' AS bigint)");
+    }
+
+    /** Waits until readers see the last push. The stream shows a transaction earlier, such as before its standby has it. */
+    public void awaitVisible(Connection sql) throws SQLException {
+        number(sql, "SELECT count(*) FROM (SELECT FROM ibid.positions WHERE connector = ? FOR SHARE) AS locked", slot);
+    }
+
+    /** Records outcomes in the transaction of their push. One that the database's encoding cannot hold is escaped. */
+    public void record(Connection sql, ConnectorCheckpoint from, Collection<Unapplied> events) throws SQLException {
+        if (events.isEmpty() || tryInsert(sql, from.generation(), events)) {
+            return;
+        }
+        for (Unapplied event : events) {
+            if (!tryInsert(sql, from.generation(), List.of(event))) {
+                insert(sql, from.generation(), List.of(event), Positions::toAscii);
+            }
+        }
+    }
+
+    /** Returns the outcomes of the events that PostgreSQL has had since the checkpoint. */
+    public List<WalMessage.Rejected> unconfirmedOutcomes(Connection sql, ConnectorCheckpoint stored)
+            throws SQLException {
+        return Sql.query(
+                sql,
+                "SELECT sequence, sql_state, constraint_name, message FROM ibid.rejections"
+                        + " WHERE connector = ? AND generation = ? AND sequence > ?",
+                row -> new WalMessage.Rejected(
+                        slot, row.getLong(1), row.getString(2), row.getString(3), row.getString(4)),
+                slot,
+                stored.generation(),
+                stored.confirmed().sequence());
+    }
+
+    /** Removes the rows of waiting events after a sequence number that the pull has stored. */
+    public void removeConfirmedWaits(Connection sql, long after, ConnectorCheckpoint stored) throws SQLException {
+        update(
+                sql,
+                "DELETE FROM ibid.rejections WHERE connector = ? AND generation = ? AND sequence > ? AND sequence <= ?"
+                        + " AND sql_state LIKE '" + WAITS + "%'",
+                slot,
+                stored.generation(),
+                after,
+                stored.confirmed().sequence());
+    }
+
+    /** Returns false, and inserts nothing, if PostgreSQL cannot store one of the strings. */
+    private boolean tryInsert(Connection sql, String generation, Collection<Unapplied> events) throws SQLException {
+        Savepoint savepoint = sql.setSavepoint();
+        boolean isInserted = true;
+        try {
+            insert(sql, generation, events, UnaryOperator.identity());
+        } catch (SQLException e) {
+            if (!String.valueOf(e.getSQLState()).startsWith("22")) {
+                throw e;
+            }
+            sql.rollback(savepoint);
+            isInserted = false;
+        }
+        sql.releaseSavepoint(savepoint);
+        return isInserted;
+    }
+
+    /** Escapes as JSON does, so an id keeps its value. Every encoding of a database includes ASCII. */
+    private static String toAscii(String text) {
+        StringBuilder ascii = new StringBuilder();
+        for (int i = 0; i < text.length(); i++) {
+            char unit = text.charAt(i);
+            if (unit > 0 && unit < 0x80) {
+                ascii.append(unit);
+            } else {
+                ascii.append("\\u").append(HexFormat.of().toHexDigits(unit));
+            }
+        }
+        return ascii.toString();
+    }
+
+    private void insert(Connection sql, String generation, Collection<Unapplied> events, UnaryOperator<String> escape)
+            throws SQLException {
+        try (PreparedStatement insert = sql.prepareStatement("""
+                INSERT INTO ibid.rejections (connector, generation, sequence, collection, id, sql_state, constraint_name, message)
+                VALUES (?, ?, ?, ?, ?, ?, ?, ?)""")) {
+            for (Unapplied event : events) {
+                Refusal refusal = event.outcome().refusal();
+                insert.setString(1, slot);
+                insert.setString(2, generation);
+                insert.setLong(3, event.outcome().sequence());
+                insert.setString(4, event.key().collection());
+                insert.setString(5, escape.apply(Json.write(event.key().id().value())));
+                insert.setString(6, (event.outcome().waits() ? WAITS : "") + refusal.sqlState());
+                insert.setString(7, refusal.constraint());
+                insert.setString(8, escape.apply(refusal.storedMessage()));
+                insert.addBatch();
+            }
+            insert.executeBatch();
+        }
+    }
+
+    void removeOldRejections(Connection sql) throws SQLException {
+        update(
+                sql,
+                "DELETE FROM ibid.rejections WHERE connector = ? AND rejected_at < now() - CAST(? AS interval)",
+                slot,
+                REJECTIONS_KEPT);
+    }
+
+    /** Drops the slot, and the connector's rows if their tables still exist. */
+    public void release(Connection sql) throws SQLException {
+        Slots.drop(sql, slot);
+        for (String table : List.of("ibid.positions", "ibid.rejections")) {
+            if (number(sql, "SELECT count(to_regclass(?))", table) == 1) {
+                update(sql, "DELETE FROM " + table + " WHERE connector = ?", slot);
+            }
+        }
+    }
+
+    private static int update(Connection sql, String text, Object... arguments) throws SQLException {
+        try (PreparedStatement statement = prepare(sql, text, arguments)) {
+            return statement.executeUpdate();
+        }
+    }
+
+    private static long number(Connection sql, String text, Object... arguments) throws SQLException {
+        try (PreparedStatement statement = prepare(sql, text, arguments);
+                ResultSet row = statement.executeQuery()) {
+            row.next();
+            return row.getLong(1);
+        }
+    }
+
+    private static PreparedStatement prepare(Connection sql, String text, Object... arguments) throws SQLException {
+        PreparedStatement statement = sql.prepareStatement(text);
+        for (int i = 0; i < arguments.length; i++) {
+            statement.setObject(i + 1, arguments[i]);
+        }
+        return statement;
+    }
+}

@@ -1,0 +1,342 @@
+package io.ibid.postgres.session;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.ibid.core.crdt.Actor;
+import io.ibid.core.crdt.Author;
+import io.ibid.core.crdt.Dot;
+import io.ibid.core.crdt.HybridClock;
+import io.ibid.core.crdt.VersionVector;
+import io.ibid.core.store.image.ConnectorEvent;
+import io.ibid.core.store.image.FieldWrite;
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.Record;
+import io.ibid.core.value.ByteWriter;
+import io.ibid.core.value.Cbor;
+import io.ibid.core.value.Path;
+import io.ibid.postgres.change.PendingChange;
+import io.ibid.postgres.store.ConnectorStore;
+import io.ibid.postgres.table.Sql;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+import java.sql.Savepoint;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The table {@code ibid.ledger}, which makes the push idempotent. For each row and actor it has the time of the newest
+ * write that was pushed, and for a counter also the actor's total. It also names the authors whose connector has
+ * written. So a write that the server has lost, in a restore or by an eviction, is not applied again when a device brings
+ * it back. Thread-safe.
+ */
+public final class PushLedger {
+    private static final Logger LOG = LoggerFactory.getLogger(PushLedger.class);
+
+    private static final int KEPT_DAYS = 90;
+
+    /** An actor begins with its author, which outlasts a restart. A connector has its own; see {@link Author#connector}. */
+    private static final int AUTHOR_BYTES = 12;
+
+    private static final String END_SHARED_ACTORS =
+            "UPDATE ibid.ledger SET hlc = ? WHERE connector = ? AND key = ? AND hlc = " + Long.MAX_VALUE;
+
+    private static final String IS_WRITABLE = """
+            SELECT FROM unnest(ARRAY['SELECT', 'INSERT', 'UPDATE', 'DELETE']) AS privilege
+            HAVING bool_and(has_table_privilege(to_regclass('ibid.ledger'), privilege))""";
+
+    /** Looks up each key alone, so that no plan scans the table while its statistics are stale. */
+    private static final String FIND = """
+            SELECT wanted, hlc, epoch, total FROM unnest(CAST(? AS uuid[])) AS wanted,
+            LATERAL (SELECT * FROM ibid.ledger WHERE connector = ? AND key = wanted LIMIT 1) AS found""";
+
+    private static final String INSERT = """
+            INSERT INTO ibid.ledger AS old (connector, expires, key, hlc, epoch, total)
+            SELECT ?, CASE WHEN ? THEN current_date + %s END, *
+            FROM unnest(CAST(? AS uuid[]), CAST(? AS bigint[]), CAST(? AS bigint[]), CAST(? AS bigint[]))
+            """.formatted(KEPT_DAYS);
+
+    private static final String UPSERT = INSERT + """
+            ON CONFLICT (connector, key) DO UPDATE
+            SET hlc = EXCLUDED.hlc, epoch = EXCLUDED.epoch, total = EXCLUDED.total, expires = EXCLUDED.expires
+            WHERE old.hlc < EXCLUDED.hlc""";
+
+    /** From this number of new documents on, a plain INSERT saves more than its savepoint costs. */
+    private static final int NEW_DOCUMENTS_MIN = 64;
+
+    /** What PostgreSQL has of one actor's writes. The last two numbers are 0 unless the entry is a counter's. */
+    public record Entry(long hlc, long epochHlc, long total) {
+        /** PostgreSQL has all that the connector writes, because it comes from there. */
+        static final Entry EVERYTHING = new Entry(Long.MAX_VALUE, 0, 0);
+
+        static Entry of(FieldWrite write) {
+            FieldWrite.Share share = write.share();
+            long hlc = write.dot().hlc();
+            return share == null ? new Entry(hlc, 0, 0) : new Entry(hlc, share.epochHlc(), share.after());
+        }
+
+        Entry newer(Entry other) {
+            return other.hlc > hlc ? other : this;
+        }
+    }
+
+    /**
+     * A document that a copy leaves alone, because its row will equal it without a further event.
+     *
+     * @param writes see {@link #writesOf}
+     * @param pending the writes of its unconfirmed events, which only their push may record
+     */
+    public record Matched(DocumentKey key, List<FieldWrite> writes, List<FieldWrite> pending) {}
+
+    private final ConnectorStore store;
+    private final String slot;
+    private final Set<Actor> recordedActors = ConcurrentHashMap.newKeySet();
+    private volatile boolean exists;
+
+    PushLedger(ConnectorStore store, String slot) {
+        this.store = store;
+        this.slot = slot;
+    }
+
+    /** Looks for the table, which a database lacks if an earlier setup script has prepared it. */
+    public void open(Connection sql) throws SQLException, InterruptedException {
+        exists = isWritable(sql);
+        store.configuration().storeHasLedger(exists);
+        if (!exists) {
+            LOG.warn(
+                    "The connector with the slot {} cannot write ibid.ledger, so increments may count twice after a"
+                            + " restore. Run the SQL of `ibid connectors setup` again, and restart the server",
+                    slot);
+        }
+    }
+
+    private static boolean isWritable(Connection sql) throws SQLException {
+        return Sql.exists(sql, IS_WRITABLE);
+    }
+
+    /**
+     * Returns writes whose entries cover all that a document includes: the newest of each actor, even if it is
+     * overwritten, and each share of a counter. The connector's own actors need none.
+     */
+    public List<FieldWrite> writesOf(Record record) {
+        List<FieldWrite> writes = new ArrayList<>();
+        VersionVector vv = record.vv();
+        for (int i = 0; i < vv.size(); i++) {
+            if (!isOfConnector(vv.actor(i))) {
+                writes.add(new FieldWrite(Path.ROOT, new Dot(vv.hlc(i), vv.actor(i)), null));
+            }
+        }
+        ConnectorEvent whole = writes.isEmpty() ? null : ConnectorEvent.of(record.commit(), null, record, false);
+        if (whole != null) {
+            whole.writes().stream()
+                    .filter(write ->
+                            write.share() != null && !isOfConnector(write.dot().actor()))
+                    .forEach(writes::add);
+        }
+        return writes;
+    }
+
+    /** Whether the entry of one of the connector's present actors covers this actor. */
+    private boolean isOfConnector(Actor actor) {
+        return store.writer().actors().stream().map(Author::prefixOf).anyMatch(Author.prefixOf(actor)::equals);
+    }
+
+    /**
+     * Finds the writes that earlier transactions have pushed, or that earlier ones of these changes bring. Only a merge
+     * can repeat those. Returns by sequence number an entry or null for each write, unless the event has no entry.
+     */
+    public Map<Long, List<@Nullable Entry>> findPushed(Connection sql, List<PendingChange> changes)
+            throws SQLException {
+        Set<UUID> keys = new HashSet<>();
+        Map<Actor, UUID> authors = new HashMap<>();
+        for (PendingChange pending : changes) {
+            for (FieldWrite write : mergedWrites(pending)) {
+                keys.add(keyOf(pending.key(), write));
+                keys.add(authors.computeIfAbsent(write.dot().actor(), PushLedger::keyOfAuthor));
+            }
+        }
+        if (!exists || keys.isEmpty()) {
+            return Map.of();
+        }
+        Map<UUID, Entry> found = find(sql, keys);
+        Map<Long, List<@Nullable Entry>> pushed = new HashMap<>();
+        for (PendingChange pending : changes) {
+            List<@Nullable Entry> entries = new ArrayList<>();
+            for (FieldWrite write : mergedWrites(pending)) {
+                Entry ofAuthor = found.get(authors.get(write.dot().actor()));
+                boolean covers =
+                        ofAuthor != null && ofAuthor.hlc() >= write.dot().hlc();
+                entries.add(covers ? ofAuthor : found.get(keyOf(pending.key(), write)));
+            }
+            if (entries.stream().anyMatch(Objects::nonNull)) {
+                pushed.put(pending.sequence(), entries);
+            }
+            addEntries(found, pending);
+        }
+        return pushed;
+    }
+
+    private static List<FieldWrite> mergedWrites(PendingChange pending) {
+        ConnectorEvent event = pending.change().event();
+        return event.origin() == ConnectorEvent.Origin.STORE ? List.of() : event.writes();
+    }
+
+    private Map<UUID, Entry> find(Connection sql, Set<UUID> keys) throws SQLException {
+        Map<UUID, Entry> found = new HashMap<>();
+        Sql.query(
+                        sql,
+                        FIND,
+                        row -> Map.entry(
+                                row.getObject(1, UUID.class),
+                                new Entry(row.getLong(2), row.getLong(3), row.getLong(4))),
+                        sql.createArrayOf("uuid", keys.toArray()),
+                        slot)
+                .forEach(entry -> found.put(entry.getKey(), entry.getValue()));
+        return found;
+    }
+
+    /** Records the writes of changes in the transaction of their push, after their {@link #findPushed}. */
+    public void record(Connection sql, List<PendingChange> changes) throws SQLException {
+        // In the order of the index, neighbouring keys share its pages.
+        Map<UUID, Entry> entries = new TreeMap<>();
+        changes.forEach(pending -> addEntries(entries, pending));
+        boolean areNew = changes.size() >= NEW_DOCUMENTS_MIN
+                && changes.stream().allMatch(pending -> pending.change().isInsert());
+        if (!areNew || !tryInsert(sql, entries)) {
+            upsert(sql, entries, true);
+        }
+    }
+
+    /** Costs about half as much as an upsert. Returns false if a document has had entries in an earlier life. */
+    private boolean tryInsert(Connection sql, Map<UUID, Entry> entries) throws SQLException {
+        Savepoint savepoint = sql.setSavepoint();
+        boolean isInserted = true;
+        try {
+            write(sql, INSERT, entries, true);
+        } catch (SQLException e) {
+            if (!SqlErrors.UNIQUE_VIOLATION.equals(e.getSQLState())) {
+                throw e;
+            }
+            sql.rollback(savepoint);
+            isInserted = false;
+        }
+        sql.releaseSavepoint(savepoint);
+        return isInserted;
+    }
+
+    private static void addEntries(Map<UUID, Entry> entries, PendingChange pending) {
+        // The dot of a loss would cover the same actor's earlier writes, which a later event may still bring.
+        if (!pending.change().isLoss()) {
+            for (FieldWrite write : pending.change().event().writes()) {
+                entries.merge(keyOf(pending.key(), write), Entry.of(write), Entry::newer);
+            }
+        }
+    }
+
+    /** Records the writes that no push will record, because a resync has dropped their events. */
+    public void recordMatched(Connection sql, List<Matched> documents) throws SQLException {
+        Map<UUID, Entry> entries = new HashMap<>();
+        for (Matched document : documents) {
+            document.writes().forEach(write -> entries.put(keyOf(document.key(), write), Entry.of(write)));
+            document.pending().forEach(write -> entries.remove(keyOf(document.key(), write)));
+        }
+        upsert(sql, entries, true);
+    }
+
+    /** Records the authors under which the connector has written, unless that is done already. */
+    public void recordAuthors(Connection sql) throws SQLException {
+        Set<Actor> actors = new HashSet<>(store.writer().actors());
+        actors.removeAll(recordedActors);
+        Map<UUID, Entry> entries = new HashMap<>();
+        actors.forEach(actor -> entries.put(keyOfAuthor(actor), Entry.EVERYTHING));
+        upsert(sql, entries, false);
+        for (Actor actor : actors) {
+            endSharedActors(sql, actor);
+        }
+        recordedActors.addAll(actors);
+    }
+
+    /**
+     * A ledger may have an entry for a whole author, from a server whose connector shared its actors with statements.
+     * This limits the entry to the times that the store's clock can have issued so far.
+     */
+    private void endSharedActors(Connection sql, Actor actor) throws SQLException {
+        if (exists) {
+            try (PreparedStatement update = sql.prepareStatement(END_SHARED_ACTORS)) {
+                update.setLong(1, HybridClock.at(ConnectorStore.latestClockMs()));
+                update.setString(2, slot);
+                update.setObject(3, keyOfAuthor(new Author(actor).connector().name()));
+                update.executeUpdate();
+            }
+        }
+    }
+
+    private void upsert(Connection sql, Map<UUID, Entry> entries, boolean expires) throws SQLException {
+        write(sql, UPSERT, entries, expires);
+    }
+
+    private void write(Connection sql, String text, Map<UUID, Entry> entries, boolean expires) throws SQLException {
+        if (!exists || entries.isEmpty()) {
+            return;
+        }
+        try (PreparedStatement upsert = sql.prepareStatement(text)) {
+            upsert.setString(1, slot);
+            upsert.setBoolean(2, expires);
+            upsert.setArray(3, sql.createArrayOf("uuid", entries.keySet().toArray()));
+            upsert.setObject(4, column(entries, Entry::hlc));
+            upsert.setObject(5, column(entries, Entry::epochHlc));
+            upsert.setObject(6, column(entries, Entry::total));
+            upsert.executeUpdate();
+        }
+    }
+
+    private static long[] column(Map<UUID, Entry> entries, ToLongFunction<Entry> number) {
+        return entries.values().stream().mapToLong(number).toArray();
+    }
+
+    void removeExpired(Connection sql) throws SQLException {
+        remove(sql, " AND expires < current_date");
+    }
+
+    public void removeAll(Connection sql) throws SQLException {
+        remove(sql, "");
+    }
+
+    private void remove(Connection sql, String condition) throws SQLException {
+        if (isWritable(sql)) {
+            try (PreparedStatement delete =
+                    sql.prepareStatement("DELETE FROM ibid.ledger WHERE connector = ?" + condition)) {
+                delete.setString(1, slot);
+                delete.executeUpdate();
+            }
+        }
+    }
+
+    /** A counter has its own entry. All other writes of an actor to a row share one, as in a version vector. */
+    private static UUID keyOf(DocumentKey document, FieldWrite write) {
+        ByteWriter name = new ByteWriter(96).bytes(write.dot().actor().bytes());
+        name.blob(document.collection().getBytes(UTF_8));
+        Cbor.write(name, document.id().value());
+        if (write.share() != null) {
+            write.path().keys().forEach(key -> name.blob(key.getBytes(UTF_8)));
+        }
+        return UUID.nameUUIDFromBytes(name.toByteArray());
+    }
+
+    private static UUID keyOfAuthor(Actor actor) {
+        return UUID.nameUUIDFromBytes(Arrays.copyOf(actor.bytes(), AUTHOR_BYTES));
+    }
+}

@@ -1,0 +1,50 @@
+package io.ibid.postgres.store;
+
+import io.ibid.core.threshold.StoreThreshold;
+import io.ibid.peer.runtime.OpenDatabase;
+
+/** The parts of a connector that Ibid's store holds. Thread-safe. */
+public final class ConnectorStore {
+    private final OpenDatabase database;
+    private final ConnectorFeed events;
+    private final StoredConfiguration configuration;
+    private final StoredCheckpoint checkpoint;
+    private final CheckpointedWriter writer;
+
+    public ConnectorStore(OpenDatabase database, int feed) {
+        this.database = database;
+        this.events = new ConnectorFeed(database, feed);
+        this.configuration = new StoredConfiguration(database.feeds(), feed);
+        this.checkpoint = new StoredCheckpoint(database.feeds(), feed, events, configuration);
+        this.writer = new CheckpointedWriter(database.feeds(), feed, events, configuration);
+    }
+
+    public StoredCheckpoint checkpoint() {
+        return checkpoint;
+    }
+
+    public CheckpointedWriter writer() {
+        return writer;
+    }
+
+    public OpenDatabase database() {
+        return database;
+    }
+
+    public ConnectorFeed feed() {
+        return events;
+    }
+
+    public StoredConfiguration configuration() {
+        return configuration;
+    }
+
+    /** Returns a time that the store's clock has not passed. That clock follows peers that are a little ahead. */
+    public static long latestClockMs() {
+        return System.currentTimeMillis() + StoreThreshold.CLOCK_ADOPTED_AHEAD_MS.value();
+    }
+
+    public TableRecords.Repair repairEndingNow() {
+        return new TableRecords.Repair(database.publishedCommit(), System.currentTimeMillis());
+    }
+}
