@@ -75,7 +75,9 @@ final class PostgresConnector implements Connector {
 
     private void planCopy(CopyPlan.Kind kind, List<String> uploads) throws InterruptedException {
         store.checkpoint()
-                .planCopy(CopyPlan.of(kind, uploads), UUID.randomUUID().toString());
+                .planCopy(
+                        CopyPlan.of(kind, uploads, store.database().clock().wallMs()),
+                        UUID.randomUUID().toString());
     }
 
     @Override

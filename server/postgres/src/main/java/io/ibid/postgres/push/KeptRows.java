@@ -37,6 +37,8 @@ final class KeptRows {
     /** A device that deletes within this time after a rejection may not have seen the undo yet. */
     private static final long UNDO_MS = 2_000;
 
+    private static final long AFTER_ALL_REJECTIONS_MS = HybridClock.milliseconds(Long.MAX_VALUE);
+
     private static final String RECENT_REJECTIONS = """
             SELECT collection, id, extract(epoch FROM rejected_at) * 1000 FROM ibid.rejections
             WHERE rejected_at > to_timestamp(?::bigint / 1000.0) AND collection = ANY (?::text[])""";
@@ -122,7 +124,7 @@ final class KeptRows {
                 .filter(time -> time != 0)
                 .mapToLong(HybridClock::milliseconds)
                 .min()
-                .orElse(System.currentTimeMillis() + UNDO_MS);
+                .orElse(AFTER_ALL_REJECTIONS_MS);
     }
 
     /** @param unmoved the rows whose references must stay too, which SET NULL and SET DEFAULT would change */

@@ -276,7 +276,7 @@ public final class PushLedger {
     private void endSharedActors(Connection sql, Actor actor) throws SQLException {
         if (exists) {
             try (PreparedStatement update = sql.prepareStatement(END_SHARED_ACTORS)) {
-                update.setLong(1, HybridClock.at(ConnectorStore.latestClockMs()));
+                update.setLong(1, HybridClock.at(store.database().feeds().latestClockMs()));
                 update.setString(2, slot);
                 update.setObject(3, keyOfAuthor(new Author(actor).connector().name()));
                 update.executeUpdate();

@@ -49,7 +49,7 @@ public final class CheckpointedWriter {
             throws InterruptedException {
         feeds.write(head -> {
             Image image = imageAt(head, expected);
-            long nowMs = System.currentTimeMillis();
+            long nowMs = head.wallMs();
             List<FeedEvent> encoded = added.apply(image).stream()
                     .map(event -> event.encode(nowMs))
                     .toList();

@@ -51,7 +51,7 @@ public final class ConnectorFeed {
 
     /** Adds {@code RetryMarker}s, which are harmless even if the write of an interrupted thread runs late. */
     public void append(List<ConnectorEvent> markers) throws InterruptedException {
-        long nowMs = System.currentTimeMillis();
+        long nowMs = database.clock().wallMs();
         List<FeedEvent> encoded =
                 markers.stream().map(marker -> marker.encode(nowMs)).toList();
         feeds.write(head -> head.newest().image().feeds().definitions().containsKey(feed)

@@ -1,6 +1,5 @@
 package io.ibid.postgres.store;
 
-import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.peer.runtime.OpenDatabase;
 
 /** The parts of a connector that Ibid's store holds. Thread-safe. */
@@ -39,12 +38,8 @@ public final class ConnectorStore {
         return configuration;
     }
 
-    /** Returns a time that the store's clock has not passed. That clock follows peers that are a little ahead. */
-    public static long latestClockMs() {
-        return System.currentTimeMillis() + StoreThreshold.CLOCK_ADOPTED_AHEAD_MS.value();
-    }
-
     public TableRecords.Repair repairEndingNow() {
-        return new TableRecords.Repair(database.publishedCommit(), System.currentTimeMillis());
+        return new TableRecords.Repair(
+                database.publishedCommit(), database.clock().wallMs());
     }
 }

@@ -37,7 +37,11 @@ public record CopyPlan(
     }
 
     public static CopyPlan of(Kind kind, List<String> uploads) {
-        return new CopyPlan(kind, uploads, System.currentTimeMillis(), Value.Struct.EMPTY, true, false);
+        return of(kind, uploads, System.currentTimeMillis());
+    }
+
+    public static CopyPlan of(Kind kind, List<String> uploads, long startedMs) {
+        return new CopyPlan(kind, uploads, startedMs, Value.Struct.EMPTY, true, false);
     }
 
     CopyPlan afterLostEvents() {

@@ -88,7 +88,7 @@ public final class StoredConfiguration {
      * later.
      */
     public void listLosses() throws InterruptedException {
-        long ms = ConnectorStore.latestClockMs();
+        long ms = feeds.latestClockMs();
         if (ms - resyncedMs() > RESYNCED_PRECISION_MS) {
             store(RESYNCED_MS, Value.of(ms));
         }

@@ -11,6 +11,7 @@ import io.ibid.core.store.image.FeedSet;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.Outbox;
 import io.ibid.core.store.read.Published;
+import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.peer.runtime.thread.InFlight;
 import io.ibid.peer.runtime.thread.Loop;
 import java.util.concurrent.CompletableFuture;
@@ -114,6 +115,11 @@ public final class FeedStore {
     /** See {@link FeedWork#closeGap}. */
     public void closeGap() throws InterruptedException {
         write(FeedWork::closeGap);
+    }
+
+    /** Returns a time that the store's clock has not passed. That clock follows peers that are a little ahead. */
+    public long latestClockMs() {
+        return database.clock().wallMs() + StoreThreshold.CLOCK_ADOPTED_AHEAD_MS.value();
     }
 
     /** Returns the settings under which a connector writes documents. */
