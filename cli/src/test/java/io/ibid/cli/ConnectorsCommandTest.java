@@ -110,7 +110,12 @@ final class ConnectorsCommandTest {
 
             assertThat(setup.err()).contains("\"passwordHash\"", "keyless is left out");
             assertThat(Files.readString(Path.of(file)))
-                    .contains("omit: [passwordHash]", "# id: [uid]", "# id: [shop_id, uid]", "has no primary key");
+                    .contains(
+                            "columns: [id, uid, shop_id]",
+                            "omit: []",
+                            "# id: [uid]",
+                            "# id: [shop_id, uid]",
+                            "has no primary key");
             assertThat(local("connectors", "setup", "shop", address, password, "--write-config", file)
                             .err())
                     .contains("exists already");
@@ -136,6 +141,7 @@ final class ConnectorsCommandTest {
                     .contains("shop_id")
                     .doesNotContain("secret");
             updateTables(postgres, Path.of(file));
+            decideNewColumns(postgres);
             succeed("connectors delete shop");
             assertThat(run(KEY, "connectors create shop --keep postgres --table", "\"Staff\"", address, password)
                             .err())
@@ -143,6 +149,17 @@ final class ConnectorsCommandTest {
             awaitDocuments("SELECT passwordHash FROM Staff", "{\"passwordHash\":\"secret\"}");
             succeed("connectors delete shop");
         }
+    }
+
+    private void decideNewColumns(LocalPostgres postgres) {
+        postgres.sql(DATABASE, "ALTER TABLE \"Staff\" ADD \"pushToken\" text DEFAULT 'p'");
+        awaitShown("pushToken");
+        String column = "\"Staff\".\"pushToken\"";
+        assertThat(succeed("connectors show shop")).contains("--allow-column '" + column + "'");
+        succeed("connectors update shop --allow-column", column);
+        awaitDocuments("SELECT pushToken FROM Staff", "{\"pushToken\":\"p\"}");
+        succeed("connectors update shop --omit-column", column);
+        awaitDocuments("SELECT pushToken FROM Staff", "{}");
     }
 
     private void updateTables(LocalPostgres postgres, Path file) throws IOException {
@@ -155,7 +172,7 @@ final class ConnectorsCommandTest {
                         .out());
         succeed("connectors update shop --table stock --counter stock.n --remove-table", "\"a: #b.c\"");
         assertThat(succeed("connectors show shop"))
-                .contains("\"omit\":[\"passwordHash\"]", "[\"stock.n\"]")
+                .contains("\"columns\":[\"id\",\"uid\",\"shop_id\"]", "[\"stock.n\"]")
                 .doesNotContain("#b");
         awaitDocuments("SELECT sum(n) AS n FROM stock", "{\"n\":55}");
 

@@ -9,6 +9,7 @@ import io.ibid.server.http.Fields;
 import io.ibid.transfer.message.CommandFailure;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -51,12 +52,24 @@ final class ConnectorTables {
             description = "For update: a counter that becomes a plain field. Repeatable.")
     private List<String> removedCounters = new ArrayList<>();
 
+    @Option(
+            names = "--allow-column",
+            paramLabel = "TABLE.COLUMN",
+            description = "For update: a column that syncs from now on, such as one that is held back. Repeatable.")
+    private List<String> allowedColumns = new ArrayList<>();
+
+    @Option(
+            names = "--omit-column",
+            paramLabel = "TABLE.COLUMN",
+            description = "For update: a column that does not sync, and leaves the documents. Repeatable.")
+    private List<String> omittedColumns = new ArrayList<>();
+
     boolean hasFile() {
         return file != null;
     }
 
     boolean hasFlags() {
-        return Stream.of(tables, readOnly, counters, removedTables, removedCounters)
+        return Stream.of(tables, readOnly, counters, removedTables, removedCounters, allowedColumns, omittedColumns)
                 .anyMatch(list -> !list.isEmpty());
     }
 
@@ -82,12 +95,17 @@ final class ConnectorTables {
                     ? Value.Struct.EMPTY
                     : Value.Struct.EMPTY.with("tables", new TablesEdit(read(file)).tables());
         }
+        if (!Collections.disjoint(allowedColumns, omittedColumns)) {
+            throw CommandFailure.usage("--allow-column and --omit-column name the same column; choose one of them");
+        }
         TablesEdit edit = new TablesEdit(connector.get());
         removedCounters.forEach(counter -> edit.setCounter(counter, false));
         removedTables.forEach(edit::remove);
         tables.forEach(table -> edit.put(table, false));
         readOnly.forEach(table -> edit.put(table, true));
         counters.forEach(counter -> edit.setCounter(counter, true));
+        allowedColumns.forEach(column -> edit.setSynced(column, true));
+        omittedColumns.forEach(column -> edit.setSynced(column, false));
         return Value.Struct.EMPTY.with("tables", edit.tables());
     }
 

@@ -13,6 +13,7 @@ import io.ibid.postgres.table.OptionsDraft;
 import io.ibid.postgres.table.SetupSql;
 import io.ibid.postgres.table.TableChoice;
 import io.ibid.server.feed.Connector;
+import io.ibid.server.feed.ConnectorStatus;
 import io.ibid.server.http.Fields;
 import io.ibid.transfer.message.CommandFailure;
 import io.ibid.transfer.message.FileErrors;
@@ -273,7 +274,7 @@ public final class ConnectorsCommand extends ResourceCommand {
                 action == Action.SETUP || action == Action.CREATE || action == Action.UPDATE;
             case "--user", "--write-config" -> action == Action.SETUP;
             case "--counter", "--retention", "--wait" -> action == Action.CREATE || action == Action.UPDATE;
-            case "--remove-table", "--remove-counter" -> action == Action.UPDATE;
+            case "--remove-table", "--remove-counter", "--allow-column", "--omit-column" -> action == Action.UPDATE;
             case "--keep" -> action == Action.CREATE || action == Action.UPDATE || action == Action.RESYNC;
             case "--rejection", "--all" -> action == Action.RETRY || action == Action.GIVE_UP;
             case "--force" -> action == Action.DELETE;
@@ -432,9 +433,15 @@ public final class ConnectorsCommand extends ResourceCommand {
         StringJoiner lines = new StringJoiner(System.lineSeparator());
         for (String field : fields) {
             Value value = connector.get(field);
-            if (!(value instanceof Value.Null)) {
+            String label = field + " ".repeat(width - field.length() + 1);
+            if (field.equals(ConnectorStatus.NEW_COLUMNS) && value instanceof Value.Array(List<Value> reports)) {
+                reports.stream()
+                        .map(report -> new Fields((Value.Struct) report))
+                        .forEach(report -> lines.add(
+                                label + Printable.line(report.text("message") + ". " + report.text("remedy"))));
+            } else if (!(value instanceof Value.Null)) {
                 String text = value instanceof Value.Text(String plain) ? Printable.line(plain) : Printable.json(value);
-                lines.add(field + " ".repeat(width - field.length() + 1) + text);
+                lines.add(label + text);
             }
         }
         print(connector, lines.toString());

@@ -14,6 +14,7 @@ import io.ibid.postgres.table.ConnectorSettings;
 import io.ibid.postgres.table.Halt;
 import io.ibid.postgres.table.Table;
 import io.ibid.postgres.table.TableChoice;
+import io.ibid.postgres.table.TableShape;
 import io.ibid.postgres.waiting.WaitSetting;
 import io.ibid.server.feed.Connector;
 import io.ibid.server.feed.ConnectorType;
@@ -22,6 +23,7 @@ import io.ibid.server.routing.Role;
 import java.security.SecureRandom;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -132,7 +134,7 @@ public final class PostgresConnectorType implements ConnectorType {
     @Override
     public Value.Struct describe(Fields configuration) {
         return ConnectorSettings.parse(configuration)
-                .describe()
+                .describe(collection -> TableRecords.shapeIn(configuration, collection))
                 .with("type", Value.of(POSTGRES))
                 .with(WaitSetting.FIELD, Value.of(WaitSetting.seconds(configuration)))
                 .with(StoredConfiguration.SLOT, configuration.get(StoredConfiguration.SLOT));
@@ -147,7 +149,7 @@ public final class PostgresConnectorType implements ConnectorType {
             return;
         }
         try (Connection sql = settings.connect()) {
-            for (Table table : Catalog.check(sql, settings.only(update.changed()))) {
+            for (Table table : Catalog.check(sql, inEffect(sql, settings.only(update.changed()), configuration))) {
                 boolean isNew = update.earlier(table.choice()) == null;
                 if (isNew && keep == null && ConnectedDocuments.hasDocuments(database, table.collection())) {
                     requireUploadable(sql, table);
@@ -164,10 +166,21 @@ public final class PostgresConnectorType implements ConnectorType {
     public List<String> warnings(Fields configuration) {
         ConnectorSettings settings = ConnectorSettings.parse(configuration);
         try (Connection sql = settings.connect()) {
-            return Catalog.warnings(sql, settings);
+            return Catalog.warnings(sql, inEffect(sql, settings, configuration));
         } catch (SQLException e) {
             return List.of("the tables' triggers could not be checked, because " + SqlErrors.describe(e));
         }
+    }
+
+    /** Returns the settings as the running connector applies them, after renames and with the columns that it holds back. */
+    private static ConnectorSettings inEffect(Connection sql, ConnectorSettings settings, Fields configuration)
+            throws SQLException {
+        List<TableChoice> tables = new ArrayList<>();
+        for (TableChoice table : settings.tables()) {
+            tables.add(TableShape.optionsInEffect(
+                    sql, settings, table, TableRecords.shapeIn(configuration, table.collection())));
+        }
+        return settings.only(tables);
     }
 
     private static void requireUploadable(Connection sql, Table table) throws SQLException {

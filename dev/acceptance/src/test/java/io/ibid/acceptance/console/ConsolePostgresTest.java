@@ -40,6 +40,9 @@ class ConsolePostgresTest {
             assertThat(browser.find("tbody").getText()).contains("orders \"o1\"", "<b>bold</b>", "23514");
             assertThat(browser.text()).doesNotContain(postgres.password());
 
+            postgres.sql(DATABASE, "ALTER TABLE orders ADD api_key text");
+            browser.awaitText("--omit-column orders.api_key");
+
             site.execute("UPDATE orders SET client = 7");
             browser.awaitText("1 write set aside");
             browser.awaitText("Waiting");

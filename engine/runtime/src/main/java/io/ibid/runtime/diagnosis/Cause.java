@@ -83,6 +83,8 @@ public enum Cause {
     CONNECTOR_FAILING("Run ibid connectors show for the cause."),
     CONNECTOR_BEHIND("Look for locks and large transactions in PostgreSQL."),
     TABLE_MISSING("If a table is gone for good, remove it with ibid connectors update."),
+    COLUMN_HELD_BACK("Run ibid connectors show, and then allow or omit the column with ibid connectors update."),
+    SECRET_SYNCS("Run ibid connectors show, and then allow or omit the column with ibid connectors update."),
     WRITES_WAITING("Run ibid connectors show for the cause and its remedy."),
     WAL_RETAINED("Let the connector catch up, resync it, or delete it."),
     OBJECT_STORE(

@@ -3,6 +3,7 @@ package io.ibid.server.feed;
 import io.ibid.core.value.Value;
 import io.ibid.runtime.diagnosis.Cause;
 import io.ibid.runtime.diagnosis.Finding;
+import io.ibid.server.http.Fields;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -73,6 +74,7 @@ final class ConnectorDiagnosis {
                     null,
                     showsErrors ? String.join(", ", progress.missingTables()) : null));
         }
+        findings.addAll(newColumns(connector, showsErrors));
         Connector.Problem refusal = connector.waiting().problem();
         if (refusal != null) {
             findings.add(new Finding(
@@ -93,6 +95,29 @@ final class ConnectorDiagnosis {
                             + " MiB of WAL, which can fill its disk."));
         }
         return findings;
+    }
+
+    /** A column that the option {@code columns} lacks is no finding, since that option asks for it to stay out. */
+    private static List<Finding> newColumns(ConnectorStatus connector, boolean showsErrors) {
+        if (!(connector.settings().get(ConnectorStatus.NEW_COLUMNS) instanceof Value.Array(List<Value> reports))) {
+            return List.of();
+        }
+        return reports.stream()
+                .map(report -> new Fields((Value.Struct) report))
+                .filter(report -> !report.text("state").equals("unlisted"))
+                .map(report -> {
+                    boolean syncs = report.text("state").equals("syncs");
+                    return new Finding(
+                            syncs ? Cause.SECRET_SYNCS : Cause.COLUMN_HELD_BACK,
+                            "The connector " + connector.name() + (syncs ? " syncs" : " holds back")
+                                    + " a new column that may hold a secret.",
+                            null,
+                            connector.name(),
+                            null,
+                            showsErrors ? report.text("remedy") : null,
+                            showsErrors ? report.text("message") : null);
+                })
+                .toList();
     }
 
     private static Finding finding(Cause cause, ConnectorStatus connector, String message) {

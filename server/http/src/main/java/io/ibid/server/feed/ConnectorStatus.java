@@ -18,4 +18,7 @@ public record ConnectorStatus(
         UnappliedWrites.Waiting waiting,
         long pendingEvents,
         long pendingBytes,
-        double pushLagSeconds) {}
+        double pushLagSeconds) {
+    /** The field of the settings that reports the columns which migrations have brought. It is missing if there are none. */
+    public static final String NEW_COLUMNS = "newColumns";
+}

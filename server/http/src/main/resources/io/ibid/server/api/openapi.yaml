@@ -1931,6 +1931,13 @@ components:
         waitingBytes: *int64
         waitingSince: {<<: *time, nullable: true}
         missingTables: {type: array, items: {type: string}, description: The tables that no longer exist. The others stream.}
+        newColumns:
+          type: array
+          description: The columns that migrations have brought, if they do not sync or may hold secrets. Absent if there are none.
+          items:
+            type: object
+            required: [column, state, message, remedy]
+            properties: {column: {type: string}, state: {type: string, enum: [heldBack, unlisted, syncs]}, message: {type: string}, remedy: {type: string}}
         waitingCause: {type: string, nullable: true, description: Why PostgreSQL refuses the oldest one that it refuses.}
         waitingRemedy: {type: string, nullable: true}
         pullLagSeconds: {type: number, description: How long after its commit the newest transaction of PostgreSQL was stored.}

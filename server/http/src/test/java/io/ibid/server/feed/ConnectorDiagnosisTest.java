@@ -12,6 +12,7 @@ import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import java.time.Instant;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 final class ConnectorDiagnosisTest {
@@ -46,6 +47,29 @@ final class ConnectorDiagnosisTest {
                         status(FAILING, LAG_SECONDS_MAX, 0, RETAINED_WAL_BYTES_MAX),
                         status(HALTED, LAG_SECONDS_MAX, 0, RETAINED_WAL_BYTES_MAX)))
                 .containsExactly("connector_halted", "connector_failing", "wal_retained", "wal_retained");
+    }
+
+    @Test
+    void a_new_column_is_a_finding_if_it_needs_a_decision() {
+        List<Value> reports = Stream.of("unlisted", "heldBack", "syncs")
+                .map(state -> Json.parse(
+                        "{\"state\":\"" + state + "\",\"message\":\"t.token\",\"remedy\":\"Allow t.token.\"}"))
+                .toList();
+        ConnectorStatus status = new ConnectorStatus(
+                "shop",
+                Instant.EPOCH,
+                Value.Struct.EMPTY.with(ConnectorStatus.NEW_COLUMNS, new Value.Array(reports)),
+                status(STREAMING, 0, 0, 0).progress(),
+                UnappliedWrites.Waiting.NONE,
+                0,
+                0,
+                0);
+
+        assertThat(causes(status)).containsExactly("column_held_back", "secret_syncs");
+        assertThat(Json.write(ConnectorDiagnosis.of(List.of(status), true).getFirst()))
+                .contains("Allow t.token.");
+        assertThat(Json.write(ConnectorDiagnosis.of(List.of(status), false).getFirst()))
+                .doesNotContain("t.token");
     }
 
     @Test

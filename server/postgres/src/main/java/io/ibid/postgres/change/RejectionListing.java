@@ -53,7 +53,8 @@ public record RejectionListing(
 
     public static RejectionListing ofWaiting(WaitingWrite write, @Nullable Table table, long waitMs) {
         Instant until = Instant.ofEpochMilli(write.sinceMs() + waitMs);
-        return of(write.sequence(), table, write.event(), write.refusal(), until);
+        ConnectorEvent listed = table == null ? write.event() : new RowChange(table, write.event()).listedEvent();
+        return of(write.sequence(), table, listed, write.refusal(), until);
     }
 
     private static RejectionListing of(

@@ -66,6 +66,14 @@ public record RowChange(Table table, ConnectorEvent event) {
         return null;
     }
 
+    /** Returns the {@link Table#heldFields} to which the event gives a value. */
+    public List<String> writtenHeldFields() {
+        return table.heldFields().stream()
+                .filter(name -> isChanged(name)
+                        && !ColumnValues.isNull(orEmpty(event.after()).get(name)))
+                .toList();
+    }
+
     /** Whether the event only reports values that have lost a conflict. */
     public boolean isLoss() {
         return event.origin() == ConnectorEvent.Origin.LOSS;
@@ -229,6 +237,7 @@ public record RowChange(Table table, ConnectorEvent event) {
                 .filter(column -> isChanged(field(column)))
                 .forEach(column -> changed.put(column.name(), ColumnValues.orNull(newValue(column))));
         table.foreignScopeFields(event.key().id().value(), after).forEach(name -> changed.put(name, after.get(name)));
+        writtenHeldFields().forEach(name -> changed.put(name, after.get(name)));
         return changed.build();
     }
 

@@ -181,6 +181,9 @@ final class Confirmation {
                         && Collisions.isFirst(new RowChange(table, event), outcome.refusal())) {
                     settlement.collide(event);
                 }
+                if (outcome != null && table != null && event.origin() != ConnectorEvent.Origin.LOSS) {
+                    settlement.unset(event.key(), new RowChange(table, event).writtenHeldFields());
+                }
                 onSettled.accept(event, outcome != null);
             } else if (write == null) {
                 List<UUID> queues = WaitingWrite.queuesOf(event, session.settings());

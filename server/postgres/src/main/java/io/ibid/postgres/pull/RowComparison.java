@@ -138,6 +138,8 @@ public final class RowComparison {
             if (column != null
                     && !column.isGenerated()
                     && !column.isReadOnly()
+                    // A value that the row has got while its column was held back is the newer one.
+                    && (!table.choice().asksFor(name) || ColumnValues.isNull(expected.get(name)))
                     && !ColumnValues.isNull(own)
                     && !ColumnValues.areSame(own, expected.get(name))) {
                 wanted = wanted.with(name, own);

@@ -4,8 +4,11 @@ import static io.ibid.postgres.store.ConnectorThreshold.CONNECTOR_STATEMENT_MS;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
+import io.ibid.core.store.image.ConnectorEvent;
+import io.ibid.core.value.Value;
 import io.ibid.postgres.change.Refusal;
 import io.ibid.postgres.session.SqlErrors;
+import io.ibid.postgres.table.HiddenValues;
 import io.ibid.postgres.table.SearchPath;
 import io.ibid.postgres.table.Sql;
 import io.ibid.postgres.table.Table;
@@ -190,12 +193,41 @@ final class Attempts {
         } else if (!isRaised && refusal.mayPassLater() && steps.size() == 1 && isMalformed(steps.getFirst(), error)) {
             refusal = Refusal.ofSyntax(error);
         }
+        if (kind != AttemptFailure.Kind.LOCKED
+                && kind != AttemptFailure.Kind.TIMED_OUT
+                && HiddenValues.mayBeQuotedBy(error)) {
+            refusal = new Refusal(
+                    refusal.sqlState(),
+                    refusal.constraint(),
+                    redacted(steps, String.valueOf(error.getMessage())),
+                    refusal.mayPassLater());
+        }
         return new AttemptFailure(
                 refusal,
                 kind,
                 Objects.requireNonNullElse(error.getTable(), ""),
                 String.valueOf(error.getDetail()),
                 null);
+    }
+
+    /** A group of writes is bisected before one is rejected, so only the message of a single write reaches a device. */
+    private String redacted(List<RowWrite> steps, String message) throws SQLException {
+        if (steps.size() != 1) {
+            return message;
+        }
+        ConnectorEvent event = steps.getFirst().change().event();
+        try {
+            return HiddenValues.redact(
+                    sql,
+                    steps.getFirst().table(),
+                    event.key().id().value(),
+                    Objects.requireNonNullElse(event.after(), Value.NULL),
+                    message);
+        } catch (SQLException unread) {
+            Sql.execute(sql, "ROLLBACK TO SAVEPOINT attempt");
+            return "the message may quote a hidden column, and could not be checked (SQLSTATE " + unread.getSQLState()
+                    + "); PostgreSQL's log has it";
+        }
     }
 
     /** A table whose trigger never returns would otherwise cost the full limit for each of its writes. */

@@ -1,5 +1,6 @@
 package io.ibid.postgres.session;
 
+import io.ibid.postgres.store.CopyPlan;
 import io.ibid.postgres.store.Reread;
 import io.ibid.postgres.store.StoredConfiguration;
 import io.ibid.postgres.store.TableRecords;
@@ -7,9 +8,11 @@ import io.ibid.postgres.table.Catalog;
 import io.ibid.postgres.table.CatalogVersions;
 import io.ibid.postgres.table.ConnectorSettings;
 import io.ibid.postgres.table.Halt;
+import io.ibid.postgres.table.NewColumn;
 import io.ibid.postgres.table.Replacements;
 import io.ibid.postgres.table.Table;
 import io.ibid.postgres.table.TableChoice;
+import io.ibid.postgres.table.TableName;
 import io.ibid.postgres.table.TableShape;
 import io.ibid.postgres.wal.BriefRead;
 import io.ibid.postgres.wal.ChangeStream;
@@ -83,6 +86,10 @@ public final class FollowedTables implements ChangeStream.Tables {
             return Catalog.publicationOid(sql, settings);
         } catch (Halt incomplete) {
             configuration.storePublication(0);
+            if (!Catalog.exists(sql, TableName.POSITIONS)) {
+                throw new PublicationOutage(
+                        "the schema ibid, or its table ibid.positions, does not exist", SqlErrors.SCHEMA_REMEDY);
+            }
             throw new PublicationOutage(
                     String.valueOf(incomplete.getMessage()),
                     "All tables are read again once you " + incomplete.remedy() + ".");
@@ -178,8 +185,22 @@ public final class FollowedTables implements ChangeStream.Tables {
                 .keySet()
                 .removeIf(collection -> !later.getOrDefault(collection, "").equals(versions.get(collection)));
         configuration.updateTables(records -> recorded(records, shapes, obstacles));
+        logNewColumns(stored, shapes);
         publish(shapes, obstacles, absent, versions);
         return later.equals(view.versions);
+    }
+
+    private void logNewColumns(TableRecords before, Map<String, TableShape> shapes) {
+        for (TableChoice choice : settings.tables()) {
+            TableShape shape = shapes.get(choice.collection());
+            if (shape != null) {
+                List<NewColumn> logged = NewColumn.in(before.shape(choice.collection()), settings.name(), choice);
+                NewColumn.in(shape.encode(), settings.name(), choice).stream()
+                        .filter(column -> !logged.contains(column))
+                        .forEach(column -> LOG.warn(
+                                "In the connector {}, {}. {}", settings.name(), column.message(), column.remedy()));
+            }
+        }
     }
 
     private static TableRecords recorded(
@@ -190,6 +211,13 @@ public final class FollowedTables implements ChangeStream.Tables {
             Reread reread = Reread.after(shape.change());
             records = records.withShape(collection, shape.encode());
             records = reread == null ? records : records.withReread(collection, reread);
+            List<String> withdrawn = shape.withdrawnFields();
+            if (!withdrawn.isEmpty()) {
+                records = records.withReread(
+                        collection,
+                        Reread.whole(
+                                "a column no longer syncs", CopyPlan.of(CopyPlan.Kind.FIRST, List.of()), withdrawn));
+            }
         }
         for (String collection : obstacles.keySet()) {
             records = records.withReread(collection, Reread.whole("it was paused"));

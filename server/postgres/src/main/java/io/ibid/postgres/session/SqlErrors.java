@@ -4,6 +4,7 @@ import io.ibid.postgres.table.Halt;
 import java.sql.BatchUpdateException;
 import java.sql.SQLException;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.util.PSQLException;
 import org.postgresql.util.ServerErrorMessage;
@@ -17,6 +18,14 @@ public final class SqlErrors {
 
     /** An invalid sequence of bytes, and a character that Unicode lacks. */
     private static final Set<String> UNREADABLE_TEXT = Set.of("22021", "22P05");
+
+    /** An unknown table, and an unknown schema. */
+    private static final Set<String> UNDEFINED = Set.of("42P01", "3F000");
+
+    private static final Pattern OWN_SCHEMA = Pattern.compile("\\bibid\\b");
+
+    static final String SCHEMA_REMEDY =
+            "Run the SQL of `ibid connectors setup` again, and then `ibid connectors resync` with --keep postgres or --keep ibid.";
 
     private SqlErrors() {}
 
@@ -52,6 +61,9 @@ public final class SqlErrors {
         String state = String.valueOf(unwrapped(failure).getSQLState());
         if (state.startsWith("28")) {
             return "Check the role and pg_hba.conf, or give the new password with `ibid connectors update`.";
+        }
+        if (UNDEFINED.contains(state) && OWN_SCHEMA.matcher(describe(failure)).find()) {
+            return SCHEMA_REMEDY;
         }
         if (state.equals("42501")) {
             return "Grant that privilege to the connector's role. The SQL of `ibid connectors setup` grants those it can find.";

@@ -158,7 +158,7 @@ public final class ConnectorDocumentWriter {
     /** Removes those of these fields that a document has. */
     public void unset(DocumentKey key, List<String> fields) {
         Value.Struct document = fields.isEmpty() ? null : ConnectedDocuments.document(head, key);
-        if (document != null) {
+        if (document != null && transaction.source().find(key.collection(), key.id(), Typing.FLEXIBLE) != null) {
             modify(
                     key,
                     fields.stream()

@@ -28,7 +28,11 @@ final class FieldUpdates {
     FieldUpdates(Table table, Row present, Value.Struct wanted) {
         this.present = present;
         Value.Struct document = present.document();
-        table.omitted().forEach(name -> remove(Path.of(name), document.get(name)));
+        for (String name : table.omitted()) {
+            if (!table.heldFields().contains(name)) {
+                remove(Path.of(name), document.get(name));
+            }
+        }
         table.foreignScopeFields(present.id(), document).forEach(name -> remove(Path.of(name), document.get(name)));
         for (Column column : table.columns()) {
             Value want = wanted.get(column.name());

@@ -1,6 +1,7 @@
 package io.ibid.postgres.store;
 
 import io.ibid.core.value.Value;
+import io.ibid.server.http.Fields;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +17,11 @@ public record TableRecords(Value.Struct configuration) {
 
     /** Returns a missing value if the table has not been read. */
     public Value shape(String collection) {
-        return part(SHAPES).get(collection);
+        return shapeIn(new Fields(configuration), collection);
+    }
+
+    public static Value shapeIn(Fields configuration, String collection) {
+        return configuration.get(SHAPES) instanceof Value.Struct shapes ? shapes.get(collection) : Value.MISSING;
     }
 
     public TableRecords withShape(String collection, Value shape) {

@@ -26,6 +26,7 @@ public final class CatalogVersions {
                                WHERE t.oid = type)) FROM used) END), ' ' ORDER BY attnum)
                FROM pg_attribute a WHERE attrelid = c.oid AND attnum > 0),
               (SELECT sum(xmin::text::bigint) FROM pg_index WHERE indrelid = c.oid AND indisunique),
+              CASE WHEN relrowsecurity THEN (SELECT sum(xmin::text::bigint) FROM pg_policy WHERE polrelid = c.oid) END,
               (SELECT r.oid FROM pg_publication_rel r WHERE prrelid = c.oid AND prpubid = p.oid),
               CASE WHEN relhassubclass THEN
                 (WITH RECURSIVE parts (oid) AS (SELECT c.oid UNION SELECT inhrelid FROM parts JOIN pg_inherits ON inhparent = oid)
@@ -33,7 +34,7 @@ public final class CatalogVersions {
                  FROM parts) END)
             FROM (VALUES %s) chosen (collection, schema_name, table_name)
             LEFT JOIN pg_namespace n ON nspname = schema_name
-            LEFT JOIN LATERAL (SELECT oid, xmin, relhassubclass FROM pg_class
+            LEFT JOIN LATERAL (SELECT oid, xmin, relhassubclass, relrowsecurity FROM pg_class
                                WHERE relnamespace = n.oid AND relname = table_name LIMIT 1) c ON true
             LEFT JOIN pg_publication p ON pubname = %s""";
 

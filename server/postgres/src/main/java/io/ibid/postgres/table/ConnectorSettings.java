@@ -1,11 +1,15 @@
 package io.ibid.postgres.table;
 
 import io.ibid.core.value.Value;
+import io.ibid.server.feed.ConnectorStatus;
 import io.ibid.server.http.Fields;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /** What the user has chosen for a connector: its name, its database and its tables. Immutable. */
@@ -18,19 +22,17 @@ public final class ConnectorSettings {
     private final String name;
     private final Address address;
     private final List<TableChoice> tables;
-    private final Value.Struct description;
+    private final Fields fields;
 
     private ConnectorSettings(Fields fields) {
         name = requireName(fields.text("name"));
         address = new Address(fields);
         tables = TableChoice.parse(fields);
-        description = describeTables(fields, tables)
-                .put("postgres", Value.of(address.url()))
-                .build();
+        this.fields = fields;
     }
 
     /** The three lists are lists of names, also if the request had the options of each table. */
-    private static Value.Struct.Builder describeTables(Fields fields, List<TableChoice> tables) {
+    private Value.Struct.Builder describeTables(Function<String, Value> shapes) {
         Value.Struct.Builder shown = Value.Struct.builder();
         if (!(fields.get("tables") instanceof Value.Struct)) {
             TableChoice.FIELDS.forEach(list -> shown.put(list, TableOptions.texts(fields.texts(list))));
@@ -39,13 +41,19 @@ public final class ConnectorSettings {
         List<String> writable = new ArrayList<>();
         List<String> readOnly = new ArrayList<>();
         List<String> counters = new ArrayList<>();
+        Value.Struct.Builder options = Value.Struct.builder();
+        Map<TableName, TableOptions> given = TableChoice.options(fields);
         for (TableChoice table : tables) {
+            Map<String, String> renamed = TableShape.renamedIn(shapes.apply(table.collection()), table);
+            TableOptions current =
+                    Objects.requireNonNull(given.get(table.name())).after(renamed);
+            options.put(current.key(), current.values());
             String name = table.name().toFlag();
             (table.isReadOnly() ? readOnly : writable).add(name);
-            table.counters().forEach(column -> counters.add(name + "." + TableName.flagPart(column)));
+            table.counters()
+                    .forEach(column ->
+                            counters.add(name + "." + TableName.flagPart(renamed.getOrDefault(column, column))));
         }
-        Value.Struct.Builder options = Value.Struct.builder();
-        TableChoice.options(fields).values().forEach(table -> options.put(table.key(), table.values()));
         return shown.put("tables", TableOptions.texts(writable))
                 .put("readOnly", TableOptions.texts(readOnly))
                 .put("counters", TableOptions.texts(counters))
@@ -56,7 +64,7 @@ public final class ConnectorSettings {
         this.name = all.name;
         this.address = all.address;
         this.tables = tables;
-        this.description = all.description;
+        this.fields = all.fields;
     }
 
     /** Returns these settings for a check of some of the tables. */
@@ -121,7 +129,19 @@ public final class ConnectorSettings {
 
     /** Returns the settings that may be shown. */
     public Value.Struct describe() {
-        return description;
+        return describe(collection -> Value.MISSING);
+    }
+
+    /** Like {@link #describe()}, with what the stored shape of each collection knows about renamed and new columns. */
+    public Value.Struct describe(Function<String, Value> shapes) {
+        List<Value> newColumns = tables.stream()
+                .flatMap(table -> NewColumn.in(shapes.apply(table.collection()), name, table).stream())
+                .map(NewColumn::describe)
+                .toList();
+        return describeTables(shapes)
+                .put("postgres", Value.of(address.url()))
+                .put(ConnectorStatus.NEW_COLUMNS, newColumns.isEmpty() ? Value.MISSING : new Value.Array(newColumns))
+                .build();
     }
 
     /** Opens a connection with autocommit. */

@@ -120,8 +120,17 @@ public final class OptionsDraft {
             lines.add("    readOnly: true");
         }
         List<Column> secrets = SecretColumns.of(table);
-        if (!secrets.isEmpty()) {
-            lines.add("    omit: " + list(secrets.stream().map(Column::name)) + "  # these look like secrets");
+        if (secrets.isEmpty()) {
+            lines.add("    omit: []  # a new column syncs, unless it looks like a secret");
+        } else {
+            lines.add("    columns: "
+                    + list(table.all().stream()
+                            .filter(column -> !secrets.contains(column))
+                            .map(Column::name)));
+            comment(
+                    "    ",
+                    "New columns stay out, as do these, which look like secrets: "
+                            + list(secrets.stream().map(Column::name)));
         }
         for (Column secret : secrets) {
             boolean isRequired = Sql.exists(connection, IS_REQUIRED, table.oid(), secret.name());

@@ -120,7 +120,8 @@ public final class SetupSql {
               -- Row-level security must hide no row from the connector. The policy changes nothing for other roles.
               IF found_row.relrowsecurity AND NOT EXISTS (SELECT FROM pg_roles r WHERE rolname = login AND (rolsuper OR rolbypassrls
                   OR NOT found_row.relforcerowsecurity AND pg_has_role(r.oid, found_row.relowner, 'USAGE')
-                  OR EXISTS (SELECT FROM pg_policy WHERE polrelid = t AND polname = publication AND r.oid = ANY (polroles)))) THEN
+                  OR EXISTS (SELECT FROM pg_policy WHERE polrelid = t AND polname = publication AND r.oid = ANY (polroles)
+                             AND pg_get_expr(polqual, polrelid) = 'true'))) THEN
                 exclusive := exclusive || format('DROP POLICY IF EXISTS %1$I ON %2$s; '
                   'CREATE POLICY %1$I ON %2$s TO %3$I USING (true)', publication, t, login);
               END IF;

@@ -5,6 +5,7 @@ import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -36,6 +37,14 @@ public final class Table {
      */
     record Selection(UniqueKey uniqueKey, @Nullable TableFilter filter, Set<String> omitted, List<String> locator) {}
 
+    /**
+     * The fields that depend on the table's {@link ColumnHistory}.
+     *
+     * @param former the earlier names of each renamed column
+     */
+    private record FieldNames(
+            Map<String, List<String>> former, Set<String> hidden, Set<String> held, Set<String> withdrawn) {}
+
     private final TableName name;
     private final Selection selection;
     private final Storage storage;
@@ -52,20 +61,14 @@ public final class Table {
     private final List<Column> readOnlyColumns;
     private final Map<String, Column> byField = new HashMap<>();
 
-    /** The earlier names of each renamed column. */
-    private final Map<String, List<String>> formerNames;
+    private final FieldNames fieldNames;
 
     Table(TableChoice choice, Storage storage, Selection selection, List<Column> all) {
-        this(choice, storage, selection, all, Map.of());
+        this(choice, storage, selection, all, new FieldNames(Map.of(), selection.omitted, Set.of(), Set.of()));
     }
 
-    private Table(
-            TableChoice choice,
-            Storage storage,
-            Selection selection,
-            List<Column> all,
-            Map<String, List<String>> formerNames) {
-        this.formerNames = formerNames;
+    private Table(TableChoice choice, Storage storage, Selection selection, List<Column> all, FieldNames fieldNames) {
+        this.fieldNames = fieldNames;
         this.selection = selection;
         this.name = choice.name();
         this.storage = storage;
@@ -180,15 +183,28 @@ public final class Table {
         return selection.filter != null;
     }
 
-    /** Returns the names of the columns that are left out. No document has a field of such a name. */
+    /** Returns the present and former names of the columns that are left out. No device may write such a field. */
     public Set<String> omitted() {
-        return selection.omitted;
+        return fieldNames.hidden;
+    }
+
+    /**
+     * Returns the {@link #omitted} fields of new columns that may still be allowed. Their values come from devices alone,
+     * so documents and rejections keep them. They lose all other omitted fields.
+     */
+    public Set<String> heldFields() {
+        return fieldNames.held;
+    }
+
+    /** Returns the {@link #omitted} fields that have synced earlier. */
+    public Set<String> withdrawnFields() {
+        return fieldNames.withdrawn;
     }
 
     public Value.Struct withoutOmitted(Value.Struct document) {
         Value.Struct rest = document;
-        for (String column : selection.omitted) {
-            rest = rest.with(column, Value.MISSING);
+        for (String column : fieldNames.hidden) {
+            rest = fieldNames.held.contains(column) ? rest : rest.with(column, Value.MISSING);
         }
         return rest;
     }
@@ -212,22 +228,28 @@ public final class Table {
     }
 
     Table withColumns(List<Column> others) {
-        return new Table(choice, storage, selection, others, formerNames);
+        return new Table(choice, storage, selection, others, fieldNames);
     }
 
-    /** @param renamed the present name of each column that had another */
-    Table withFormerNames(Map<String, String> renamed) {
+    Table with(ColumnHistory history) {
+        Map<String, String> renamed = history.renamed();
+        Set<String> hidden = new HashSet<>(selection.omitted);
+        hidden.addAll(history.hiddenFields());
         return new Table(
                 choice,
                 storage,
                 selection,
                 all,
-                renamed.keySet().stream().sorted().collect(Collectors.groupingBy(renamed::get)));
+                new FieldNames(
+                        renamed.keySet().stream().sorted().collect(Collectors.groupingBy(renamed::get)),
+                        Set.copyOf(hidden),
+                        history.heldFields(),
+                        history.withdrawnFields()));
     }
 
     /** Returns the names that a column had earlier, under which an older app still reads and writes it. */
     public List<String> formerNames(Column column) {
-        return formerNames.getOrDefault(column.name(), List.of());
+        return fieldNames.former.getOrDefault(column.name(), List.of());
     }
 
     /** Returns this table with only its key, these other columns, and what its filter reads. */
@@ -269,6 +291,18 @@ public final class Table {
     /** Returns the query for the present value at a place of this row. */
     public String selectValue(List<@Nullable String> row, int place) {
         return "SELECT " + all.get(place).sqlName() + " FROM " + source() + whereKeys(List.of(keyTexts(row)));
+    }
+
+    /** Returns the query for the texts of a row's hidden columns up to a length, or null if the table hides none. */
+    @Nullable
+    String selectHidden(List<String> keyTexts, int charsMax) {
+        String texts = selection.omitted.stream()
+                .map(column -> "concat(" + Sql.identifier(column) + ")")
+                .collect(Collectors.joining(", "));
+        return texts.isEmpty()
+                ? null
+                : "SELECT v FROM (SELECT unnest(ARRAY[" + texts + "]) FROM " + source() + whereKeys(List.of(keyTexts))
+                        + ") hidden (v) WHERE length(v) <= " + charsMax;
     }
 
     private String whereKeys(List<List<String>> keys) {

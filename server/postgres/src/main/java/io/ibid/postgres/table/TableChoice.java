@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A table as the user has chosen it. Two choices are equal if they mean the same.
@@ -21,6 +22,8 @@ import java.util.stream.Collectors;
  * @param counters the columns to which devices add
  * @param listed the only columns that sync beside those of {@code _id}; none stands for all
  * @param omitted the columns that never sync
+ * @param allowed the columns that sync although they look like secrets
+ * @param choosesColumns whether the table has the option {@code columns} or {@code omit}, which may be empty
  * @param filter the DQL condition that the rows which sync meet; empty for all rows
  * @param otherDecimals applies to the columns that {@code decimals} lacks
  */
@@ -33,6 +36,8 @@ public record TableChoice(
         Set<String> counters,
         Set<String> listed,
         Set<String> omitted,
+        Set<String> allowed,
+        boolean choosesColumns,
         Set<String> readOnlyColumns,
         String filter,
         Map<String, Decimals> decimals,
@@ -54,8 +59,34 @@ public record TableChoice(
         return omitted.contains(column) || (!listed.isEmpty() && !listed.contains(column));
     }
 
+    /** Whether an option names the column as one that syncs. */
+    public boolean asksFor(String column) {
+        return Stream.of(allowed, listed, id, counters, readOnlyColumns).anyMatch(names -> names.contains(column));
+    }
+
+    /** Returns this choice with further omitted columns, and without asking for dropped ones. */
+    TableChoice restricted(List<String> heldBack, Set<String> dropped) {
+        UnaryOperator<Set<String>> remaining = names ->
+                names.stream().filter(column -> !dropped.contains(column)).collect(Collectors.toUnmodifiableSet());
+        return new TableChoice(
+                name,
+                collection,
+                isReadOnly,
+                isLog,
+                id,
+                counters,
+                dropped.containsAll(listed) ? listed : remaining.apply(listed), // an empty list would mean all columns
+                Stream.concat(omitted.stream(), heldBack.stream()).collect(Collectors.toUnmodifiableSet()),
+                remaining.apply(allowed),
+                choosesColumns,
+                readOnlyColumns,
+                filter,
+                decimals,
+                otherDecimals);
+    }
+
     /** Returns this choice for a table whose columns were renamed, given the new name of each old one. */
-    TableChoice after(Map<String, String> renamed) {
+    public TableChoice after(Map<String, String> renamed) {
         UnaryOperator<Set<String>> rename = names ->
                 names.stream().map(old -> renamed.getOrDefault(old, old)).collect(Collectors.toUnmodifiableSet());
         Map<String, Decimals> byNewName = new HashMap<>();
@@ -69,6 +100,8 @@ public record TableChoice(
                 rename.apply(counters),
                 rename.apply(listed),
                 rename.apply(omitted),
+                rename.apply(allowed),
+                choosesColumns,
                 rename.apply(readOnlyColumns),
                 filter,
                 Map.copyOf(byNewName),
@@ -129,7 +162,7 @@ public record TableChoice(
         for (String counter : request.texts("counters")) {
             String column = TableName.split(counter).getLast();
             tables.computeIfPresent(
-                    tableOf(counter, tables.keySet()), (name, options) -> options.withCounter(column, true));
+                    tableOf("counter", counter, tables.keySet()), (name, options) -> options.withCounter(column, true));
         }
         return tables;
     }
@@ -153,18 +186,18 @@ public record TableChoice(
         }
     }
 
-    static TableName tableOf(String counter, Set<TableName> names) {
-        List<String> parts = TableName.split(counter);
+    static TableName tableOf(String noun, String column, Set<TableName> names) {
+        List<String> parts = TableName.split(column);
         List<TableName> matching = names.stream()
                 .filter(name ->
                         parts.size() == 2 || (parts.size() == 3 && name.schema().equals(parts.getFirst())))
                 .filter(name -> name.table().equals(parts.get(parts.size() - 2)))
                 .toList();
         if (matching.size() > 1) {
-            throw Fields.invalid("the counter " + counter + " needs the schema of its table: " + matching);
+            throw Fields.invalid("the " + noun + " " + column + " needs the schema of its table: " + matching);
         }
         if (matching.isEmpty()) {
-            throw Fields.invalid("the counter " + counter + " is not TABLE.COLUMN for a table of the connector");
+            throw Fields.invalid("the " + noun + " " + column + " is not TABLE.COLUMN for a table of the connector");
         }
         return matching.getFirst();
     }

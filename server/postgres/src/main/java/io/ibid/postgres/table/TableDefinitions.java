@@ -57,6 +57,10 @@ final class TableDefinitions {
             FROM pg_attribute LEFT JOIN pg_collation c ON c.oid = attcollation
             WHERE attrelid = ?::oid AND attnum > 0 AND NOT attisdropped ORDER BY attnum""";
 
+    private static final String RESTRICTIVE_POLICIES = """
+            SELECT DISTINCT polname FROM pg_policy, unnest(polroles) role WHERE polrelid = ?::oid AND NOT polpermissive
+              AND CASE role WHEN 0 THEN true ELSE pg_has_role(role, 'USAGE') END ORDER BY 1""";
+
     private static final String PARTITIONS = """
             SELECT relfilenode FROM pg_partition_tree(?::oid::regclass)
             JOIN pg_class c ON c.oid = relid WHERE isleaf ORDER BY 1""";
@@ -136,16 +140,28 @@ final class TableDefinitions {
         Relation relation = relation(choice.name());
         Table table = table(choice, relation);
         if (relation.isSecured) {
-            throw new Halt(
-                    "row-level security hides rows of the table " + choice.name()
-                            + " from the connector, which needs the policy of `ibid connectors setup`"
-                            + " and no restrictive one, or an exemption by the server's administrator",
-                    "run ALTER ROLE " + Sql.identifier(user) + " BYPASSRLS");
+            throw hiddenRows(table);
         }
         requireLoggedIds(table);
         requireUpdatable(table);
         requirePublished(choice.name(), relation);
         return table;
+    }
+
+    private Halt hiddenRows(Table table) throws SQLException {
+        String cause = "row-level security hides rows of the table " + table.name() + " from the connector";
+        String setup = "repeat the SQL of `ibid connectors setup`";
+        String policy = publication + " ON " + table.name();
+        List<String> restrictive = Sql.strings(connection, RESTRICTIVE_POLICIES, table.oid());
+        return restrictive.isEmpty()
+                ? new Halt(
+                        cause,
+                        setup + ", or add just its policy as the table's owner; run DROP POLICY IF EXISTS " + policy
+                                + "; CREATE POLICY " + policy + " TO " + Sql.identifier(user) + " USING (true)")
+                : new Halt(
+                        cause + ", through the restrictive policy " + quoted(restrictive),
+                        "limit that policy to other roles and " + setup + "; or have an administrator run ALTER ROLE "
+                                + Sql.identifier(user) + " BYPASSRLS");
     }
 
     /** Like {@link #read}, but requires nothing that the setup provides. */
@@ -158,6 +174,7 @@ final class TableDefinitions {
         List<String> names =
                 attributes(relation(table.name())).stream().map(Attribute::name).toList();
         requireColumns(table.choice(), "columns", table.choice().listed(), names);
+        requireColumns(table.choice(), "allow", table.choice().allowed(), names);
         List<String> decimals =
                 table.all().stream().filter(Column::isDecimal).map(Column::name).toList();
         requireColumns(table.choice(), "decimals", table.choice().decimals().keySet(), decimals);

@@ -26,11 +26,12 @@ record TableOptions(String key, Value.Struct values) {
     private static final String COUNTERS = "counters";
     private static final String COLUMNS = "columns";
     private static final String OMIT = "omit";
+    private static final String ALLOW = "allow";
     private static final String READ_ONLY_COLUMNS = "readOnlyColumns";
     private static final String FILTER = "filter";
     private static final String DECIMALS = "decimals";
-    private static final List<String> NAMES =
-            List.of(COLLECTION, READ_ONLY, LOG, ID, COUNTERS, COLUMNS, OMIT, READ_ONLY_COLUMNS, FILTER, DECIMALS);
+    private static final List<String> NAMES = List.of(
+            COLLECTION, READ_ONLY, LOG, ID, COUNTERS, COLUMNS, OMIT, ALLOW, READ_ONLY_COLUMNS, FILTER, DECIMALS);
 
     static TableOptions none(TableName name) {
         return new TableOptions(name.toExact(), Value.Struct.EMPTY);
@@ -57,6 +58,41 @@ record TableOptions(String key, Value.Struct values) {
         return new TableOptions(key, values.with(COUNTERS, counters.isEmpty() ? Value.MISSING : texts(counters)));
     }
 
+    TableOptions withSynced(String column, boolean syncs) {
+        return has(COLUMNS)
+                ? with(COLUMNS, column, syncs)
+                : with(ALLOW, column, syncs).with(OMIT, column, !syncs);
+    }
+
+    private TableOptions with(String option, String column, boolean isNamed) {
+        Set<String> names = new LinkedHashSet<>(columns(option));
+        boolean changes = isNamed ? names.add(column) : names.remove(column);
+        return changes ? new TableOptions(key, values.with(option, texts(names))) : this;
+    }
+
+    /** Returns these options for a table whose columns were renamed, given the new name of each old one. */
+    TableOptions after(Map<String, String> renamed) {
+        Value.Struct result = values;
+        for (String option : List.of(ID, COUNTERS, COLUMNS, OMIT, ALLOW, READ_ONLY_COLUMNS)) {
+            if (columns(option).stream().anyMatch(renamed::containsKey)) {
+                result = result.with(
+                        option,
+                        texts(columns(option).stream()
+                                .map(old -> renamed.getOrDefault(old, old))
+                                .distinct()
+                                .toList()));
+            }
+        }
+        if (values.get(DECIMALS) instanceof Value.Struct decimals) {
+            Map<String, Value> byNewName = new HashMap<>();
+            for (int i = 0; i < decimals.size(); i++) {
+                byNewName.put(renamed.getOrDefault(decimals.name(i), decimals.name(i)), decimals.value(i));
+            }
+            result = result.with(DECIMALS, Value.Struct.of(byNewName));
+        }
+        return new TableOptions(key, result);
+    }
+
     static Value texts(Collection<String> texts) {
         return new Value.Array(texts.stream().<Value>map(Value::of).toList());
     }
@@ -79,6 +115,8 @@ record TableOptions(String key, Value.Struct values) {
                 columns(COUNTERS),
                 columns(COLUMNS),
                 columns(OMIT),
+                columns(ALLOW),
+                has(COLUMNS) || has(OMIT),
                 columns(READ_ONLY_COLUMNS),
                 filter(),
                 decimals(),
@@ -99,7 +137,7 @@ record TableOptions(String key, Value.Struct values) {
         requireDisjoint(ID, COUNTERS);
         requireDisjoint(ID, READ_ONLY_COLUMNS);
         requireDisjoint(COUNTERS, READ_ONLY_COLUMNS);
-        for (String option : List.of(COUNTERS, READ_ONLY_COLUMNS)) {
+        for (String option : List.of(COUNTERS, READ_ONLY_COLUMNS, ALLOW)) {
             for (String column : columns(option)) {
                 if (choice.omits(column)) {
                     throw invalid(option, "has the column " + column + ", which is left out");

@@ -11,12 +11,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
  * What the documents of a table depend on, besides the rows that the replication stream shows. The connector stores it,
- * so its form must stay readable: release 0.4.0 has stored no file, labels, names or versions. Immutable.
+ * so its form must stay readable: release 0.4.0 has stored no file, labels, names or versions, and 0.5.0
+ * no {@link ColumnHistory}. Immutable.
  */
 public final class TableShape {
     /**
@@ -33,11 +35,6 @@ public final class TableShape {
             boolean hasLostPartition) {}
 
     private record Label(long oid, String text) {}
-
-    private static final String NAMES = """
-            SELECT attname, attnum, attrelid FROM pg_attribute JOIN pg_class c ON c.oid = attrelid
-            JOIN pg_namespace n ON n.oid = relnamespace
-            WHERE nspname = ? AND relname = ? AND attnum > 0 AND NOT attisdropped""";
 
     /** VACUUM FULL and ALTER TYPE both replace the file, but only the second also writes a row of pg_attribute. */
     private static final String FILE = """
@@ -81,7 +78,7 @@ public final class TableShape {
     /** The number of the column that last had each name, including the columns that do not sync. */
     private final Value.Struct names;
 
-    private final List<String> formerNames;
+    private final ColumnHistory history;
     private final long file;
     private final String columnsVersion;
     private final String publicationVersion;
@@ -94,33 +91,21 @@ public final class TableShape {
 
     private TableShape(Connection sql, ConnectorSettings settings, TableChoice choice, Value stored)
             throws SQLException {
-        record Attribute(String name, long number, long table) {}
         record File(long node, boolean isReadable, String columnsVersion) {}
         before = new Fields(stored instanceof Value.Struct shape ? shape : Value.Struct.EMPTY);
-        Value.Struct known = storedNames();
-        Map<Value, String> byNumber = new HashMap<>();
-        for (Attribute each : Sql.query(
-                sql,
-                NAMES,
-                row -> new Attribute(row.getString(1), row.getLong(2), row.getLong(3)),
-                choice.name().schema(),
-                choice.name().table())) {
-            if (byNumber.isEmpty() && !before.get("oid").equals(Value.of(each.table))) {
-                known = Value.Struct.EMPTY;
-            }
-            byNumber.put(Value.of(each.number), each.name);
-            known = known.with(each.name, Value.of(each.number));
+        List<CatalogColumn> present = CatalogColumn.read(sql, settings, choice.name());
+        boolean isSameTable =
+                present.stream().allMatch(column -> before.get("oid").equals(Value.of(column.table())));
+        Value.Struct known = isSameTable ? namesIn(before) : Value.Struct.EMPTY;
+        for (CatalogColumn column : present) {
+            known = known.with(column.name(), Value.of(column.number()));
         }
         names = known;
-        Map<String, String> renamed = new HashMap<>();
-        for (int i = 0; i < names.size(); i++) {
-            String current = byNumber.get(names.value(i));
-            if (current != null && !current.equals(names.name(i))) {
-                renamed.put(names.name(i), current);
-            }
-        }
-        formerNames = renamed.keySet().stream().sorted().toList();
-        table = new TableDefinitions(sql, settings).read(choice.after(renamed)).withFormerNames(renamed);
+        history = ColumnHistory.of(stored, choice, present).next(choice, present);
+        requireUnsuspectedKey(settings, choice, present);
+        table = new TableDefinitions(sql, settings)
+                .read(history.applyTo(choice))
+                .with(history);
         File found = Sql.query(
                         sql, FILE, row -> new File(row.getLong(1), row.getBoolean(2), row.getString(3)), table.oid())
                 .stream()
@@ -141,6 +126,22 @@ public final class TableShape {
                 row -> Map.entry(row.getString(1), new Label(row.getLong(2), row.getString(3))),
                 table.oid())) {
             labels.computeIfAbsent(label.getKey(), any -> new ArrayList<>()).add(label.getValue());
+        }
+    }
+
+    private void requireUnsuspectedKey(ConnectorSettings settings, TableChoice choice, List<CatalogColumn> present) {
+        List<String> key = present.stream()
+                .filter(CatalogColumn::isInPrimaryKey)
+                .map(CatalogColumn::name)
+                .toList();
+        for (KnownColumn column : history.columns()) {
+            if (choice.id().isEmpty() && key.contains(column.name()) && column.is(Exposure.State.HELD_BACK)) {
+                NewColumn held = NewColumn.of(column, settings.name(), choice.name());
+                throw new Halt(
+                        held.message() + ", but _id needs it as part of the primary key",
+                        "choose other columns with the option id, or run `"
+                                + NewColumn.allowCommand(settings.name(), held.column()) + "`");
+            }
         }
     }
 
@@ -169,28 +170,69 @@ public final class TableShape {
                 && known.indexOf(column) >= 0;
     }
 
+    /** Returns the options that {@link #read} would apply: they follow renames, and omit the columns that are held back. */
+    public static TableChoice optionsInEffect(
+            Connection sql, ConnectorSettings settings, TableChoice choice, Value stored) throws SQLException {
+        List<CatalogColumn> present = CatalogColumn.read(sql, settings, choice.name());
+        return ColumnHistory.of(stored, choice, present).next(choice, present).applyTo(choice);
+    }
+
+    /** Returns the present name for each former name of a column in a stored shape. */
+    public static Map<String, String> renamedIn(Value stored, TableChoice choice) {
+        return ColumnHistory.of(stored, choice, List.of()).renamed();
+    }
+
+    /** Returns what must outlive a table's removal, so that adding it again releases no suspect column; or a missing value. */
+    public static Value suspicionsIn(Value stored, TableChoice choice) {
+        ColumnHistory known = ColumnHistory.of(stored, choice, List.of());
+        return known.present()
+                        .anyMatch(
+                                column -> column.isHidden() && column.exposure().isSuspect())
+                ? historyIn(stored, choice)
+                : Value.MISSING;
+    }
+
+    /** Returns a stored shape with only the history of its columns, for a collection that has not been read. */
+    public static Value historyIn(Value stored, TableChoice choice) {
+        return Value.Struct.EMPTY.with(
+                ColumnHistory.FIELD, ColumnHistory.of(stored, choice, List.of()).encode());
+    }
+
+    /** Returns the fields that documents have received, and whose columns have become hidden since the stored shape. */
+    public List<String> withdrawnFields() {
+        return table.withdrawnFields().stream()
+                .filter(name -> stored("columns").indexOf(name) >= 0)
+                .filter(name ->
+                        table.all().stream().noneMatch(column -> column.name().equals(name)))
+                .sorted()
+                .toList();
+    }
+
     public Table table() {
         return table;
     }
 
-    /** Whether the table has taken the place of another, and syncs no column that was left out of that one. */
+    /** Whether the table has taken the place of another, and has no column that the publication had left out of that one. */
     boolean isFaithfulReplacement() {
         return before.has("oid")
                 && !before.get("oid").equals(Value.of(table.oid()))
-                && table.columns().stream()
-                        .map(Column::name)
-                        .noneMatch(name -> stored("names").indexOf(name) >= 0
-                                && stored("columns").indexOf(name) < 0);
+                && history.present()
+                        .noneMatch(column -> column.is(Exposure.State.HELD_BACK)
+                                && column.exposure().suspicion().equals(ExposureRule.LIST_IS_GONE));
     }
 
     private Value.Struct stored(String part) {
         return before.get(part) instanceof Value.Struct members ? members : Value.Struct.EMPTY;
     }
 
-    private Value.Struct storedNames() {
-        Value.Struct known = stored("names");
-        Value.Struct definitions = stored("columns");
-        for (int i = 0; !before.has("names") && i < definitions.size(); i++) {
+    /** Returns the number of each name in a stored shape. */
+    static Value.Struct namesIn(Fields shape) {
+        if (shape.get("names") instanceof Value.Struct names) {
+            return names;
+        }
+        Value.Struct known = Value.Struct.EMPTY;
+        Value.Struct definitions = shape.has("columns") ? shape.object("columns") : Value.Struct.EMPTY;
+        for (int i = 0; i < definitions.size(); i++) {
             known = known.with(
                     definitions.name(i), Value.of(numbers(definitions.value(i)).getFirst()));
         }
@@ -200,6 +242,9 @@ public final class TableShape {
     /** Returns the shape to store. It keeps the dropped columns, whose values the documents still have. */
     public Value encode() {
         Value.Struct definitions = stored("columns");
+        for (String withdrawn : withdrawnFields()) {
+            definitions = definitions.with(withdrawn, Value.MISSING);
+        }
         Value.Struct.Builder digests = Value.Struct.builder();
         for (Column column : table.all()) {
             definitions = definitions.with(column.name(), integers(definition(column)));
@@ -219,7 +264,10 @@ public final class TableShape {
                 .put("locator", locator())
                 .put("columns", definitions)
                 .put("names", names)
-                .put("formerNames", TableOptions.texts(formerNames))
+                .put(
+                        "formerNames",
+                        TableOptions.texts(new TreeSet<>(history.renamed().keySet())))
+                .put(ColumnHistory.FIELD, history.encode())
                 .put("file", Value.of(file))
                 .put("columnsVersion", Value.of(columnsVersion))
                 .put("labels", digests.build())

@@ -32,8 +32,16 @@ public final class TablesEdit {
     public void setCounter(String counter, boolean isCounter) {
         String column = TableName.split(counter).getLast();
         tables.computeIfPresent(
-                TableChoice.tableOf(counter, tables.keySet()),
+                TableChoice.tableOf("counter", counter, tables.keySet()),
                 (name, options) -> options.withCounter(column, isCounter));
+    }
+
+    /** @param qualified {@code TABLE.COLUMN} */
+    public void setSynced(String qualified, boolean syncs) {
+        String column = TableName.split(qualified).getLast();
+        tables.computeIfPresent(
+                TableChoice.tableOf("column", qualified, tables.keySet()),
+                (name, options) -> options.withSynced(column, syncs));
     }
 
     /** Returns the field {@code tables} of a request. */

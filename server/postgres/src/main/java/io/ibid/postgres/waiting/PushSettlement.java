@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.LongFunction;
@@ -34,6 +35,14 @@ public final class PushSettlement {
     private final List<DocumentId> outdated = new ArrayList<>();
 
     private final List<ConnectorEvent> collisions = new ArrayList<>();
+
+    /** By document, the fields of rejected writes that no row undoes, because their columns are held back. */
+    private final Map<DocumentKey, Set<String>> heldFields = new HashMap<>();
+
+    public void unset(DocumentKey key, List<String> fields) {
+        fields.forEach(
+                field -> heldFields.computeIfAbsent(key, any -> new TreeSet<>()).add(field));
+    }
 
     /** Notes a rejected insert whose sequence key belongs to another row. */
     public void collide(ConnectorEvent insert) {
@@ -108,6 +117,7 @@ public final class PushSettlement {
             documents.changeEntries(
                     (keys, head) -> new WaitingWrites(keys, head).changing(stored.values(), removed.values()));
         }
+        heldFields.forEach((key, fields) -> documents.unset(key, List.copyOf(fields)));
         undone.forEach(documents::noteUndone);
         outdated.forEach(documents::unlist);
         listed.values().forEach(documents::list);

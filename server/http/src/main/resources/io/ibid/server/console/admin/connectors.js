@@ -72,6 +72,15 @@ function Missing({ tables }) {
   `;
 }
 
+function NewColumns({ columns }) {
+  const needsDecision = columns.some(({ state }) => state !== 'unlisted');
+  return html`
+    <${Notice} tone=${needsDecision ? 'warning' : undefined} title=${plural(columns.length, 'new column')}>
+      ${columns.map(({ column, message, remedy }) => html`<p key=${column}>After a migration, ${message}. ${remedy}</p>`)}
+    <//>
+  `;
+}
+
 function Waiting({ connector, onChanged }) {
   const { waitingWrites, waitingSince, waitingCause, waitingRemedy } = connector;
   async function giveUp() {
@@ -187,6 +196,7 @@ function Connector({ connector, onChanged }) {
     <${Card} title=${name} description=${connector.postgres} actions=${actions}>
       <div class="stack">
         ${connector.error && html`<${Problem} connector=${connector} />`}
+        ${connector.newColumns && html`<${NewColumns} columns=${connector.newColumns} />`}
         ${connector.missingTables?.length > 0 && html`<${Missing} tables=${connector.missingTables} />`}
         ${Number(connector.waitingWrites) > 0 && html`<${Waiting} connector=${connector} onChanged=${onChanged} />`}
         <${Figures} connector=${connector} />
