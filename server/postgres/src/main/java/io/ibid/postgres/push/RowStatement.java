@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -73,15 +72,17 @@ record RowStatement(PendingChange pending, String text, List<@Nullable String> a
         return new RowStatement(pending, insertText(change.table(), change.writtenColumns()), arguments, needsRow);
     }
 
-    /** Returns one statement for inserts of the same text and of different rows. */
-    static RowStatement ofRows(List<RowStatement> inserts) {
-        RowStatement first = inserts.getFirst();
-        String insert = first.withoutUpdate().text;
-        String row = ", (" + String.join(", ", Collections.nCopies(first.arguments.size(), "?")) + ")";
-        List<@Nullable String> arguments = new ArrayList<>();
-        inserts.forEach(each -> arguments.addAll(each.arguments));
-        String text = insert + row.repeat(inserts.size() - 1) + first.text.substring(insert.length());
-        return new RowStatement(first.pending, text, arguments, first.needsRow);
+    /** Returns the table of this insert, followed by the columns of its arguments. */
+    String insertTarget() {
+        RowChange change = pending.change();
+        return change.table().sqlName() + " ("
+                + join(withKey(change.table(), change.writtenColumns()), ", ", Column::sqlName) + ")";
+    }
+
+    private static List<Column> withKey(Table table, List<Column> columns) {
+        List<Column> all = new ArrayList<>(table.key());
+        all.addAll(columns);
+        return all;
     }
 
     /** Returns this update for a row that is locked, with the members of its JSON that the event leaves alone. */
@@ -125,13 +126,13 @@ record RowStatement(PendingChange pending, String text, List<@Nullable String> a
         for (Column column : columns) {
             arguments.add(column.toSql(pending.change().newValue(column)));
         }
-        List<Column> all = Stream.concat(table.key().stream(), columns.stream()).toList();
+        List<Column> all = withKey(table, columns);
         String text = upserts.computeIfAbsent(all, any -> upsertText(table, columns));
         return new RowStatement(pending, text, arguments, !columns.isEmpty());
     }
 
     private static String insertText(Table table, List<Column> columns) {
-        List<Column> all = Stream.concat(table.key().stream(), columns.stream()).toList();
+        List<Column> all = withKey(table, columns);
         return "INSERT INTO " + table.sqlName() + " AS present (" + join(all, ", ", Column::sqlName)
                 + ") OVERRIDING SYSTEM VALUE VALUES (" + join(all, ", ", column -> "?") + ")";
     }

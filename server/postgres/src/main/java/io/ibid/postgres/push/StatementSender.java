@@ -1,6 +1,7 @@
 package io.ibid.postgres.push;
 
 import io.ibid.core.value.Value;
+import io.ibid.postgres.session.BulkInsert;
 import io.ibid.postgres.table.Column;
 import io.ibid.postgres.table.RowImage;
 import io.ibid.postgres.table.SearchPath;
@@ -26,9 +27,6 @@ final class StatementSender {
 
     /** A statement has at most 1,600 columns, and the driver takes 65,535 arguments. */
     private static final int SCRIPT_STATEMENTS_MAX = 32;
-
-    /** The rows of one INSERT, which costs PostgreSQL much less than one for each. Its arguments have the same limit. */
-    private static final int INSERT_ROWS = SCRIPT_STATEMENTS_MAX;
 
     /** Runs the deferred constraints and triggers of a log's entry before the next one. */
     private static final String AFTER_LOG_ENTRY = "SET CONSTRAINTS ALL IMMEDIATE; SET CONSTRAINTS ALL DEFERRED";
@@ -57,11 +55,12 @@ final class StatementSender {
                 if (script.size() == SCRIPT_STATEMENTS_MAX) {
                     sendScript(script, withoutRow);
                 }
-            } else if (mayShareInserts(alike)) {
-                sendScript(script, withoutRow);
-                start += sendSharedInserts(alike);
             } else {
                 sendScript(script, withoutRow);
+                if (mayInsertInBulk(alike) && tryInsertInBulk(alike)) {
+                    start += alike.size();
+                    continue;
+                }
                 List<RowStatement> statements = patched.isEmpty()
                         ? alike.stream().map(StatementSender::statementOf).toList()
                         : patch(alike, patched);
@@ -109,12 +108,15 @@ final class StatementSender {
     }
 
     /** Without triggers, a plain insert cannot miss its row, so no count is needed for each. */
-    private boolean mayShareInserts(List<RowWrite> alike) throws SQLException {
+    private boolean mayInsertInBulk(List<RowWrite> alike) throws SQLException {
         RowWrite first = alike.getFirst();
-        if (alike.size() < 2 * INSERT_ROWS
+        // COPY parses a value with its column's modifier, which changes the meaning of some opaque ones, such as
+        // intervals.
+        if (alike.size() < BulkInsert.ROWS_MIN
                 || !first.isInsert()
-                || !RowWriter.isPlain(first.change())
-                || alike.stream().map(RowWrite::key).distinct().count() < alike.size()) {
+                || first.table().isFiltered()
+                || first.table().hasSequenceKey()
+                || first.change().writtenColumns().stream().anyMatch(Column::isOpaque)) {
             return false;
         }
         Sql.execute(sql, SearchPath.SAFE);
@@ -123,16 +125,11 @@ final class StatementSender {
         return !hasTriggers;
     }
 
-    /** Returns how many of the steps have filled whole statements, and are sent. */
-    private int sendSharedInserts(List<RowWrite> inserts) throws SQLException {
-        List<RowStatement> shared = new ArrayList<>();
-        for (int end = INSERT_ROWS; end <= inserts.size(); end += INSERT_ROWS) {
-            shared.add(RowStatement.ofRows(inserts.subList(end - INSERT_ROWS, end).stream()
-                    .map(StatementSender::statementOf)
-                    .toList()));
-        }
-        RowWriter.execute(sql, shared);
-        return shared.size() * INSERT_ROWS;
+    /** Returns false if a row exists already, which only an upsert can update. */
+    private boolean tryInsertInBulk(List<RowWrite> inserts) throws SQLException {
+        BulkInsert bulk = new BulkInsert(statementOf(inserts.getFirst()).insertTarget());
+        inserts.forEach(insert -> bulk.add(statementOf(insert).arguments()));
+        return bulk.tryExecute(sql);
     }
 
     private void sendBatch(List<RowWrite> steps, List<RowStatement> statements, Set<RowWrite> withoutRow)

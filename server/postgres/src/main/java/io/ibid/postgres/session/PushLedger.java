@@ -20,7 +20,6 @@ import io.ibid.postgres.table.Sql;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
-import java.sql.Savepoint;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -63,19 +62,13 @@ public final class PushLedger {
             SELECT wanted, hlc, epoch, total FROM unnest(CAST(? AS uuid[])) AS wanted,
             LATERAL (SELECT * FROM ibid.ledger WHERE connector = ? AND key = wanted LIMIT 1) AS found""";
 
-    private static final String INSERT = """
+    private static final String UPSERT = """
             INSERT INTO ibid.ledger AS old (connector, expires, key, hlc, epoch, total)
             SELECT ?, CASE WHEN ? THEN current_date + %s END, *
             FROM unnest(CAST(? AS uuid[]), CAST(? AS bigint[]), CAST(? AS bigint[]), CAST(? AS bigint[]))
-            """.formatted(KEPT_DAYS);
-
-    private static final String UPSERT = INSERT + """
             ON CONFLICT (connector, key) DO UPDATE
             SET hlc = EXCLUDED.hlc, epoch = EXCLUDED.epoch, total = EXCLUDED.total, expires = EXCLUDED.expires
-            WHERE old.hlc < EXCLUDED.hlc""";
-
-    /** From this number of new documents on, a plain INSERT saves more than its savepoint costs. */
-    private static final int NEW_DOCUMENTS_MIN = 64;
+            WHERE old.hlc < EXCLUDED.hlc""".formatted(KEPT_DAYS);
 
     /** What PostgreSQL has of one actor's writes. The last two numbers are 0 unless the entry is a counter's. */
     public record Entry(long hlc, long epochHlc, long total) {
@@ -213,28 +206,27 @@ public final class PushLedger {
         // In the order of the index, neighbouring keys share its pages.
         Map<UUID, Entry> entries = new TreeMap<>();
         changes.forEach(pending -> addEntries(entries, pending));
-        boolean areNew = changes.size() >= NEW_DOCUMENTS_MIN
+        boolean areNew = exists
+                && changes.size() >= BulkInsert.ROWS_MIN
                 && changes.stream().allMatch(pending -> pending.change().isInsert());
         if (!areNew || !tryInsert(sql, entries)) {
             upsert(sql, entries, true);
         }
     }
 
-    /** Costs about half as much as an upsert. Returns false if a document has had entries in an earlier life. */
+    /** Returns false if a document has had entries in an earlier life. */
     private boolean tryInsert(Connection sql, Map<UUID, Entry> entries) throws SQLException {
-        Savepoint savepoint = sql.setSavepoint();
-        boolean isInserted = true;
-        try {
-            write(sql, INSERT, entries, true);
-        } catch (SQLException e) {
-            if (!SqlErrors.UNIQUE_VIOLATION.equals(e.getSQLState())) {
-                throw e;
-            }
-            sql.rollback(savepoint);
-            isInserted = false;
-        }
-        sql.releaseSavepoint(savepoint);
-        return isInserted;
+        String expires = Sql.strings(sql, "SELECT to_char(current_date + " + KEPT_DAYS + ", 'YYYY-MM-DD')")
+                .getFirst();
+        BulkInsert insert = new BulkInsert("ibid.ledger (connector, expires, key, hlc, epoch, total)");
+        entries.forEach((key, entry) -> insert.add(List.of(
+                slot,
+                expires,
+                key.toString(),
+                Long.toString(entry.hlc),
+                Long.toString(entry.epochHlc),
+                Long.toString(entry.total))));
+        return insert.tryExecute(sql);
     }
 
     private static void addEntries(Map<UUID, Entry> entries, PendingChange pending) {
@@ -285,14 +277,10 @@ public final class PushLedger {
     }
 
     private void upsert(Connection sql, Map<UUID, Entry> entries, boolean expires) throws SQLException {
-        write(sql, UPSERT, entries, expires);
-    }
-
-    private void write(Connection sql, String text, Map<UUID, Entry> entries, boolean expires) throws SQLException {
         if (!exists || entries.isEmpty()) {
             return;
         }
-        try (PreparedStatement upsert = sql.prepareStatement(text)) {
+        try (PreparedStatement upsert = sql.prepareStatement(UPSERT)) {
             upsert.setString(1, slot);
             upsert.setBoolean(2, expires);
             upsert.setArray(3, sql.createArrayOf("uuid", entries.keySet().toArray()));
