@@ -1,6 +1,5 @@
 package io.ibid.postgres.pull;
 
-import io.ibid.core.value.Value;
 import io.ibid.postgres.change.Patch;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -12,9 +11,9 @@ import java.util.List;
  * of the run that is partly confirmed. Used by one thread at a time.
  */
 final class PatchTree {
-    /** Replays the document's events after one sequence number, up to and including another. */
+    /** Reads the effect of the document's events after one sequence number, up to and including another. */
     interface Events {
-        Value replay(long after, long last, Value row);
+        Patch read(long after, long last);
     }
 
     /** The events from one sequence number to another. A leaf has no halves. */
@@ -39,6 +38,9 @@ final class PatchTree {
 
     /** Adds the run of events that follows the last one. */
     void add(long first, long last, Patch patch, long confirmed) {
+        if (first <= confirmed || (!isEmpty() && first <= last())) {
+            throw new AssertionError("the event " + first + " would be replayed twice");
+        }
         Span span = new Span(first, last, 0, patch, List.of());
         // A partly confirmed tree does not grow, so that its memory is freed even if the backlog never ends.
         while (!trees.isEmpty()
@@ -62,21 +64,20 @@ final class PatchTree {
         return trees.isEmpty();
     }
 
-    Value replay(Value row, long confirmed, Events events) {
-        return replay(trees, row, confirmed, events);
+    /** Adds the patches that together have the effect of the unconfirmed events, in their order. */
+    void collect(long confirmed, Events events, List<Patch> patches) {
+        collect(trees, confirmed, events, patches);
     }
 
-    private static Value replay(Iterable<Span> spans, Value row, long confirmed, Events events) {
-        Value replayed = row;
+    private static void collect(Iterable<Span> spans, long confirmed, Events events, List<Patch> patches) {
         for (Span span : spans) {
             if (span.first() > confirmed) {
-                replayed = span.patch().applyTo(replayed);
+                patches.add(span.patch());
+            } else if (span.last() > confirmed && span.halves().isEmpty()) {
+                patches.add(events.read(confirmed, span.last()));
             } else if (span.last() > confirmed) {
-                replayed = span.halves().isEmpty()
-                        ? events.replay(confirmed, span.last(), replayed)
-                        : replay(span.halves(), replayed, confirmed, events);
+                collect(span.halves(), confirmed, events, patches);
             }
         }
-        return replayed;
     }
 }

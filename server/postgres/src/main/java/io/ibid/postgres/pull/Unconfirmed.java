@@ -25,6 +25,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Finds a document's waiting writes and unconfirmed events, and replays them on its row.
@@ -35,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  * confirmation would otherwise read them all again. Used by one thread at a time.
  */
 final class Unconfirmed {
+    private static final Logger LOG = LoggerFactory.getLogger(Unconfirmed.class);
     private static final int BUCKETS = 1 << 16;
 
     /** The events that share one patch of a {@link PatchTree}. A longer run saves memory, and a shorter one saves reads. */
@@ -154,22 +157,28 @@ final class Unconfirmed {
      * @param image the state of the last {@link #catchUp(Image)}
      */
     Value.@Nullable Struct replay(Image image, Table table, DocumentKey key, Value.@Nullable Struct row) {
-        PatchTree backlog = combine(image, table, key);
-        PatchTree.Events events = (after, last, value) -> {
-            List<Long> sequences = sequences(key, after, last);
-            return sequences.isEmpty()
-                    ? value
-                    : read(image, table, key, sequences).applyTo(value);
-        };
-        Value replayed = row == null ? Value.MISSING : row;
+        Rebase rebase = Rebase.of(row, patches(image, table, key));
+        if (rebase.reason() != Rebase.Reason.EQUALS_ROW) {
+            LOG.trace("A document of {} differs from its row: {}", key.collection(), rebase.reason());
+        }
+        return rebase.fields();
+    }
+
+    /** Returns the effects of a document's waiting writes and unconfirmed events, in their order. */
+    private List<Patch> patches(Image image, Table table, DocumentKey key) {
+        List<Patch> patches = new ArrayList<>();
         if (hasWaitingWrites || settlement.changesWaits()) {
-            replayed = patchOf(table, waiting(image, key)).applyTo(replayed);
+            patches.add(patchOf(table, waiting(image, key)));
         }
+        PatchTree backlog = combine(image, table, key);
         if (backlog != null) {
-            replayed = backlog.replay(replayed, confirmed, events);
+            backlog.collect(confirmed, (after, last) -> read(image, table, key, sequences(key, after, last)), patches);
         }
-        replayed = events.replay(backlog == null ? confirmed : backlog.last(), newest[bucket(hash(key))], replayed);
-        return replayed instanceof Value.Struct fields ? fields : null;
+        List<Long> rest = sequences(key, backlog == null ? confirmed : backlog.last(), newest[bucket(hash(key))]);
+        if (!rest.isEmpty()) {
+            patches.add(read(image, table, key, rest));
+        }
+        return patches;
     }
 
     /**

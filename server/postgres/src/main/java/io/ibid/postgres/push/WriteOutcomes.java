@@ -52,6 +52,9 @@ final class WriteOutcomes {
     }
 
     void onApplied(RowWrite step) {
+        if (!appliedOf(step.key()).isEmpty() && appliedOf(step.key()).getLast().equals(step)) {
+            throw new AssertionError("the " + step + " is applied twice");
+        }
         failures.remove(step);
         applied.computeIfAbsent(step.key(), any -> new ArrayList<>()).add(step);
         appliedSteps++;

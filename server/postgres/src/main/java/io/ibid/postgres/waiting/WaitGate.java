@@ -1,8 +1,5 @@
 package io.ibid.postgres.waiting;
 
-import static io.ibid.postgres.waiting.WaitThreshold.CONNECTOR_WAITING_BYTES;
-import static io.ibid.postgres.waiting.WaitThreshold.CONNECTOR_WAITING_WRITES;
-
 import io.ibid.core.store.image.ConnectorEvent;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.postgres.change.CombinedChange;
@@ -15,6 +12,8 @@ import io.ibid.postgres.session.ConnectorSession;
 import io.ibid.postgres.session.Positions;
 import io.ibid.postgres.store.ConnectorCheckpoint;
 import io.ibid.postgres.table.Table;
+import io.ibid.postgres.waiting.WaitDecision.Allowance;
+import io.ibid.postgres.waiting.WaitDecision.TableState;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -59,7 +58,7 @@ public final class WaitGate {
         final Set<Long> locked = new HashSet<>();
 
         /** Why each waiting write that has a marker waits on. */
-        final Map<Long, @Nullable Refusal> heldWrites = new HashMap<>();
+        final Map<Long, Refusal> heldWrites = new HashMap<>();
 
         final Set<Long> pausedCommits = new HashSet<>();
 
@@ -74,6 +73,37 @@ public final class WaitGate {
         Decisions(WaitingWrites.Totals totals) {
             this.totals = totals;
             this.hasStoredWrites = totals.writes() > 0;
+        }
+
+        void hold(ConnectorEvent event, Positions.Outcome outcome) {
+            if (held.put(outcome.sequence(), new Positions.Unapplied(event.key(), outcome)) != null) {
+                throw new AssertionError("the event " + outcome.sequence() + " is held twice");
+            }
+        }
+
+        void beginWait(long sequence, ConnectorEvent event) {
+            beginning.add(sequence);
+            totals = totals.plus(1, event);
+            if (totals.exceedLimit()) {
+                throw new AssertionError("the event " + sequence + " waits beyond the limit: " + totals);
+            }
+        }
+
+        /** Notes that a write no longer waits after this transaction, if it has waited. */
+        void settle(@Nullable WaitingWrite write) {
+            if (write != null) {
+                write.queues().forEach(queue -> settled.merge(queue, write.sequence(), Math::max));
+            }
+        }
+
+        void onMarker(long sequence, WaitingWrite write, boolean isLast) {
+            if (isLast) {
+                last.add(sequence);
+            }
+            if (write.refusal().isOfLock()) {
+                locked.add(sequence);
+            }
+            hasMarkers = true;
         }
     }
 
@@ -129,6 +159,9 @@ public final class WaitGate {
      * first come in their order. They may then come again.
      */
     public @Nullable PendingChange admit(long sequence, ConnectorEvent stored, Map<String, Table> tables) {
+        if (sequence <= from.confirmed().sequence()) {
+            throw new AssertionError("the event " + sequence + " is pushed again after " + from.confirmed());
+        }
         RetryMarker marker = RetryMarker.of(stored);
         WaitingWrite write = marker == null ? null : WaitingWrites.findPublished(session.feed(), marker.sequence());
         if (marker != null && write == null) {
@@ -175,53 +208,62 @@ public final class WaitGate {
         if (lockedCollections.contains(collection)) {
             refused.putIfAbsent(sequence, LockedTables.REFUSAL);
         }
-        boolean isPaused = session.pausedCollections().contains(collection) || !tables.containsKey(collection);
-        if (!isPaused && !decisions.hasStoredWrites && decisions.held.isEmpty() && !refused.containsKey(sequence)) {
+        TableState table = stateOf(collection, tables);
+        if (table == TableState.FOLLOWED
+                && !decisions.hasStoredWrites
+                && decisions.held.isEmpty()
+                && !refused.containsKey(sequence)) {
             return;
         }
         List<UUID> queues = write == null ? WaitingWrite.queuesOf(event, session.settings()) : write.queues();
-        Refusal obstacle;
-        if (isPaused && !session.settings().collections().contains(collection)) {
-            obstacle = WaitingWrite.REMOVED;
-        } else if (write != null && decisions.heldWrites.containsKey(write.sequence())) {
-            obstacle = decisions.heldWrites.get(write.sequence()); // a restart has added a second marker
-        } else if (isBehind(queues, write, event.commit())) {
-            obstacle = WaitingWrite.BEHIND;
-        } else if (isPaused && session.followed().missing().containsKey(collection)) {
-            obstacle = WaitingWrite.MISSING;
-        } else {
-            obstacle = isPaused ? WaitingWrite.PAUSED : refused.get(sequence);
-        }
-        boolean waits =
-                obstacle != null && obstacle.mayPassLater() && (!isLast || obstacle.equals(WaitingWrite.BEHIND));
-        if (obstacle != null && waits && write == null && !reserve(event)) {
-            waits = false;
-            obstacle = obstacle.equals(refused.get(sequence)) ? obstacle : WaitingWrite.FULL;
-        }
-        if (obstacle != null) {
-            decisions.held.put(
-                    sequence, new Positions.Unapplied(event.key(), new Positions.Outcome(sequence, obstacle, waits)));
-        }
-        if (waits) {
-            queues.forEach(queue -> decisions.heldQueues.putIfAbsent(queue, event.commit()));
-            if (write == null) {
-                decisions.beginning.add(sequence);
-            } else {
-                decisions.heldWrites.put(write.sequence(), obstacle);
+        // A restart may have added a second marker for a write. The obstacle of the first one then applies.
+        Refusal ofFirstMarker = write == null ? null : decisions.heldWrites.get(write.sequence());
+        WaitDecision decision = WaitDecision.beforeAttempt(
+                table,
+                ofFirstMarker == null
+                        ? isBehind(queues, write, event.commit())
+                        : ofFirstMarker.equals(WaitingWrite.BEHIND),
+                ofFirstMarker == null ? refused.get(sequence) : ofFirstMarker,
+                allowanceOf(event, write, isLast));
+        switch (decision) {
+            case WaitDecision.Attempt() -> decisions.settle(write);
+            case WaitDecision.Reject(Refusal reason) -> {
+                decisions.hold(event, new Positions.Outcome(sequence, reason, false));
+                decisions.settle(write);
             }
-        } else if (write != null) {
-            queues.forEach(queue -> decisions.settled.merge(queue, write.sequence(), Math::max));
+            case WaitDecision.Wait(Refusal reason) -> {
+                decisions.hold(event, new Positions.Outcome(sequence, reason, true));
+                queues.forEach(queue -> decisions.heldQueues.putIfAbsent(queue, event.commit()));
+                if (write == null) {
+                    decisions.beginWait(sequence, event);
+                } else {
+                    decisions.heldWrites.put(write.sequence(), reason);
+                }
+                if (table != TableState.FOLLOWED) {
+                    decisions.pausedCommits.add(event.commit());
+                }
+            }
         }
-        if (waits && isPaused) {
-            decisions.pausedCommits.add(event.commit());
+        if (write != null) {
+            decisions.onMarker(sequence, write, isLast);
         }
-        if (isLast) {
-            decisions.last.add(sequence);
+    }
+
+    private TableState stateOf(String collection, Map<String, Table> tables) {
+        if (tables.containsKey(collection) && !session.pausedCollections().contains(collection)) {
+            return TableState.FOLLOWED;
         }
-        if (write != null && write.refusal().isOfLock()) {
-            decisions.locked.add(sequence);
+        if (!session.settings().collections().contains(collection)) {
+            return TableState.REMOVED;
         }
-        decisions.hasMarkers |= write != null;
+        return session.followed().missing().containsKey(collection) ? TableState.MISSING : TableState.PAUSED;
+    }
+
+    private Allowance allowanceOf(ConnectorEvent event, @Nullable WaitingWrite write, boolean isLast) {
+        if (write != null) {
+            return isLast ? Allowance.LAST_ATTEMPT : Allowance.MAY_WAIT;
+        }
+        return decisions.totals.plus(1, event).exceedLimit() ? Allowance.NO_ROOM : Allowance.MAY_WAIT;
     }
 
     private boolean isSettled(WaitingWrite write) {
@@ -250,16 +292,6 @@ public final class WaitGate {
     private boolean isOfCommit(long sequence, long commit) {
         WaitingWrite write = WaitingWrites.findPublished(session.feed(), sequence);
         return write != null && write.event().commit() == commit;
-    }
-
-    private boolean reserve(ConnectorEvent event) {
-        WaitingWrites.Totals more = decisions.totals.plus(1, event);
-        if (CONNECTOR_WAITING_WRITES.isExceededBy(more.writes())
-                || CONNECTOR_WAITING_BYTES.isExceededBy(more.bytes())) {
-            return false;
-        }
-        decisions.totals = more;
-        return true;
     }
 
     /** Returns the writes that wait on after this transaction. They are read one by one, and may be many. */
@@ -383,23 +415,15 @@ public final class WaitGate {
             refused.put(first.sequence(), first.refusal());
             return true;
         }
-        if (decisions.last.contains(sequence)) {
+        WaitDecision decision = WaitDecision.afterRefusal(
+                refusal, decisions.last.contains(sequence), decisions.pausedCommits.contains(change.commit()));
+        if (!(decision instanceof WaitDecision.Wait(Refusal reason))) {
             return false;
         }
-        if (!refusal.mayPassLater()) {
-            // It may need a write to the paused table that was made together with it.
-            boolean waits = refusal.mayDependOnOtherRows() && decisions.pausedCommits.contains(change.commit());
-            if (waits) {
-                refused.put(sequence, WaitingWrite.BEHIND);
-            }
-            return waits;
-        }
-        // The whole event waits even if only a part was refused, since the ledger cannot skip a write.
-        Refusal whole = new Refusal(refusal.sqlState(), refusal.constraint(), refusal.message(), true);
-        if (first == null && CombinedChange.mayCorrect(sequence, ofDocument)) {
-            combining.put(change.key(), new Positions.Outcome(sequence, whole, true));
+        if (refusal.mayPassLater() && first == null && CombinedChange.mayCorrect(sequence, ofDocument)) {
+            combining.put(change.key(), new Positions.Outcome(sequence, reason, true));
         } else {
-            refused.put(sequence, whole);
+            refused.put(sequence, reason);
         }
         return true;
     }

@@ -31,6 +31,11 @@ public record WaitingWrites(ConnectorEntries keys, Image image) {
     private static final byte[] EMPTY = {};
 
     public record Totals(long writes, long bytes) {
+        boolean exceedLimit() {
+            return WaitThreshold.CONNECTOR_WAITING_WRITES.isExceededBy(writes)
+                    || WaitThreshold.CONNECTOR_WAITING_BYTES.isExceededBy(bytes);
+        }
+
         Totals plus(int sign, ConnectorEvent event) {
             return new Totals(writes + sign, bytes + sign * WaitingWrite.sizeOf(event));
         }
@@ -135,6 +140,9 @@ public record WaitingWrites(ConnectorEntries keys, Image image) {
             puts.add(queued(REFUSED, write, write.isRefused()));
         }
         for (WaitingWrite write : removed) {
+            if (!contains(write.sequence())) {
+                throw new AssertionError("the write " + write.sequence() + " is settled, but does not wait");
+            }
             totals = totals.plus(-1, write.event());
             puts.add(new SidePut(keys.key(Kind.WAITING, write.sequence()), null));
             puts.add(new SidePut(keys.key(Kind.ENDED, write.sequence()), null));
