@@ -728,16 +728,25 @@ class ConnectorTest extends ConnectorFixture {
         assertThat(sql("SELECT stock::text FROM stock ORDER BY id")).containsExactly("(1,9,b)", "(2,10,c)");
     }
 
+    private long lastSequence() {
+        return database.feeds()
+                .feeds()
+                .outboxes()
+                .firstEntry()
+                .getValue()
+                .next()
+                .sequence();
+    }
+
     /** Resyncs the stopped connector, and writes between two batches, when the copy has added this many events. */
     private void keepIbidWhileWriting(int events, Runnable writes) throws Exception {
         FeedHosts none = new FeedHosts(List.of());
         allowed = none;
+        long start = lastSequence();
         AtomicBoolean hasWritten = new AtomicBoolean();
         // The copy checks the host before each batch.
         connectors = new Connectors(database, () -> {
-            long pending =
-                    database.feeds().feeds().outboxes().firstEntry().getValue().pendingEvents();
-            if (!allowed.equals(none) && pending == events && !hasWritten.getAndSet(true)) {
+            if (!allowed.equals(none) && lastSequence() == start + events && !hasWritten.getAndSet(true)) {
                 writes.run();
             }
             return allowed;

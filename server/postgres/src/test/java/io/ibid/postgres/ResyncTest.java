@@ -86,6 +86,11 @@ class ResyncTest extends ConnectorFixture {
     @Test
     void an_interrupted_resync_after_a_restore_of_postgres_resumes_and_lists_each_loss() throws Exception {
         connectAndStop();
+        finish();
+        dql("UPDATE stock SET note = 'old' WHERE _id IN (1, 2001, 2400, 2500)");
+        awaitConfirmation();
+        connectors.close();
+        sql("DELETE FROM ibid.ledger WHERE expires IS NOT NULL");
         sql("TRUNCATE ibid.positions; UPDATE stock SET note = 'new' WHERE id IN (1, 2001)");
         allowed = NONE;
         startUntil(() -> hasNewNote(1));

@@ -92,7 +92,10 @@ public record Refusal(
 
     /** Returns what lets the change pass. It depends on the SQLSTATE alone, so a stored refusal has the same remedy. */
     String remedy() {
-        String state = String.valueOf(sqlState);
+        if (sqlState == null) {
+            return "Retry the write if it should still apply, or else dismiss it.";
+        }
+        String state = sqlState;
         return switch (state) {
             case "23503" -> "Create the row that this one references, or first remove the rows that reference it.";
             case "23001" -> "First move or delete the rows that reference this one.";

@@ -51,6 +51,13 @@ public record RejectionListing(
         return of(sequence, table, table == null ? event : new RowChange(table, event).listedEvent(), refusal, null);
     }
 
+    /** Lists the work that a resync overwrites. */
+    public static RejectionListing ofResync(long startedMs, Table table, ConnectorEvent lost, String message) {
+        RejectionListing usual = of(-startedMs, table, lost, new Refusal(null, null, message));
+        return new RejectionListing(
+                usual.collection, usual.id, usual.sequence, "resync", usual.contents, usual.refusal, usual.write, null);
+    }
+
     public static RejectionListing ofWaiting(WaitingWrite write, @Nullable Table table, long waitMs) {
         Instant until = Instant.ofEpochMilli(write.sinceMs() + waitMs);
         ConnectorEvent listed = table == null ? write.event() : new RowChange(table, write.event()).listedEvent();

@@ -82,7 +82,7 @@ final class Backfill {
         this.table = table;
         this.reread = reread;
         this.phase = new FindingAbsent(reread.progress().lastId(), false);
-        this.comparison = new RowComparison(session, sql, unconfirmed, reread);
+        this.comparison = new RowComparison(session, sql, unconfirmed, null, reread);
         this.pageEnd = reread.progress();
         this.pageLsn = session.positions().markStream(sql);
     }
@@ -166,6 +166,10 @@ final class Backfill {
             }
         }
         if (isComplete()) {
+            // The stream has not passed the query that has found no further row.
+            after = session.store()
+                    .writer()
+                    .commit(after, after.withPull(session.ledger().markReads(sql, after.pull())));
             finish(configuration);
         } else {
             pageLsn = session.positions().markStream(sql);

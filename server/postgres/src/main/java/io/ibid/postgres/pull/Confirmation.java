@@ -139,10 +139,7 @@ final class Confirmation {
                 (event, isRejected) -> {});
         ConnectorCheckpoint recovered = session.store()
                 .writer()
-                .commit(
-                        stored,
-                        stored.advanced(stored.lsn(), push.end),
-                        (head, documents) -> settlement.write(documents));
+                .commit(stored, stored.withConfirmed(push.end), (head, documents) -> settlement.write(documents));
         return SupersededWaits.drop(session, recovered);
     }
 

@@ -5,12 +5,13 @@ import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.value.Value;
 import io.ibid.postgres.session.ConnectorSession;
 import io.ibid.postgres.session.ConnectorTask;
-import io.ibid.postgres.session.Positions;
+import io.ibid.postgres.session.HistoryCheck;
 import io.ibid.postgres.session.Worker;
 import io.ibid.postgres.store.ConnectorCheckpoint;
 import io.ibid.postgres.store.ConnectorStore;
 import io.ibid.postgres.store.CopyPlan;
 import io.ibid.postgres.store.PreparedUpdate;
+import io.ibid.postgres.store.PullPosition;
 import io.ibid.postgres.store.Reread;
 import io.ibid.postgres.store.RowIds;
 import io.ibid.postgres.store.StoredConfiguration;
@@ -25,6 +26,7 @@ import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -45,9 +47,11 @@ public final class Puller implements ConnectorTask {
     private RowIds rowIds;
     private PushSettlement settlement = new PushSettlement();
     private Outbox.Position confirmed;
-    private long lsn;
-    private long commitTimeMs;
+    private PullPosition position;
     private boolean hasOwnPosition;
+
+    /** Whether a query has supplied values, which may be newer than the stream. */
+    private boolean hasReadAhead;
 
     /** By collection, why its table must be read again. */
     private final Map<String, String> gaps = new HashMap<>();
@@ -64,7 +68,7 @@ public final class Puller implements ConnectorTask {
         this.rows = new PulledRows(store.database());
         this.rowIds = new RowIds(session.feed().entries());
         this.confirmed = stored.confirmed();
-        this.lsn = stored.lsn();
+        this.position = stored.pull();
     }
 
     /** Runs a copy if one is due, and then opens the stream. */
@@ -80,13 +84,17 @@ public final class Puller implements ConnectorTask {
         }
         Connection sql = worker.own(session.connect());
         session.reloadTables(sql);
-        session.positions().takeOver(sql, stored);
+        session.positions().takeOver(sql, stored, session.ledger());
         Connection replication = worker.own(session.settings().connectForReplication());
         // The worker aborts the connection, which ends the stream without waiting for PostgreSQL.
         ChangeStream stream = ChangeStream.open(
-                replication, session.settings(), session.slot(), stored.lsn(), session.followed(), sql);
-        session.onStreaming(stored);
+                replication, session.settings(), session.slot(), stored.pull().resumeLsn(), session.followed(), sql);
         session.positions().heartbeat(sql);
+        WalMessage.Begin anchor = stored.pull().anchor();
+        if (anchor != null) {
+            HistoryCheck.ofAnchor(anchor, stream.skipFirstBefore(stored.lsn())).haltIfBroken(session.slot());
+        }
+        session.onStreaming(stored);
         return new Puller(session, worker, sql, stream, stored);
     }
 
@@ -110,8 +118,8 @@ public final class Puller implements ConnectorTask {
         session.suspendPush();
         CopyPlan due = stored.copy();
         if (due == null) {
-            session.positions().takeOver(sql, stored); // any other loss needs an operator's choice
-            due = CopyPlan.of(CopyPlan.Kind.FIRST, List.of()).withLossless(true);
+            session.positions().takeOver(sql, stored, session.ledger()); // any other loss needs an operator's choice
+            due = CopyPlan.of(CopyPlan.Kind.FIRST, List.of()).with(CopyPlan.Undelivered.NONE);
         }
         ConnectorCheckpoint planned = session.store().writer().commit(stored, stored.withCopy(due.withoutProgress()));
         configuration.storePublication(publication);
@@ -120,6 +128,13 @@ public final class Puller implements ConnectorTask {
 
     /** Waits for a transaction, and stores it together with those that have arrived behind it. */
     private void pullBatch() throws SQLException, InterruptedException {
+        if (rows.count() != 0
+                || !gaps.isEmpty()
+                || !confirmed.equals(stored.confirmed())
+                || !position.equals(stored.pull())) {
+            throw new AssertionError(
+                    "the last step has not stored all that it has pulled: " + position + ", " + stored);
+        }
         while (rows.count() == 0 && !hasOwnPosition && gaps.isEmpty()) {
             readTransaction(stream.read());
         }
@@ -130,8 +145,11 @@ public final class Puller implements ConnectorTask {
             }
             readTransaction(next);
         }
+        if (hasReadAhead) {
+            position = session.ledger().markReads(sql, position);
+        }
         commit();
-        stream.confirm(stored.lsn());
+        stream.confirm(stored.pull().resumeLsn());
         session.ledger().recordAuthors(sql);
     }
 
@@ -139,6 +157,7 @@ public final class Puller implements ConnectorTask {
         Backfill running = backfill;
         if (running != null && !running.isOutdated()) {
             stored = running.advance(stored);
+            position = stored.pull();
             session.onStreaming(stored);
             if (!running.isComplete()) {
                 return;
@@ -148,20 +167,22 @@ public final class Puller implements ConnectorTask {
     }
 
     private void readTransaction(WalMessage first) throws SQLException {
+        if (!(first instanceof WalMessage.Begin begin)) {
+            throw new AssertionError(
+                    "a transaction begins with a " + first.getClass().getSimpleName());
+        }
         Confirmation confirmation = null;
-        long xid = 0;
-        for (WalMessage message = first; ; message = stream.read()) {
-            switch (message) {
-                case WalMessage.Begin begin -> {
-                    commitTimeMs = begin.commitTimeMs();
-                    xid = begin.xid();
-                }
+        long xid = begin.xid();
+        long unsentValues = stream.unsentValuesRead();
+        for (boolean isEmpty = true; ; isEmpty = false) {
+            switch (stream.read()) {
+                case WalMessage.Begin inner -> throw new AssertionError(inner + " begins inside " + begin);
                 case WalMessage.Gap(String collection, String reason) -> gaps.put(collection, reason);
                 case WalMessage.Row(Table table, RowImage image) -> onRow(table, image, xid, confirmation);
                 case WalMessage.Replaced replaced -> onReplaced(replaced, xid, confirmation);
-                case WalMessage.Position position -> {
-                    if (position.connector().equals(session.slot())) {
-                        confirmation = onOwnPosition(position);
+                case WalMessage.Position row -> {
+                    if (row.connector().equals(session.slot())) {
+                        confirmation = onOwnPosition(row);
                     }
                 }
                 case WalMessage.Rejected rejected -> {
@@ -170,18 +191,26 @@ public final class Puller implements ConnectorTask {
                     }
                 }
                 case WalMessage.Commit(long endLsn) -> {
-                    if (endLsn <= lsn) {
-                        throw new AssertionError("PostgreSQL repeats the transaction that ends at " + endLsn);
-                    }
+                    // PostgreSQL need not repeat an empty transaction, so that is no anchor.
+                    position = isEmpty ? position : position.after(begin, endLsn);
+                    hasReadAhead |= stream.unsentValuesRead() > unsentValues;
                     if (confirmation != null) {
-                        settlement = confirmation.finish(session, sql, rows);
-                        confirmed = confirmation.end();
+                        confirm(confirmation);
                     }
-                    lsn = endLsn;
                     return;
                 }
             }
         }
+    }
+
+    private void confirm(Confirmation push) throws SQLException {
+        if (confirmed.isAfter(stored.confirmed())) {
+            throw new AssertionError("a second push would replace the settlement of the one up to " + confirmed);
+        }
+        long streamed = rows.count();
+        settlement = push.finish(session, sql, rows);
+        confirmed = push.end();
+        hasReadAhead |= rows.count() > streamed;
     }
 
     private void onRow(Table table, RowImage row, long xid, @Nullable Confirmation confirmation) {
@@ -224,11 +253,11 @@ public final class Puller implements ConnectorTask {
     }
 
     /** A push moves the position before it writes any row. Returns null for a heartbeat. */
-    private @Nullable Confirmation onOwnPosition(WalMessage.Position position) {
-        Positions.requireOwn(position.generation(), position.sequence(), stored.advanced(lsn, confirmed));
+    private @Nullable Confirmation onOwnPosition(WalMessage.Position row) {
+        HistoryCheck.ofPosition(stored.withConfirmed(confirmed), row).haltIfBroken(session.slot());
         hasOwnPosition = true;
-        return position.sequence() > confirmed.sequence()
-                ? new Confirmation(session.feed(), confirmed, position.sequence())
+        return row.sequence() > confirmed.sequence()
+                ? new Confirmation(session.feed(), confirmed, row.sequence())
                 : null;
     }
 
@@ -245,27 +274,38 @@ public final class Puller implements ConnectorTask {
         PulledRows pulled = rows;
         RowIds located = rowIds;
         PushSettlement settled = settlement;
-        stored = store.writer().commit(stored, stored.advanced(lsn, confirmed), (head, documents) -> {
-            unconfirmed.catchUp(head);
-            Predicate<PreparedUpdate> shortcut = update ->
-                    unconfirmed.hasNothingFor(head, update.key()) && update.holdsIn(head) && documents.tryApply(update);
-            pulled.forEach(shortcut, (table, row) -> {
-                DocumentKey key = documents.keyOf(table, row);
-                if (key != null) {
-                    documents.write(
-                            table, key, withoutUnsent(table, row, unconfirmed.replay(head, table, key, row.fields())));
-                }
-            });
-            documents.changeRowIds(located);
-            settled.write(documents);
-        });
-        session.activity().onPulled(pulled.count(), commitTimeMs);
+        boolean hasEchoes = confirmed.isAfter(stored.confirmed());
+        stored = store.writer()
+                .commit(stored, stored.withPull(position).withConfirmed(confirmed), (head, documents) -> {
+                    unconfirmed.catchUp(head);
+                    Predicate<PreparedUpdate> shortcut = update -> unconfirmed.hasNothingFor(head, update.key())
+                            && update.holdsIn(head)
+                            && documents.tryApply(update);
+                    pulled.forEach(shortcut, (table, row) -> {
+                        DocumentKey key = documents.keyOf(table, row);
+                        if (key != null) {
+                            Value.Struct wanted =
+                                    withoutUnsent(table, row, unconfirmed.replay(head, table, key, row.fields()));
+                            documents.write(table, key, wanted);
+                            if (hasEchoes && wanted != null) {
+                                documents.notes().onEchoed(key, wanted, session.ledger()::survivingWrites);
+                            }
+                        }
+                    });
+                    documents.changeRowIds(located);
+                    settled.write(documents);
+                });
+        session.activity()
+                .onPulled(
+                        pulled.count(),
+                        Objects.requireNonNull(position.anchor()).commitTimeMs());
         session.onStreaming(stored);
         pulled.close();
         rows = new PulledRows(store.database());
         rowIds = new RowIds(session.feed().entries());
         settlement = new PushSettlement();
         hasOwnPosition = false;
+        hasReadAhead = false;
     }
 
     /** Leaves out the columns that the row lacks, so that their fields keep their values, whatever patches are pending. */

@@ -1,16 +1,18 @@
 package io.ibid.postgres.pull;
 
+import io.ibid.core.store.image.Outbox;
 import io.ibid.core.value.Value;
 import io.ibid.postgres.session.ConnectorSession;
+import io.ibid.postgres.session.HistoryCheck;
 import io.ibid.postgres.session.Worker;
 import io.ibid.postgres.store.ConnectedDocuments;
 import io.ibid.postgres.store.ConnectorCheckpoint;
 import io.ibid.postgres.store.ConnectorStore;
 import io.ibid.postgres.store.CopyPlan;
+import io.ibid.postgres.store.PullPosition;
 import io.ibid.postgres.store.Reread;
 import io.ibid.postgres.store.TableRecords;
 import io.ibid.postgres.table.Catalog;
-import io.ibid.postgres.table.Halt;
 import io.ibid.postgres.table.RowImage;
 import io.ibid.postgres.table.Table;
 import io.ibid.postgres.wal.Copy;
@@ -20,6 +22,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +33,7 @@ final class Reconciler implements Copy.Documents {
     private final ConnectorSession session;
     private final ConnectorStore store;
     private final Worker worker;
+    private final Connection ledgerSql;
     private final RowComparison comparison;
     private ConnectorCheckpoint stored;
 
@@ -39,8 +43,14 @@ final class Reconciler implements Copy.Documents {
         this.store = session.store();
         this.worker = worker;
         this.stored = stored;
+        this.ledgerSql = ledgerSql;
+        Outbox.Position dropped = plan().dropped();
         this.comparison = new RowComparison(
-                session, ledgerSql, new Unconfirmed(session.feed(), stored.confirmed()), everything("a copy is due"));
+                session,
+                ledgerSql,
+                new Unconfirmed(session.feed(), stored.confirmed()),
+                dropped == null ? null : new Unconfirmed(session.feed(), dropped),
+                everything("a copy is due"));
     }
 
     /** Runs or resumes the copy that is due, and returns the checkpoint from which streaming starts. */
@@ -51,7 +61,7 @@ final class Reconciler implements Copy.Documents {
                 Connection replication = worker.own(session.settings().connectForReplication())) {
             List<Table> tables =
                     Catalog.parentsFirst(sql, session.reloadTables(sql).values());
-            ConnectorCheckpoint checked = checkLossless(session, sql, planned);
+            ConnectorCheckpoint checked = revise(session, sql, planned);
             // The rows of the snapshot include a push whose confirmation has not arrived.
             long pushed = session.positions().claim(sql, checked);
             ConnectorCheckpoint claimed = Confirmation.recover(session, sql, checked, pushed, tables);
@@ -63,22 +73,24 @@ final class Reconciler implements Copy.Documents {
         }
     }
 
-    /** Stores that PostgreSQL has lost writes, if it has. The claim of the position then erases the evidence. */
-    private static ConnectorCheckpoint checkLossless(
-            ConnectorSession session, Connection sql, ConnectorCheckpoint planned)
+    /** Stores what either side has lost, because the claim of the position then erases the evidence. */
+    private static ConnectorCheckpoint revise(ConnectorSession session, Connection sql, ConnectorCheckpoint planned)
             throws SQLException, InterruptedException {
-        CopyPlan plan = Objects.requireNonNull(planned.copy());
-        try {
-            if (plan.isLossless()) {
-                session.positions().requireContinued(sql, planned);
-            }
-            return planned;
-        } catch (Halt restored) {
-            if (!plan.listsLosses()) {
-                throw restored; // no operator has chosen a side
-            }
-            return session.store().writer().commit(planned, planned.withCopy(plan.withLossless(false)));
+        HistoryCheck.Continuity history = session.positions().checkHistory(sql, planned, session.ledger());
+        boolean hasLedger = session.ledger().hasEntries(sql);
+        CopyRevision revision = CopyRevision.decide(Objects.requireNonNull(planned.copy()), history, hasLedger);
+        if (revision == CopyRevision.HALT) {
+            history.haltIfBroken(session.slot());
         }
+        ConnectorCheckpoint stored =
+                revision.inheritsEvents() ? InheritedRejections.list(session, sql, planned) : planned;
+        ConnectorCheckpoint revised = revision.applyTo(
+                stored, UUID.randomUUID().toString(), session.feed().end());
+        CopyPlan plan = Objects.requireNonNull(revised.copy());
+        if (!hasLedger && plan.listsLosses()) {
+            revised = revised.withCopy(plan.with(CopyPlan.Undelivered.UNKNOWN));
+        }
+        return revised.equals(stored) ? stored : session.store().writer().commit(stored, revised);
     }
 
     private ConnectorCheckpoint replaceSlot(Connection sql, Connection replication)
@@ -91,9 +103,8 @@ final class Reconciler implements Copy.Documents {
             }
             return records;
         });
-        long lsn = Copy.begin(sql, replication, session.slot());
-        return store.writer()
-                .commit(stored, stored.advanced(lsn, stored.confirmed()).withCopy(null));
+        createSlot(sql, replication);
+        return store.writer().commit(stored, stored.withCopy(null));
     }
 
     private ConnectorCheckpoint compare(Connection sql, Connection replication, List<Table> tables)
@@ -101,21 +112,32 @@ final class Reconciler implements Copy.Documents {
         if (mayResume(sql, tables)) {
             replaceRereads(tables);
             Copy.beginLater(sql);
+            store(stored.withPull(session.ledger().markReads(ledgerSql, stored.pull())));
         } else {
             // The progress holds only for the old shapes and the old slot.
             store(plan().withoutProgress());
             replaceRereads(tables);
-            long lsn = Copy.begin(sql, replication, session.slot());
-            stored = store.writer().commit(stored, stored.advanced(lsn, stored.confirmed()));
+            createSlot(sql, replication);
         }
         Copy.read(
                 sql, tables.stream().filter(table -> !plan().isComplete(table)).toList(), this);
         return finish();
     }
 
+    /** Resets the position first, or a new slot that a crash leaves behind would look like a restore of the store. */
+    private void createSlot(Connection sql, Connection replication) throws SQLException, InterruptedException {
+        store(stored.withPull(PullPosition.NONE));
+        PullPosition start = PullPosition.at(Copy.begin(sql, replication, session.slot()));
+        store(stored.withPull(session.ledger().markReads(ledgerSql, start)));
+    }
+
     private void store(CopyPlan plan) throws InterruptedException {
-        if (!plan.equals(plan())) {
-            stored = store.writer().commit(stored, stored.withCopy(plan));
+        store(stored.withCopy(plan));
+    }
+
+    private void store(ConnectorCheckpoint next) throws InterruptedException {
+        if (!next.equals(stored)) {
+            stored = store.writer().commit(stored, next);
         }
     }
 
@@ -139,7 +161,7 @@ final class Reconciler implements Copy.Documents {
     }
 
     private static boolean onlyCompares(@Nullable Reread due) {
-        return due != null && due.resetFields().isEmpty() && !due.plan().mayUpload();
+        return due != null && due.resetFields().isEmpty() && due.undelivered() == CopyPlan.Undelivered.NONE;
     }
 
     /** The copy replaces the backfills, except those that do more than compare. A paused table is compared when it resumes. */
@@ -163,7 +185,7 @@ final class Reconciler implements Copy.Documents {
         if (plan().kind() == CopyPlan.Kind.KEEP_POSTGRES) {
             store.configuration().listLosses();
             // After a restore, a row may differ from an event's old values because of that device's own earlier write.
-            if (plan().hasAllEvents()) {
+            if (plan().feed() == CopyPlan.FeedState.INTACT) {
                 TableRecords.Repair repair = store.repairEndingNow();
                 for (String collection : session.settings().collections()) {
                     store.configuration().updateTables(records -> records.withRepair(collection, repair));
@@ -188,7 +210,7 @@ final class Reconciler implements Copy.Documents {
      */
     @Override
     public boolean needsAbsentRows(Table table) {
-        return plan().listsLosses() || lastKey(table).isEmpty();
+        return plan().kind() != CopyPlan.Kind.FIRST || lastKey(table).isEmpty();
     }
 
     @Override
@@ -205,8 +227,9 @@ final class Reconciler implements Copy.Documents {
     public void reconcile(Table table, List<RowImage> rows, List<String> lastKey)
             throws SQLException, InterruptedException {
         CopyPlan next = plan().copiedUpTo(table, lastKey);
-        // The events of winning documents follow the commit, and the progress must not get ahead of them.
-        stored = comparison.settle(stored, plan().mayUpload() ? stored : stored.withCopy(next), table, rows);
+        // The events of winning documents and the ledger's entries follow the commit, and precede the progress.
+        stored = comparison.settle(
+                stored, plan().mayUpload() || plan().listsLosses() ? stored : stored.withCopy(next), table, rows);
         store(next);
         worker.onSuccess();
     }

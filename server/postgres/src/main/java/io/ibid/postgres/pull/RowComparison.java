@@ -8,7 +8,6 @@ import io.ibid.core.store.record.Record;
 import io.ibid.core.value.Value;
 import io.ibid.postgres.change.ColumnValues;
 import io.ibid.postgres.change.ConnectorEvents;
-import io.ibid.postgres.change.Refusal;
 import io.ibid.postgres.change.RejectionListing;
 import io.ibid.postgres.change.RowChange;
 import io.ibid.postgres.session.ConnectorSession;
@@ -43,13 +42,22 @@ public final class RowComparison {
     private final Unconfirmed unconfirmed;
     private final Reread reread;
 
+    /** The events from {@link CopyPlan#dropped} on, or null. */
+    private final @Nullable Unconfirmed dropped;
+
     /** Has autocommit. */
     private final Connection ledgerSql;
 
-    /** The winning documents of the current batch that need no event. */
+    /** The documents of the current batch whose writes are settled without an event. */
     private final List<PushLedger.Matched> matched = new ArrayList<>();
 
-    RowComparison(ConnectorSession session, Connection ledgerSql, Unconfirmed unconfirmed, Reread reread) {
+    RowComparison(
+            ConnectorSession session,
+            Connection ledgerSql,
+            Unconfirmed unconfirmed,
+            @Nullable Unconfirmed dropped,
+            Reread reread) {
+        this.dropped = dropped;
         this.session = session;
         this.store = session.store();
         this.ledgerSql = ledgerSql;
@@ -66,6 +74,12 @@ public final class RowComparison {
             throws SQLException, InterruptedException {
         session.requireAllowed();
         unconfirmed.catchUp(session.tables());
+        if (dropped != null) {
+            dropped.catchUp(Map.of());
+        }
+        Reread due = store.configuration().tables().rereads().get(table.collection());
+        CopyPlan listing = due == null ? plan() : plan().withAtLeast(due.undelivered());
+        ResyncLosses losses = listing.listsLosses() ? new ResyncLosses(session, ledgerSql, listing, table, rows) : null;
         Map<DocumentKey, RowImage> losingRows = new LinkedHashMap<>();
         AtomicLong eventBytes = new AtomicLong();
         ConnectorCheckpoint written = store.writer().commit(stored, next, (head, documents) -> {
@@ -75,7 +89,7 @@ public final class RowComparison {
             documents.changeRowIds(rowIds);
             for (RowImage row : rows) {
                 DocumentKey key = documents.keyOf(table, row);
-                ConnectorEvent event = key == null ? null : settle(head, documents, table, key, row);
+                ConnectorEvent event = key == null ? null : settle(head, documents, table, key, row, losses);
                 if (event != null) {
                     losingRows.put(event.key(), row);
                     eventBytes.addAndGet(event.encode(plan().startedMs()).sizeBytes());
@@ -95,22 +109,25 @@ public final class RowComparison {
 
     /** Lists the losing values, and writes the document if the row wins. Returns the event that the row needs, if any. */
     private @Nullable ConnectorEvent settle(
-            Image head, ConnectorDocumentWriter documents, Table table, DocumentKey key, RowImage row) {
+            Image head,
+            ConnectorDocumentWriter documents,
+            Table table,
+            DocumentKey key,
+            RowImage row,
+            @Nullable ResyncLosses losses) {
         Value.Struct expected = unconfirmed.replay(head, table, key, row.fields());
         boolean documentWins = plan().documentWins(table, row.fields() != null) && isKnown(head, key);
-        if (plan().listsLosses()) {
-            Value.Struct document = ConnectedDocuments.document(head, key);
-            Value.Struct lost =
-                    documentWins ? lostValues(table, expected, document) : lostValues(table, document, expected);
-            if (lost != null) {
-                String message = "a resync has kept the values of " + (documentWins ? "Ibid" : "PostgreSQL");
-                documents.list(new RejectionListing(
-                        key.collection(),
-                        row.id(),
-                        -plan().startedMs(),
-                        "resync",
-                        lost,
-                        new Refusal(null, null, message)));
+        Record record = losses == null ? null : head.record(key);
+        if (losses != null && record != null) {
+            RowConflict conflict = losses.conflict(head, record, expected, unconfirmed);
+            RejectionListing loss = documentWins
+                    ? losses.listing(
+                            record,
+                            conflict.keepingIbid(() -> ResyncLosses.versionsBefore(dropped, head, key)),
+                            List.of())
+                    : settleUndelivered(head, record, conflict, losses);
+            if (loss != null) {
+                documents.list(loss);
             }
         }
         if (documentWins) {
@@ -157,21 +174,20 @@ public final class RowComparison {
                         List.of());
     }
 
-    /** Returns the values that only the loser has, or null if it loses none. */
-    private static Value.@Nullable Struct lostValues(
-            Table table, Value.@Nullable Struct loser, Value.@Nullable Struct winner) {
-        if (loser == null || winner == null) {
-            return loser == null ? null : table.withoutOmitted(loser).with(ColumnValues.ID, Value.MISSING);
+    /** Returns the listing of a losing document, if any. The ledger will cover its lost writes, as it covers rejected ones. */
+    private @Nullable RejectionListing settleUndelivered(
+            Image head, Record record, RowConflict conflict, ResyncLosses losses) {
+        if (conflict.undelivered().isEmpty()) {
+            return null;
         }
-        Value.Struct.Builder lost = Value.Struct.builder();
-        for (Column column : table.columns()) {
-            Value value = loser.get(column.name());
-            if (!ColumnValues.isNull(value) && !ColumnValues.areSame(value, winner.get(column.name()))) {
-                lost.put(column.name(), value);
-            }
-        }
-        Value.Struct values = lost.build();
-        return values.isEmpty() ? null : values;
+        matched.add(
+                new PushLedger.Matched(record.key(), conflict.undelivered(), unconfirmed.writes(head, record.key())));
+        Value.Struct beforePending = record.isVisible(false)
+                ? ResyncLosses.versionsBefore(unconfirmed, head, record.key())
+                        .findFirst()
+                        .orElseGet(() -> record.row().document())
+                : null;
+        return losses.listing(record, conflict.keepingPostgres(beforePending), conflict.undelivered());
     }
 
     private List<ConnectorEvent> eventsFor(Image head, Table table, Map<DocumentKey, RowImage> rows) {

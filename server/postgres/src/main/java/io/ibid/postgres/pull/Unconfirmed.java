@@ -187,10 +187,13 @@ final class Unconfirmed {
      * @param image the state of the last {@link #catchUp(Image)}
      */
     List<FieldWrite> writes(Image image, DocumentKey key) {
+        return eventsOf(image, key).flatMap(event -> event.writes().stream()).toList();
+    }
+
+    /** Returns a document's waiting writes and unconfirmed events in their order, and reads them only on demand. */
+    Stream<ConnectorEvent> eventsOf(Image image, DocumentKey key) {
         return Stream.concat(
-                        waiting(image, key), events(image, key, sequences(key, confirmed, newest[bucket(hash(key))])))
-                .flatMap(event -> event.writes().stream())
-                .toList();
+                waiting(image, key), events(image, key, sequences(key, confirmed, newest[bucket(hash(key))])));
     }
 
     /**

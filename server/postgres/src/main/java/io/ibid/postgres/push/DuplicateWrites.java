@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -52,11 +53,29 @@ final class DuplicateWrites {
     }
 
     private static ConnectorEvent remove(ConnectorEvent event, List<PushLedger.@Nullable Entry> entries) {
+        if (isDuplicate(event, entries)) {
+            Value.Struct same = Objects.requireNonNullElse(event.before(), Value.Struct.EMPTY);
+            return new ConnectorEvent(event.commit(), event.key(), same, same, false, event.origin(), event.writes());
+        }
+        if (event.origin() == ConnectorEvent.Origin.STORE) {
+            return event; // a statement is pushed as a whole, and its writes do not name each path
+        }
         DuplicateWrites duplicates = new DuplicateWrites(event);
         for (int i = 0; i < entries.size(); i++) {
             duplicates.add(event.writes().get(i), entries.get(i));
         }
         return duplicates.repeated.isEmpty() || event.isHusk() ? event : duplicates.rest();
+    }
+
+    /** Whether PostgreSQL has all writes. An event of a copy that has none only repeats PostgreSQL's own earlier values. */
+    private static boolean isDuplicate(ConnectorEvent event, List<PushLedger.@Nullable Entry> entries) {
+        for (int i = 0; i < entries.size(); i++) {
+            PushLedger.Entry pushed = entries.get(i);
+            if (pushed == null || !pushed.covers(event.writes().get(i))) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private void add(FieldWrite write, PushLedger.@Nullable Entry pushed) {

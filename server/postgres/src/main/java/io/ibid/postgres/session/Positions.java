@@ -1,10 +1,10 @@
 package io.ibid.postgres.session;
 
+import io.ibid.core.store.image.ConnectorEvent;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.value.Json;
 import io.ibid.postgres.change.Refusal;
 import io.ibid.postgres.store.ConnectorCheckpoint;
-import io.ibid.postgres.table.Halt;
 import io.ibid.postgres.table.Sql;
 import io.ibid.postgres.wal.Slots;
 import io.ibid.postgres.wal.WalMessage;
@@ -17,7 +17,9 @@ import java.util.Collection;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /** The connector's own rows in PostgreSQL's schema {@code ibid}, and its claim on the slot. Immutable. */
 public record Positions(String slot) {
@@ -40,27 +42,28 @@ public record Positions(String slot) {
     /** An event of this document that was not applied. */
     public record Unapplied(DocumentKey key, Outcome outcome) {}
 
-    /** Halts the connector unless PostgreSQL's position continues the stored one. */
-    public static void requireOwn(String generation, long sequence, ConnectorCheckpoint stored) {
-        if (!generation.equals(stored.generation())) {
-            throw new Halt("another server has taken the connector over, or PostgreSQL was restored", "");
-        }
-        if (sequence < stored.confirmed().sequence()) {
-            throw new Halt("PostgreSQL lacks changes that it has confirmed: it was restored, or has failed over", "");
-        }
-    }
-
     /** Returns the number of events that PostgreSQL has applied, and halts the connector if that cannot be right. */
     public long applied(Connection sql, ConnectorCheckpoint stored) throws SQLException {
-        try (PreparedStatement select =
-                        prepare(sql, "SELECT generation, sequence FROM ibid.positions WHERE connector = ?", slot);
-                ResultSet row = select.executeQuery()) {
-            if (!row.next()) {
-                throw new Halt("the connector's row in ibid.positions is gone", "");
-            }
-            requireOwn(row.getString(1), row.getLong(2), stored);
-            return row.getLong(2);
-        }
+        WalMessage.Position position = find(sql, stored);
+        HistoryCheck.ofPosition(stored, position).haltIfBroken(slot);
+        return Objects.requireNonNull(position).sequence();
+    }
+
+    /** Returns null if the row is gone. A row that is behind is read again, since the last push may not be visible yet. */
+    private WalMessage.@Nullable Position find(Connection sql, ConnectorCheckpoint stored) throws SQLException {
+        WalMessage.Position position = select(sql, "");
+        return position != null && position.sequence() < stored.confirmed().sequence()
+                ? select(sql, " FOR SHARE")
+                : position;
+    }
+
+    private WalMessage.@Nullable Position select(Connection sql, String lock) throws SQLException {
+        List<WalMessage.Position> rows = Sql.query(
+                sql,
+                "SELECT generation, sequence FROM ibid.positions WHERE connector = ?" + lock,
+                row -> new WalMessage.Position(slot, row.getString(1), row.getLong(2)),
+                slot);
+        return rows.isEmpty() ? null : rows.getFirst();
     }
 
     /** Claims the position for a copy, and returns the number of events that PostgreSQL has applied. */
@@ -73,44 +76,27 @@ public record Positions(String slot) {
         return applied(sql, planned);
     }
 
-    /** Halts the connector unless PostgreSQL has all that the checkpoint includes. */
-    public void requireContinued(Connection sql, ConnectorCheckpoint stored) throws SQLException {
-        applied(sql, stored);
-        if (currentLsn(sql) < stored.lsn()) {
-            throw new Halt("PostgreSQL lacks transactions that this server has, so it was restored", "");
-        }
+    /** Compares PostgreSQL with the checkpoint, as far as that is possible without the stream. */
+    public HistoryCheck.Continuity checkHistory(Connection sql, ConnectorCheckpoint stored, PushLedger ledger)
+            throws SQLException {
+        WalMessage.Position position = find(sql, stored);
+        return HistoryCheck.beforeStream(
+                stored,
+                new HistoryCheck.Observation(
+                        position,
+                        position != null && ledger.feedHasPush(sql, stored, position.sequence()),
+                        currentLsn(sql),
+                        ledger.readMark(sql),
+                        Slots.state(sql, slot)));
     }
 
-    /**
-     * Checks that the slot continues at the checkpoint, and ends the stream of a former leader, which may be frozen or
-     * cut off.
-     */
-    public void takeOver(Connection sql, ConnectorCheckpoint stored) throws SQLException {
-        requireContinued(sql, stored);
-        Slots.State state = Slots.state(sql, slot);
-        if (state == null) {
-            throw new Halt("the replication slot " + slot + " is gone", "");
-        }
-        if (state.isLost()) {
-            throw invalidated(Objects.requireNonNullElse(state.invalidationReason(), "wal_removed"));
-        }
-        if (state.confirmedLsn() > stored.lsn()) {
-            throw new Halt("the replication slot " + slot + " has passed transactions that this server lacks", "");
-        }
+    /** Checks the history, and ends the stream of a former leader, which may be frozen or cut off. */
+    public void takeOver(Connection sql, ConnectorCheckpoint stored, PushLedger ledger) throws SQLException {
+        checkHistory(sql, stored, ledger).haltIfBroken(slot);
         number(
                 sql,
                 "SELECT count(pg_terminate_backend(active_pid)) FROM pg_replication_slots WHERE slot_name = ?",
                 slot);
-    }
-
-    private Halt invalidated(String reason) {
-        String subject = "the replication slot " + slot;
-        return switch (reason) {
-            case "wal_removed" -> new Halt(subject + " has lost its log", "consider a larger max_slot_wal_keep_size");
-            case "idle_timeout" ->
-                new Halt(subject + " was idle for too long", "consider a larger idle_replication_slot_timeout");
-            default -> new Halt("PostgreSQL has invalidated " + subject + " for the reason " + reason, "");
-        };
     }
 
     /** Locks the position and moves it. Returns false if PostgreSQL is not at the checkpoint. */
@@ -174,6 +160,31 @@ public record Positions(String slot) {
                 slot,
                 stored.generation(),
                 stored.confirmed().sequence());
+    }
+
+    /** Returns the final rejections among consecutive events, if PostgreSQL has had the same documents under their numbers. */
+    public List<Outcome> findRejections(Connection sql, String generation, long after, List<ConnectorEvent> events)
+            throws SQLException {
+        return Sql.query(
+                        sql,
+                        "SELECT sequence, sql_state, constraint_name, message, collection, id FROM ibid.rejections WHERE connector = ?"
+                                + " AND generation = ? AND sequence > ? AND sequence <= ? ORDER BY sequence",
+                        row -> {
+                            Outcome outcome = Outcome.of(new WalMessage.Rejected(
+                                    slot, row.getLong(1), row.getString(2), row.getString(3), row.getString(4)));
+                            DocumentKey key = events.get((int) (outcome.sequence() - after - 1))
+                                    .key();
+                            boolean isSame = key.collection().equals(row.getString(5))
+                                    && toAscii(Json.write(key.id().value())).equals(toAscii(row.getString(6)));
+                            return isSame && !outcome.waits() ? Optional.of(outcome) : Optional.<Outcome>empty();
+                        },
+                        slot,
+                        generation,
+                        after,
+                        after + events.size())
+                .stream()
+                .flatMap(Optional::stream)
+                .toList();
     }
 
     /** Removes the rows of waiting events after a sequence number that the pull has stored. */

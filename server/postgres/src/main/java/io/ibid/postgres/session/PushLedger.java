@@ -14,14 +14,19 @@ import io.ibid.core.store.record.Record;
 import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.Cbor;
 import io.ibid.core.value.Path;
+import io.ibid.postgres.change.ConnectorEvents;
 import io.ibid.postgres.change.PendingChange;
+import io.ibid.postgres.change.SurvivingWrites;
+import io.ibid.postgres.store.ConnectorCheckpoint;
 import io.ibid.postgres.store.ConnectorStore;
+import io.ibid.postgres.store.PullPosition;
 import io.ibid.postgres.table.Sql;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -31,6 +36,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -46,6 +52,20 @@ public final class PushLedger {
     private static final Logger LOG = LoggerFactory.getLogger(PushLedger.class);
 
     private static final int KEPT_DAYS = 90;
+
+    /** A counter's entry lasts longer, because only its total divides a share into pushed and lost increments. */
+    private static final int COUNTER_KEPT_DAYS = 730;
+
+    private static final int KEYS_PER_QUERY = 10_000;
+
+    private static final UUID READ_MARK = UUID.nameUUIDFromBytes("read mark".getBytes(UTF_8));
+
+    /** Commits durably whatever the role's setting is, or a crash of PostgreSQL would look like a rollback. */
+    private static final String MARK_READS = """
+            INSERT INTO ibid.ledger (connector, key, hlc, epoch, total)
+            SELECT ?, ?, pg_current_wal_insert_lsn() - '0/0', 0, 0 FROM current_setting('synchronous_commit') AS usual,
+              set_config('synchronous_commit', CASE usual WHEN 'off' THEN 'local' ELSE usual END, true)
+            ON CONFLICT (connector, key) DO UPDATE SET hlc = pg_current_wal_insert_lsn() - '0/0' RETURNING hlc""";
 
     /** An actor begins with its author, which outlasts a restart. A connector has its own; see {@link Author#connector}. */
     private static final int AUTHOR_BYTES = 12;
@@ -73,12 +93,16 @@ public final class PushLedger {
     /** What PostgreSQL has of one actor's writes. The last two numbers are 0 unless the entry is a counter's. */
     public record Entry(long hlc, long epochHlc, long total) {
         /** PostgreSQL has all that the connector writes, because it comes from there. */
-        static final Entry EVERYTHING = new Entry(Long.MAX_VALUE, 0, 0);
+        public static final Entry EVERYTHING = new Entry(Long.MAX_VALUE, 0, 0);
 
         static Entry of(FieldWrite write) {
             FieldWrite.Share share = write.share();
             long hlc = write.dot().hlc();
             return share == null ? new Entry(hlc, 0, 0) : new Entry(hlc, share.epochHlc(), share.after());
+        }
+
+        public boolean covers(FieldWrite write) {
+            return hlc >= write.dot().hlc();
         }
 
         Entry newer(Entry other) {
@@ -87,12 +111,18 @@ public final class PushLedger {
     }
 
     /**
-     * A document that a copy leaves alone, because its row will equal it without a further event.
+     * A document whose writes a copy has settled without an event: its row will equal it, or its lost writes are listed.
      *
      * @param writes see {@link #writesOf}
      * @param pending the writes of its unconfirmed events, which only their push may record
      */
     public record Matched(DocumentKey key, List<FieldWrite> writes, List<FieldWrite> pending) {}
+
+    /** The result of {@link #lookUp}. */
+    public interface Entries {
+        @Nullable
+        Entry of(DocumentKey document, FieldWrite write);
+    }
 
     private final ConnectorStore store;
     private final String slot;
@@ -142,6 +172,74 @@ public final class PushLedger {
         return writes;
     }
 
+    /** Returns the writes that have left the cells or the deletion of a document, except those of the present connector. */
+    public List<FieldWrite> survivingWrites(Record record) {
+        if (record.vv().filter(dot -> !isOfConnector(dot.actor())).size() == 0) {
+            return List.of();
+        }
+        return SurvivingWrites.of(record.document()).stream()
+                .filter(write -> !isOfConnector(write.dot().actor()))
+                .toList();
+    }
+
+    /** Returns a function that gives the entry of each of these writes, or null if PostgreSQL has none. */
+    public Entries lookUp(Connection sql, Map<DocumentKey, List<FieldWrite>> writes) throws SQLException {
+        Set<UUID> keys = new HashSet<>();
+        writes.forEach((document, ofDocument) -> ofDocument.forEach(write -> {
+            keys.add(keyOf(document, write));
+            keys.add(keyOfAuthor(write.dot().actor()));
+        }));
+        List<UUID> all = List.copyOf(keys);
+        Map<UUID, Entry> found = new HashMap<>();
+        for (int from = 0; from < all.size(); from += KEYS_PER_QUERY) {
+            found.putAll(find(sql, all.subList(from, Math.min(all.size(), from + KEYS_PER_QUERY))));
+        }
+        return (document, write) -> {
+            Entry ofAuthor = found.get(keyOfAuthor(write.dot().actor()));
+            return ofAuthor != null && ofAuthor.covers(write) ? ofAuthor : found.get(keyOf(document, write));
+        };
+    }
+
+    /** Returns the time before which a write may lack its entry although it was pushed, or 0 if none can have expired. */
+    public long expiredBeforeMs(long nowMs) {
+        long horizonMs = nowMs - TimeUnit.DAYS.toMillis(KEPT_DAYS);
+        return store.feed().createdMs() < horizonMs ? horizonMs : 0;
+    }
+
+    /** Whether the table has any entry of this connector. Otherwise it is missing or new, and proves nothing. */
+    public boolean hasEntries(Connection sql) throws SQLException {
+        return exists && Sql.exists(sql, "SELECT FROM ibid.ledger WHERE connector = ? LIMIT 1", slot);
+    }
+
+    /** Stores a {@link PullPosition#readMark} after all queries so far. A rollback of what they have seen removes it too. */
+    public PullPosition markReads(Connection sql, PullPosition position) throws SQLException {
+        return exists
+                ? position.withReadMark(Sql.query(sql, MARK_READS, row -> row.getLong(1), slot, READ_MARK)
+                        .getFirst())
+                : position;
+    }
+
+    /** Without the table, this returns a mark that contradicts none. */
+    long readMark(Connection sql) throws SQLException {
+        Entry mark = find(sql, Set.of(READ_MARK)).get(READ_MARK);
+        return !exists ? Long.MAX_VALUE : mark == null ? 0 : mark.hlc();
+    }
+
+    /** Whether the feed has the events that PostgreSQL has applied. A folder that was put back gives their numbers to others. */
+    boolean feedHasPush(Connection sql, ConnectorCheckpoint stored, long applied) throws SQLException {
+        UUID key = keyOfLastPush(stored);
+        Entry last = find(sql, Set.of(key)).get(key);
+        return applied <= store.feed().lastSequence()
+                && (last == null
+                        || last.hlc() <= stored.confirmed().sequence()
+                        || last.total() == store.feed().fingerprint(last.hlc()));
+    }
+
+    /** This entry has the sequence number of the last pushed event as its time, and the event's fingerprint as its total. */
+    private static UUID keyOfLastPush(ConnectorCheckpoint stored) {
+        return UUID.nameUUIDFromBytes(("last push " + stored.generation()).getBytes(UTF_8));
+    }
+
     /** Whether the entry of one of the connector's present actors covers this actor. */
     private boolean isOfConnector(Actor actor) {
         return store.writer().actors().stream().map(Author::prefixOf).anyMatch(Author.prefixOf(actor)::equals);
@@ -149,32 +247,37 @@ public final class PushLedger {
 
     /**
      * Finds the writes that earlier transactions have pushed, or that earlier ones of these changes bring. Only a merge
-     * can repeat those. Returns by sequence number an entry or null for each write, unless the event has no entry.
+     * or an inherited event can repeat those.
+     *
+     * @return by sequence number an entry or null for each write, unless the event has no entry.
      */
     public Map<Long, List<@Nullable Entry>> findPushed(Connection sql, List<PendingChange> changes)
             throws SQLException {
+        long inheritedEnd = store.checkpoint().get().inheritedEnd();
         Set<UUID> keys = new HashSet<>();
         Map<Actor, UUID> authors = new HashMap<>();
         for (PendingChange pending : changes) {
-            for (FieldWrite write : mergedWrites(pending)) {
+            for (FieldWrite write : repeatableWrites(pending, inheritedEnd)) {
                 keys.add(keyOf(pending.key(), write));
                 keys.add(authors.computeIfAbsent(write.dot().actor(), PushLedger::keyOfAuthor));
             }
         }
-        if (!exists || keys.isEmpty()) {
+        if (!exists || (keys.isEmpty() && changes.stream().allMatch(pending -> pending.sequence() > inheritedEnd))) {
             return Map.of();
         }
         Map<UUID, Entry> found = find(sql, keys);
         Map<Long, List<@Nullable Entry>> pushed = new HashMap<>();
         for (PendingChange pending : changes) {
             List<@Nullable Entry> entries = new ArrayList<>();
-            for (FieldWrite write : mergedWrites(pending)) {
+            for (FieldWrite write : repeatableWrites(pending, inheritedEnd)) {
                 Entry ofAuthor = found.get(authors.get(write.dot().actor()));
                 boolean covers =
                         ofAuthor != null && ofAuthor.hlc() >= write.dot().hlc();
                 entries.add(covers ? ofAuthor : found.get(keyOf(pending.key(), write)));
             }
-            if (entries.stream().anyMatch(Objects::nonNull)) {
+            boolean isInheritedFromCopy =
+                    pending.commit() == ConnectorEvents.COPY_COMMIT && pending.sequence() <= inheritedEnd;
+            if (isInheritedFromCopy || entries.stream().anyMatch(Objects::nonNull)) {
                 pushed.put(pending.sequence(), entries);
             }
             addEntries(found, pending);
@@ -182,12 +285,17 @@ public final class PushLedger {
         return pushed;
     }
 
-    private static List<FieldWrite> mergedWrites(PendingChange pending) {
+    private static List<FieldWrite> repeatableWrites(PendingChange pending, long inheritedEnd) {
         ConnectorEvent event = pending.change().event();
-        return event.origin() == ConnectorEvent.Origin.STORE ? List.of() : event.writes();
+        return event.origin() == ConnectorEvent.Origin.STORE && pending.sequence() > inheritedEnd
+                ? List.of()
+                : event.writes();
     }
 
-    private Map<UUID, Entry> find(Connection sql, Set<UUID> keys) throws SQLException {
+    private Map<UUID, Entry> find(Connection sql, Collection<UUID> keys) throws SQLException {
+        if (!exists) {
+            return Map.of();
+        }
         Map<UUID, Entry> found = new HashMap<>();
         Sql.query(
                         sql,
@@ -209,9 +317,16 @@ public final class PushLedger {
         boolean areNew = exists
                 && changes.size() >= BulkInsert.ROWS_MIN
                 && changes.stream().allMatch(pending -> pending.change().isInsert());
-        if (!areNew || !tryInsert(sql, entries)) {
-            upsert(sql, entries, true);
+        if (areNew && tryInsert(sql, entries)) {
+            entries.clear();
         }
+        changes.stream()
+                .mapToLong(PendingChange::sequence)
+                .max()
+                .ifPresent(last -> entries.put(
+                        keyOfLastPush(store.checkpoint().get()),
+                        new Entry(last, 0, store.feed().fingerprint(last))));
+        upsert(sql, entries, true);
     }
 
     /** Returns false if a document has had entries in an earlier life. */
@@ -242,8 +357,11 @@ public final class PushLedger {
     public void recordMatched(Connection sql, List<Matched> documents) throws SQLException {
         Map<UUID, Entry> entries = new HashMap<>();
         for (Matched document : documents) {
-            document.writes().forEach(write -> entries.put(keyOf(document.key(), write), Entry.of(write)));
-            document.pending().forEach(write -> entries.remove(keyOf(document.key(), write)));
+            document.writes()
+                    .forEach(write -> entries.merge(keyOf(document.key(), write), Entry.of(write), Entry::newer));
+            document.pending()
+                    .forEach(write -> entries.computeIfPresent(
+                            keyOf(document.key(), write), (key, entry) -> entry.covers(write) ? null : entry));
         }
         upsert(sql, entries, true);
     }
@@ -296,7 +414,10 @@ public final class PushLedger {
     }
 
     void removeExpired(Connection sql) throws SQLException {
-        remove(sql, " AND expires < current_date");
+        remove(
+                sql,
+                " AND expires < current_date AND (total = 0 OR expires < current_date - "
+                        + (COUNTER_KEPT_DAYS - KEPT_DAYS) + ")");
     }
 
     public void removeAll(Connection sql) throws SQLException {

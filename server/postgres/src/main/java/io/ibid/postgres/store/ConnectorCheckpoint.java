@@ -14,48 +14,62 @@ import org.jspecify.annotations.Nullable;
  * A connector's progress, which is stored in the same batch as the documents that it covers.
  *
  * @param generation names the history of the feed's sequence numbers, here and in {@code ibid.positions}
- * @param lsn the documents include every transaction of PostgreSQL that ends at or before this position
  * @param confirmed the documents include PostgreSQL's outcome of every event before this position
  * @param rejections the number of rejections since the connector's creation
  * @param copyEnd the last sequence number at the end of a copy that may have added events. The events up to it
  *     count as one {@code LargeCommit}
- * @param copy null unless a copy is due. Then {@code lsn} is only the start of the slot for which it has copied rows
+ * @param inheritedEnd the last event that this generation has inherited. PostgreSQL may have applied those up to it
+ * @param copy null unless a copy is due. Once that has copied rows, {@code pull} is the start of its slot
  */
 public record ConnectorCheckpoint(
         String generation,
-        long lsn,
+        PullPosition pull,
         Outbox.Position confirmed,
         long rejections,
         long copyEnd,
+        long inheritedEnd,
         @Nullable CopyPlan copy) {
 
-    public ConnectorCheckpoint advanced(long newLsn, Outbox.Position newConfirmed) {
-        if (confirmed.isAfter(newConfirmed)) {
-            throw new AssertionError("the confirmed position would go back from " + confirmed + " to " + newConfirmed);
+    public long lsn() {
+        return pull.lsn();
+    }
+
+    public ConnectorCheckpoint withPull(PullPosition position) {
+        return new ConnectorCheckpoint(generation, position, confirmed, rejections, copyEnd, inheritedEnd, copy);
+    }
+
+    public ConnectorCheckpoint withConfirmed(Outbox.Position position) {
+        if (confirmed.isAfter(position)) {
+            throw new AssertionError("the confirmed position would go back from " + confirmed + " to " + position);
         }
-        return new ConnectorCheckpoint(generation, newLsn, newConfirmed, rejections, copyEnd, copy);
+        return new ConnectorCheckpoint(generation, pull, position, rejections, copyEnd, inheritedEnd, copy);
+    }
+
+    /** Begins a generation that inherits the pending events up to a sequence number. */
+    public ConnectorCheckpoint inheritedBy(String newGeneration, long lastSequence) {
+        return new ConnectorCheckpoint(newGeneration, pull, confirmed, rejections, copyEnd, lastSequence, copy);
     }
 
     public ConnectorCheckpoint withCopy(@Nullable CopyPlan plan) {
-        return new ConnectorCheckpoint(generation, lsn, confirmed, rejections, copyEnd, plan);
+        return new ConnectorCheckpoint(generation, pull, confirmed, rejections, copyEnd, inheritedEnd, plan);
     }
 
     public ConnectorCheckpoint withCopyEnd(long sequence) {
-        return new ConnectorCheckpoint(generation, lsn, confirmed, rejections, sequence, copy);
+        return new ConnectorCheckpoint(generation, pull, confirmed, rejections, sequence, inheritedEnd, copy);
     }
 
     ConnectorCheckpoint withMoreRejections(long count) {
-        return new ConnectorCheckpoint(generation, lsn, confirmed, rejections + count, copyEnd, copy);
+        return new ConnectorCheckpoint(generation, pull, confirmed, rejections + count, copyEnd, inheritedEnd, copy);
     }
 
     SidePut toSidePut(int feed) {
-        Value.Struct fields = Value.Struct.builder()
+        Value.Struct fields = pull.encode()
                 .put("generation", Value.of(generation))
-                .put("lsn", Value.of(lsn))
                 .put("sequence", Value.of(confirmed.sequence()))
                 .put("offset", Value.of(confirmed.offset()))
                 .put("rejections", Value.of(rejections))
                 .put("copyEnd", Value.of(copyEnd))
+                .put("inheritedEnd", Value.of(inheritedEnd))
                 .put("copy", copy == null ? Value.NULL : copy.encode())
                 .build();
         return new SidePut(FeedKeys.checkpoint(feed), Cbor.encode(fields));
@@ -72,10 +86,11 @@ public record ConnectorCheckpoint(
         Fields fields = new Fields((Value.Struct) Cbor.read(in));
         return new ConnectorCheckpoint(
                 fields.text("generation"),
-                number(fields, "lsn"),
+                PullPosition.decode(fields),
                 new Outbox.Position(number(fields, "sequence"), number(fields, "offset")),
                 number(fields, "rejections"),
                 fields.has("copyEnd") ? number(fields, "copyEnd") : 0,
+                fields.has("inheritedEnd") ? number(fields, "inheritedEnd") : 0,
                 fields.has("copy") ? CopyPlan.decode(new Fields(fields.object("copy"))) : null);
     }
 

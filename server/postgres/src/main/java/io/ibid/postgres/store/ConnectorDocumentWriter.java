@@ -56,6 +56,7 @@ public final class ConnectorDocumentWriter {
     private final Image head;
     private final Transaction transaction;
     private final Set<Actor> actors;
+    private final WriteNotes notes;
     private long rejections;
 
     /** @param actors receives each actor under which the transaction writes */
@@ -72,6 +73,7 @@ public final class ConnectorDocumentWriter {
         this.head = head;
         this.transaction = transaction;
         this.actors = actors;
+        this.notes = new WriteNotes(keys, head, transaction);
         actors.add(transaction.lastActor());
     }
 
@@ -83,6 +85,10 @@ public final class ConnectorDocumentWriter {
 
     long rejections() {
         return rejections;
+    }
+
+    public WriteNotes notes() {
+        return notes;
     }
 
     /** Returns the key of a row's document, or lists the row and returns null if its key cannot be an id. */
@@ -122,6 +128,7 @@ public final class ConnectorDocumentWriter {
     }
 
     private void delete(DocumentKey key) {
+        notes.onDeleted(key);
         transaction.delete(key.collection(), key.id());
         UndoneFields undone = new UndoneFields(keys, head, key);
         if (!undone.isEmpty()) {
@@ -243,6 +250,7 @@ public final class ConnectorDocumentWriter {
             transaction.put(
                     new SidePut(RejectedWrite.key(keys, id), new RejectedWrite(generation, parts, write).encode()));
         }
+        notes.onListed(rejection);
         rejections += rejection.isWaiting() ? 0 : 1;
     }
 

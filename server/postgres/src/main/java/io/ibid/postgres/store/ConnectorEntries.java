@@ -37,7 +37,9 @@ public record ConnectorEntries(int feed) {
         COLLISION,
 
         /** The {@link UndoneFields} of a document, by its collection and its id. */
-        UNDONE
+        UNDONE,
+        /** The {@link WriteNotes} of a document, by a hash of its key. */
+        NOTES
     }
 
     public ByteWriter key(Kind kind) {

@@ -14,6 +14,7 @@ import io.ibid.peer.runtime.feed.FeedStore;
 import io.ibid.postgres.table.Halt;
 import java.util.List;
 import java.util.Objects;
+import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -61,7 +62,7 @@ public final class ConnectorFeed {
 
     /** Returns the sequence number of the last durable event. */
     public long lastSequence() {
-        return feeds.feeds().outbox(feed).next().sequence();
+        return end().sequence();
     }
 
     /** Reads one batch of durable events. */
@@ -71,6 +72,11 @@ public final class ConnectorFeed {
 
     /** Reads one batch of events, and halts the connector if the feed has lost any since the position. */
     public List<FeedEvent> events(Image image, Outbox.Position from) {
+        if (isRestored(image)) {
+            throw new Halt(
+                    "the server was restored or copied, so PostgreSQL may have changes that it lacks",
+                    "choose the side: after a restore keep postgres");
+        }
         if (hasLostEvents(image, from)) {
             throw new Halt(
                     "the connector no longer knows which changes PostgreSQL lacks: the server was restored, or the"
@@ -78,6 +84,28 @@ public final class ConnectorFeed {
                     "choose the side: after a long outage of PostgreSQL keep ibid, and after a restore keep postgres");
         }
         return image.feeds().read(image.snapshot(), feed, from).events();
+    }
+
+    boolean isRestored(Image image) {
+        return image.feeds().hasGap(image) || image.snapshot().get(FeedKeys.restored(feed)) != null;
+    }
+
+    /** Returns a hash of an event with its commit and its time, or 0 if the feed lacks that sequence number. */
+    public long fingerprint(long sequence) {
+        return read(image -> {
+            byte[] event = image.snapshot().get(FeedKeys.event(feed, sequence - 1));
+            return event == null ? 0 : UUID.nameUUIDFromBytes(event).getMostSignificantBits();
+        });
+    }
+
+    /** Returns the position after the last durable event. */
+    public Outbox.Position end() {
+        return feeds.feeds().outbox(feed).next();
+    }
+
+    public long createdMs() {
+        return Objects.requireNonNull(feeds.feeds().definitions().get(feed), "the connector is deleted")
+                .createdMs();
     }
 
     boolean hasLostEvents(Image image, Outbox.Position from) {

@@ -1,10 +1,12 @@
 package io.ibid.postgres.store;
 
+import io.ibid.core.store.image.Outbox;
 import io.ibid.core.value.Value;
 import io.ibid.postgres.table.Table;
 import io.ibid.server.feed.Connector;
 import io.ibid.server.http.Fields;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether the row or the document wins in a copy. The plan is stored, so the next attempt of an interrupted
@@ -14,17 +16,34 @@ import java.util.List;
  * @param startedMs tells the rejections of this resync from those of others
  * @param lastKeys by collection, the last copied key of each table that has one, with the version of its order, or true
  *     once the table is complete
- * @param hasAllEvents whether the feed has lost no event, as it does in a restore
- * @param isLossless whether PostgreSQL or the feed has every write to Ibid. Then the stream may overwrite a document
- *     before it is compared, so the copy only replaces the slot, and leaves the tables to {@code Backfill}s
+ * @param dropped the start of the events that a resync which keeps Ibid has dropped, or null. They stay in the feed until
+ *     its end, because they have the documents' earlier values
  */
 public record CopyPlan(
         Kind kind,
         List<String> uploads,
         long startedMs,
         Value.Struct lastKeys,
-        boolean hasAllEvents,
-        boolean isLossless) {
+        FeedState feed,
+        Undelivered undelivered,
+        Outbox.@Nullable Position dropped) {
+    /** What has happened to the feed. The name is stored. */
+    public enum FeedState {
+        INTACT,
+        /** The store was restored, and the feed still has the generation of the backup. */
+        RESTORED,
+        /** The feed lacks events, which devices may bring back. */
+        INCOMPLETE
+    }
+
+    /** Which writes of the documents may be neither in PostgreSQL nor pending, from few to many. The name is stored. */
+    public enum Undelivered {
+        NONE,
+        /** Those that the ledger lacks. */
+        BY_LEDGER,
+        /** Any write that is not the connector's own, since no ledger has followed the documents from their start. */
+        UNKNOWN
+    }
 
     public enum Kind {
         FIRST,
@@ -41,15 +60,31 @@ public record CopyPlan(
     }
 
     public static CopyPlan of(Kind kind, List<String> uploads, long startedMs) {
-        return new CopyPlan(kind, uploads, startedMs, Value.Struct.EMPTY, true, false);
+        return new CopyPlan(kind, uploads, startedMs, Value.Struct.EMPTY, FeedState.INTACT, Undelivered.UNKNOWN, null);
     }
 
-    CopyPlan afterLostEvents() {
-        return new CopyPlan(kind, uploads, startedMs, lastKeys, false, false);
+    public CopyPlan with(FeedState state) {
+        return new CopyPlan(kind, uploads, startedMs, lastKeys, state, undelivered, dropped);
     }
 
-    public CopyPlan withLossless(boolean lossless) {
-        return new CopyPlan(kind, uploads, startedMs, lastKeys, hasAllEvents, lossless);
+    public CopyPlan with(Undelivered writes) {
+        return new CopyPlan(kind, uploads, startedMs, lastKeys, feed, writes, dropped);
+    }
+
+    public CopyPlan withAtLeast(Undelivered writes) {
+        return writes.compareTo(undelivered) > 0 ? with(writes) : this;
+    }
+
+    CopyPlan droppingFrom(Outbox.Position start) {
+        return new CopyPlan(kind, uploads, startedMs, lastKeys, feed, undelivered, start);
+    }
+
+    /**
+     * Whether neither side has lost a write. Then the stream may overwrite a document before it is compared, so the copy only
+     * replaces the slot, and leaves the tables to backfills.
+     */
+    public boolean isLossless() {
+        return feed == FeedState.INTACT && undelivered == Undelivered.NONE;
     }
 
     public boolean documentWins(Table table, boolean hasRow) {
@@ -61,9 +96,9 @@ public record CopyPlan(
         return kind == Kind.KEEP_IBID || !uploads.isEmpty();
     }
 
-    /** Whether the losing values are listed. A first copy has none, since one side starts empty. */
+    /** Whether the copy may overwrite somebody's work. A first copy does not, since one side starts empty. */
     public boolean listsLosses() {
-        return kind != Kind.FIRST;
+        return kind != Kind.FIRST && undelivered != Undelivered.NONE;
     }
 
     public List<String> lastKey(Table table) {
@@ -87,7 +122,7 @@ public record CopyPlan(
     }
 
     private CopyPlan withProgress(Value.Struct keys) {
-        return new CopyPlan(kind, uploads, startedMs, keys, hasAllEvents, isLossless);
+        return new CopyPlan(kind, uploads, startedMs, keys, feed, undelivered, dropped);
     }
 
     static Value texts(List<String> texts) {
@@ -100,18 +135,30 @@ public record CopyPlan(
                 .put("uploads", texts(uploads))
                 .put("startedMs", Value.of(startedMs))
                 .put("lastKeys", lastKeys)
-                .put("hasAllEvents", Value.of(hasAllEvents))
-                .put("isLossless", Value.of(isLossless))
+                .put("feed", Value.of(feed.name()))
+                .put("undelivered", Value.of(undelivered.name()))
+                .put("droppedSequence", dropped == null ? Value.NULL : Value.of(dropped.sequence()))
+                .put("droppedOffset", dropped == null ? Value.NULL : Value.of(dropped.offset()))
                 .build();
     }
 
     static CopyPlan decode(Fields fields) {
+        // Release 0.5.0 stores two flags instead.
+        FeedState releasedFeed =
+                fields.get("hasAllEvents").equals(Value.TRUE) ? FeedState.INTACT : FeedState.INCOMPLETE;
+        Undelivered releasedUndelivered =
+                fields.get("isLossless").equals(Value.TRUE) ? Undelivered.NONE : Undelivered.UNKNOWN;
         return new CopyPlan(
                 Kind.valueOf(fields.text("kind")),
                 fields.texts("uploads"),
                 fields.number("startedMs", 0, Long.MAX_VALUE, 0),
                 fields.has("lastKeys") ? fields.object("lastKeys") : Value.Struct.EMPTY,
-                fields.get("hasAllEvents").equals(Value.TRUE),
-                fields.get("isLossless").equals(Value.TRUE));
+                fields.has("feed") ? FeedState.valueOf(fields.text("feed")) : releasedFeed,
+                fields.has("undelivered") ? Undelivered.valueOf(fields.text("undelivered")) : releasedUndelivered,
+                fields.has("droppedSequence")
+                        ? new Outbox.Position(
+                                fields.number("droppedSequence", 0, Long.MAX_VALUE, 0),
+                                fields.number("droppedOffset", 0, Long.MAX_VALUE, 0))
+                        : null);
     }
 }

@@ -78,12 +78,19 @@ public record Reread(
         return new Reread(
                 later.reason,
                 requests + 1,
-                later.plan.listsLosses() || later.plan.mayUpload() ? later.plan : plan,
+                later.plan.kind() != CopyPlan.Kind.FIRST || later.plan.mayUpload()
+                        ? later.plan.withAtLeast(undelivered())
+                        : plan,
                 isEitherStale,
                 partitions == null || later.partitions == null ? null : union(partitions, later.partitions),
                 later.isStale ? later.addedColumns : union(addedColumns, later.addedColumns),
                 union(resetFields, later.resetFields),
                 Progress.NONE);
+    }
+
+    /** Returns the writes that this reading has yet to deliver or to list. A reading that replaces it must list them. */
+    public CopyPlan.Undelivered undelivered() {
+        return plan.listsLosses() || plan.mayUpload() ? plan.undelivered() : CopyPlan.Undelivered.NONE;
     }
 
     private static List<String> union(Collection<String> some, Collection<String> others) {

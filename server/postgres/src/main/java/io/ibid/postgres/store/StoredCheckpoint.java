@@ -2,9 +2,12 @@ package io.ibid.postgres.store;
 
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.Outbox;
+import io.ibid.core.store.image.SidePut;
+import io.ibid.core.store.record.FeedKeys;
 import io.ibid.peer.runtime.feed.FeedStore;
 import io.ibid.postgres.table.Halt;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Reads a connector's checkpoint, and replaces it when a copy becomes due. Thread-safe. */
@@ -35,40 +38,46 @@ public final class StoredCheckpoint {
         return stored;
     }
 
-    /**
-     * Stores that a copy is due. Pending events are dropped if the documents win anyway, or if the feed has lost some
-     * and there is no {@code PushLedger}: after a restore, PostgreSQL may have the others already.
-     */
+    /** Stores that a copy is due. The copy revises this plan when it has seen PostgreSQL. */
     public void planCopy(CopyPlan plan, String newGeneration) throws InterruptedException {
         if (feeds.hasGap()) {
             feeds.closeGap();
         }
-        boolean keepsEvents = plan.kind() == CopyPlan.Kind.KEEP_POSTGRES && configuration.hasLedger();
-        feeds.write(head -> {
-            Image image = head.newest().image();
-            ConnectorCheckpoint old = ConnectorCheckpoint.read(image, feed);
-            Outbox outbox = image.feeds().outbox(feed);
-            ConnectorCheckpoint planned;
-            if (old != null
-                    && plan.kind() == CopyPlan.Kind.KEEP_POSTGRES
-                    && !events.hasLostEvents(image, old.confirmed())) {
-                // An unfinished copy may have left documents with values that no event has.
-                CopyPlan unfinished = old.copy();
-                planned = old.withCopy(plan.withLossless(unfinished == null || unfinished.isLossless()));
-            } else {
-                Outbox.Position start = plan.kind() == CopyPlan.Kind.FIRST
-                        ? outbox.first()
-                        : keepsEvents ? events.afterLoss(image) : outbox.next();
-                planned = new ConnectorCheckpoint(
-                        newGeneration,
-                        0,
-                        start,
-                        old == null ? 0 : old.rejections(),
-                        0,
-                        plan.kind() == CopyPlan.Kind.KEEP_POSTGRES ? plan.afterLostEvents() : plan);
-            }
-            return head.localState(List.of(planned.toSidePut(feed)));
-        });
-        events.acknowledge(get().confirmed());
+        boolean hasLedger = configuration.hasLedger();
+        feeds.write(head -> head.localState(List.of(
+                planned(head.newest().image(), plan, newGeneration, hasLedger).toSidePut(feed),
+                new SidePut(FeedKeys.restored(feed), null))));
+        ConnectorCheckpoint planned = get();
+        events.acknowledge(Objects.requireNonNullElse(
+                Objects.requireNonNull(planned.copy()).dropped(), planned.confirmed()));
+    }
+
+    /** Drops the pending events if the documents win anyway, or if the feed has lost some and no ledger can check the others. */
+    private ConnectorCheckpoint planned(Image image, CopyPlan wanted, String generation, boolean hasLedger) {
+        ConnectorCheckpoint old = ConnectorCheckpoint.read(image, feed);
+        Outbox outbox = image.feeds().outbox(feed);
+        CopyPlan unfinished = old == null ? null : old.copy();
+        CopyPlan plan = unfinished == null
+                ? wanted.with(CopyPlan.Undelivered.NONE)
+                : wanted.with(unfinished.undelivered()).with(unfinished.feed());
+        boolean keepsPostgres = plan.kind() == CopyPlan.Kind.KEEP_POSTGRES;
+        if (old == null || events.hasLostEvents(image, old.confirmed())) {
+            plan = plan.with(CopyPlan.FeedState.INCOMPLETE);
+        } else if (keepsPostgres) {
+            return old.withCopy(events.isRestored(image) ? plan.with(CopyPlan.FeedState.RESTORED) : plan);
+        } else if (plan.kind() == CopyPlan.Kind.KEEP_IBID) {
+            plan = plan.droppingFrom(old.confirmed());
+        }
+        Outbox.Position start = plan.kind() == CopyPlan.Kind.FIRST
+                ? outbox.first()
+                : keepsPostgres && hasLedger ? events.afterLoss(image) : outbox.next();
+        return new ConnectorCheckpoint(
+                generation,
+                PullPosition.NONE,
+                start,
+                old == null ? 0 : old.rejections(),
+                0,
+                0,
+                plan.withAtLeast(hasLedger ? CopyPlan.Undelivered.BY_LEDGER : CopyPlan.Undelivered.UNKNOWN));
     }
 }

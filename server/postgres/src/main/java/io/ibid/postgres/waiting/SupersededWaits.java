@@ -10,9 +10,8 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Drops the waiting writes that a copy supersedes, by the rule for pending events. With those events, a new generation
- * loses the markers that tell whether PostgreSQL has applied a waiting write. The documents keep their values, which the
- * copy then delivers or lists. Stateless.
+ * Drops the waiting writes of an earlier generation if the documents win anyway, or if the ledger cannot tell whether
+ * PostgreSQL has applied them. The documents keep their values, which the copy then delivers or lists. Stateless.
  */
 public final class SupersededWaits {
     private static final int BATCH_WRITES = 1_000;
@@ -25,6 +24,7 @@ public final class SupersededWaits {
         boolean keepsIbid = Objects.requireNonNull(planned.copy()).kind() == CopyPlan.Kind.KEEP_IBID;
         boolean dropsAll = keepsIbid || !session.store().configuration().hasLedger();
         List<Long> sequences = WaitingWrites.read(session.feed(), WaitingWrites::sequences);
+        CopyPlan listing = Objects.requireNonNull(planned.copy()).withAtLeast(CopyPlan.Undelivered.BY_LEDGER);
         ConnectorCheckpoint stored = planned;
         for (int next = 0; next < sequences.size(); ) {
             PushSettlement settlement = new PushSettlement();
@@ -47,7 +47,7 @@ public final class SupersededWaits {
             if (settlement.changesWaits()) {
                 stored = session.store()
                         .writer()
-                        .commit(stored, stored, (head, documents) -> settlement.write(documents));
+                        .commit(stored, stored.withCopy(listing), (head, documents) -> settlement.write(documents));
             }
         }
         return stored;

@@ -69,7 +69,7 @@ public final class ChangeStream implements AutoCloseable {
     }
 
     /**
-     * Starts with the first transaction that commits after the LSN.
+     * Starts with the first transaction whose commit begins at or after the LSN.
      *
      * @param sql reads the catalog during a call of the stream
      */
@@ -102,19 +102,45 @@ public final class ChangeStream implements AutoCloseable {
         return next(false);
     }
 
+    /** Skips the first transaction, and returns it. Returns null if the stream reaches the LSN without one. */
+    public WalMessage.@Nullable Begin skipFirstBefore(long lsn) throws SQLException {
+        while (decoded.isEmpty() && receivedLsn < lsn) {
+            receiveFrame(true);
+        }
+        if (!(decoded.poll() instanceof WalMessage.Begin first) || first.commitLsn() >= lsn) {
+            return null;
+        }
+        decoder.skipTransaction();
+        if (!(read() instanceof WalMessage.Commit)) {
+            throw new AssertionError("the skipped transaction " + first + " has brought a change");
+        }
+        return first;
+    }
+
+    /** Counts the values that were read from their tables, and so may be newer than their transactions. */
+    public long unsentValuesRead() {
+        return decoder.unsentValuesRead();
+    }
+
     private @Nullable WalMessage next(boolean waits) throws SQLException {
         while (decoded.isEmpty()) {
-            if (!copy.isActive()) {
-                throw new SQLException("PostgreSQL has ended the replication stream", CONNECTION_FAILURE);
-            }
-            byte[] frame = frames.read(waits);
-            if (frame != null) {
-                receive(ByteBuffer.wrap(frame));
-            } else if (!waits) {
+            if (!receiveFrame(waits) && !waits) {
                 return null;
             }
         }
         return decoded.remove();
+    }
+
+    /** Returns whether a frame has arrived. */
+    private boolean receiveFrame(boolean waits) throws SQLException {
+        if (!copy.isActive()) {
+            throw new SQLException("PostgreSQL has ended the replication stream", CONNECTION_FAILURE);
+        }
+        byte[] frame = frames.read(waits);
+        if (frame != null) {
+            receive(ByteBuffer.wrap(frame));
+        }
+        return frame != null;
     }
 
     private void receive(ByteBuffer frame) throws SQLException {

@@ -81,13 +81,18 @@ public final class Copy {
                 .withSlotName(Sql.identifier(slot))
                 .withOutputPlugin("pgoutput")
                 .make();
-        beginLater(sql);
+        beginTransaction(sql);
         Sql.execute(sql, "SET TRANSACTION SNAPSHOT " + Sql.literal(Objects.requireNonNull(created.getSnapshotName())));
         return created.getConsistentPoint().asLong();
     }
 
-    /** Begins the transaction of a copy whose slot exists already. */
+    /** Begins the transaction of a copy whose slot exists already, and takes its snapshot. */
     public static void beginLater(Connection sql) throws SQLException {
+        beginTransaction(sql);
+        Sql.execute(sql, "SELECT");
+    }
+
+    private static void beginTransaction(Connection sql) throws SQLException {
         Sql.execute(sql, NO_TIMEOUTS);
         Sql.execute(sql, "SET enable_sort = off"); // a sort would write the whole table to PostgreSQL's disk first
         sql.setAutoCommit(false);

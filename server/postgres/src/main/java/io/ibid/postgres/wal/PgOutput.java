@@ -78,22 +78,37 @@ final class PgOutput implements AutoCloseable {
     /** The id of the current transaction. */
     private long xid;
 
+    private boolean isSkipping;
+
     PgOutput(ConnectorSettings settings, ChangeStream.Tables tables, Connection sql) {
         this.unsentValues = new UnsentValues(settings);
         this.tables = tables;
         this.sql = sql;
     }
 
+    /** Ignores the remaining changes of the current transaction. */
+    void skipTransaction() {
+        isSkipping = true;
+    }
+
+    long unsentValuesRead() {
+        return unsentValues.reads();
+    }
+
     void decode(ByteBuffer in, Queue<WalMessage> out) throws SQLException {
         byte kind = in.get();
+        if (isSkipping && kind != 'R' && kind != 'C') {
+            return;
+        }
         switch (kind) {
             case 'B' -> {
-                in.getLong(); // the LSN of the commit
+                long commitLsn = in.getLong();
                 long commitTimeMs = EPOCH_MS + in.getLong() / 1_000;
                 xid = oid(in);
-                out.add(new WalMessage.Begin(commitTimeMs, xid));
+                out.add(new WalMessage.Begin(commitLsn, commitTimeMs, xid));
             }
             case 'C' -> {
+                isSkipping = false;
                 in.get(); // flags
                 in.getLong(); // the LSN of the commit
                 out.add(new WalMessage.Commit(in.getLong()));

@@ -27,12 +27,17 @@ final class UnsentValues implements AutoCloseable {
     /** The oids of the tables whose last read has failed, and for whose locks the next one does not wait. */
     private final Set<Long> unreadable = new HashSet<>();
 
+    private long reads;
     private int lockTimeoutMs;
     private volatile @Nullable Connection connection;
     private long visibleXid = -1;
 
     UnsentValues(ConnectorSettings settings) {
         this.settings = settings;
+    }
+
+    long reads() {
+        return reads;
     }
 
     /** Whether the last read of the table has met a lock or a migration, so that it may have missed a value. */
@@ -46,6 +51,7 @@ final class UnsentValues implements AutoCloseable {
      */
     @Nullable
     String read(Table table, List<@Nullable String> row, int place, long xid) throws SQLException {
+        reads++;
         Connection sql = connection;
         if (sql == null) {
             sql = settings.connect();

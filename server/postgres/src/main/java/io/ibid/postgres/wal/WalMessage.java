@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /** One step of a committed transaction. Transactions arrive whole, in the order of their commits. */
 public sealed interface WalMessage {
-    record Begin(long commitTimeMs, long xid) implements WalMessage {}
+    /** Identifies a transaction. Another history of PostgreSQL may reuse its LSN and its id, but at another time. */
+    record Begin(long commitLsn, long commitTimeMs, long xid) implements WalMessage {}
 
     /** @param endLsn where the stream resumes after this transaction */
     record Commit(long endLsn) implements WalMessage {}

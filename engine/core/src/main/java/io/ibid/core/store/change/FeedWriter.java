@@ -74,9 +74,10 @@ final class FeedWriter {
             }
         }
         if (before.hasGap(base)) {
-            definitions
-                    .keySet()
-                    .forEach(feed -> requireRequery(feed, base.head().commit()));
+            FeedSet.Stamp stamp = before.stamp();
+            reportNewHistory(
+                    base.head().commit(),
+                    stamp != null && stamp.commit() == base.head().commit());
         }
     }
 
@@ -143,6 +144,17 @@ final class FeedWriter {
         }
     }
 
+    /** A connector keeps its pending events if they are complete, because its ledger knows which ones were delivered. */
+    private void reportNewHistory(long upToCommit, boolean hasAllEvents) {
+        definitions.forEach((feed, definition) -> {
+            if (hasAllEvents && definition.source().isOfConnector()) {
+                new SidePut(FeedKeys.restored(feed), new byte[0]).writeTo(batch, upToCommit);
+            } else {
+                requireRequery(feed, upToCommit);
+            }
+        });
+    }
+
     private void requireRequery(int feed, long upToCommit) {
         outboxes.put(feed, outbox(feed).cleared());
         append(feed, new Stored(FeedEvent.requeryRequired(upToCommit, timeMs)));
@@ -185,6 +197,7 @@ final class FeedWriter {
                 definitions.remove(feed);
                 batch.remove(FeedKeys.definition(feed));
                 batch.remove(FeedKeys.checkpoint(feed));
+                batch.remove(FeedKeys.restored(feed)); // this batch may have added it
                 removeEntries(feed);
                 outboxes.put(feed, outbox(feed).cleared());
             }
@@ -239,7 +252,7 @@ final class FeedWriter {
             return before;
         }
         if (!storeIdNow.equals(storeId)) {
-            definitions.keySet().forEach(feed -> requireRequery(feed, commit));
+            reportNewHistory(commit, true);
         }
         outboxes.forEach((feed, outbox) -> {
             if (outbox != before.outboxes().get(feed)) {

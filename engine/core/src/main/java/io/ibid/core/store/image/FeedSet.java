@@ -77,7 +77,8 @@ public record FeedSet(
 
     /**
      * Whether the feeds may have missed changes of this state: the store was restored, copied or salvaged, or a release
-     * without feeds has written to it. The next change of any kind then gives each feed a {@code requeryRequired}.
+     * without feeds has written to it. The next change of any kind then gives each feed a {@code requeryRequired}, or
+     * a connector the entry {@link FeedKeys#restored}.
      */
     public boolean hasGap(Image image) {
         return !definitions.isEmpty()

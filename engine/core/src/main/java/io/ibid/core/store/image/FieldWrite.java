@@ -35,7 +35,7 @@ public record FieldWrite(Path path, Dot dot, @Nullable Share share) {
     public record Share(long epochHlc, long knownHlc, long before, long after) {}
 
     /** Returns the writes that the new version of a document has, and the old one lacks. */
-    static List<FieldWrite> between(Document old, Document now) {
+    public static List<FieldWrite> between(Document old, Document now) {
         List<FieldWrite> writes = new ArrayList<>();
         VersionVector removals = now.exists() ? VersionVector.EMPTY : now.reap();
         for (int i = 0; i < removals.size(); i++) {
@@ -100,7 +100,7 @@ public record FieldWrite(Path path, Dot dot, @Nullable Share share) {
         return null;
     }
 
-    void write(ByteWriter out) {
+    public void write(ByteWriter out) {
         out.varint(path.depth());
         for (String key : path.keys()) {
             out.blob(key.getBytes(StandardCharsets.UTF_8));
@@ -114,7 +114,7 @@ public record FieldWrite(Path path, Dot dot, @Nullable Share share) {
         }
     }
 
-    static FieldWrite read(ByteReader in) {
+    public static FieldWrite read(ByteReader in) {
         Path path = Path.ROOT;
         for (long depth = in.varint(); depth > 0; depth--) {
             path = path.child(new String(in.blob(), StandardCharsets.UTF_8));

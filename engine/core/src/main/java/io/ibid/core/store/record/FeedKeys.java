@@ -45,6 +45,11 @@ public final class FeedKeys {
         return start(ENTRY, feed).toByteArray();
     }
 
+    /** Returns the entry by which the store tells a connector that it was restored or copied. The connector removes it. */
+    public static byte[] restored(int feed) {
+        return start(ENTRY, feed).u8(0xff).toByteArray();
+    }
+
     public static boolean isCheckpoint(byte[] key) {
         return key[0] == TABLE && key[1] == CHECKPOINT;
     }

@@ -1,0 +1,35 @@
+package io.ibid.postgres.change;
+
+import io.ibid.core.crdt.Cell;
+import io.ibid.core.crdt.Document;
+import io.ibid.core.crdt.Slot;
+import io.ibid.core.crdt.Slots;
+import io.ibid.core.store.image.FieldWrite;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Finds the writes that make up a stored document. Stateless. */
+public final class SurvivingWrites {
+    private SurvivingWrites() {}
+
+    /** Returns the winning write of each field, the shares and the RESTART of each counter, and the insert or the deletion. */
+    public static List<FieldWrite> of(Document document) {
+        List<FieldWrite> writes = new ArrayList<>(FieldWrite.between(new Document(), document));
+        if (!document.exists()) {
+            // The older removals are those of fields, or of the document's earlier lives.
+            writes.removeIf(write -> write.path().depth() == 0
+                    && !write.dot().equals(document.reap().greatest()));
+        }
+        Slots slots = document.slots();
+        for (int i = 0; i < slots.size(); i++) {
+            Slot slot = slots.slot(i);
+            for (int cell = 0; cell < slot.size(); cell++) {
+                if (slot.cell(cell) instanceof Cell.Counter share
+                        && share.epoch().actor().equals(slot.dot(cell).actor())) {
+                    writes.add(new FieldWrite(slots.key(i).path(), share.epoch(), null));
+                }
+            }
+        }
+        return writes;
+    }
+}

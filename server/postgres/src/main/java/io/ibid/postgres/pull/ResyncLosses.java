@@ -1,0 +1,116 @@
+package io.ibid.postgres.pull;
+
+import io.ibid.core.error.IbidException;
+import io.ibid.core.store.image.ConnectorEvent;
+import io.ibid.core.store.image.FieldWrite;
+import io.ibid.core.store.image.Image;
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.Record;
+import io.ibid.core.value.DocumentId;
+import io.ibid.core.value.Value;
+import io.ibid.postgres.change.RejectionListing;
+import io.ibid.postgres.session.ConnectorSession;
+import io.ibid.postgres.session.PushLedger;
+import io.ibid.postgres.store.ConnectedDocuments;
+import io.ibid.postgres.store.CopyPlan;
+import io.ibid.postgres.store.WriteNotes;
+import io.ibid.postgres.table.RowImage;
+import io.ibid.postgres.table.Table;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Gathers the facts for each {@link RowConflict} of a batch of rows, and returns its listing. Confined to the pull's thread. */
+final class ResyncLosses {
+    private final ConnectorSession session;
+    private final CopyPlan plan;
+    private final Table table;
+    private final RowConflict.Layout layout;
+    private final PushLedger.Entries ledger;
+    private final long expiredBeforeMs;
+
+    /** Reads the ledger before the write lock is taken. A write that arrives meanwhile is pending, and needs no entry. */
+    ResyncLosses(ConnectorSession session, Connection sql, CopyPlan plan, Table table, List<RowImage> rows)
+            throws SQLException {
+        this.session = session;
+        this.plan = plan;
+        this.table = table;
+        this.layout = RowConflict.Layout.of(table);
+        this.expiredBeforeMs =
+                isExact() ? session.ledger().expiredBeforeMs(session.scheduler().nowMs()) : 0;
+        this.ledger = session.ledger().lookUp(sql, session.feed().read(image -> writesOf(image, rows)));
+    }
+
+    private boolean isExact() {
+        return plan.undelivered() == CopyPlan.Undelivered.BY_LEDGER;
+    }
+
+    private Map<DocumentKey, List<FieldWrite>> writesOf(Image image, List<RowImage> rows) {
+        Map<DocumentKey, List<FieldWrite>> writes = new HashMap<>();
+        for (RowImage row : rows) {
+            DocumentKey key;
+            try {
+                key = new DocumentKey(table.collection(), DocumentId.of(row.id()));
+            } catch (IbidException invalid) {
+                continue; // the commit lists the row
+            }
+            Record record = image.record(key);
+            if (record != null) {
+                List<FieldWrite> all = new ArrayList<>(session.ledger().survivingWrites(record));
+                all.addAll(WriteNotes.read(session.feed().entries(), image, key));
+                writes.put(key, all);
+            }
+        }
+        return writes;
+    }
+
+    /** @param row with the pending events replayed on it */
+    RowConflict conflict(Image head, Record record, Value.@Nullable Struct row, Unconfirmed unconfirmed) {
+        DocumentKey key = record.key();
+        List<FieldWrite> surviving = session.ledger().survivingWrites(record);
+        List<FieldWrite> notes =
+                record.isVisible(true) ? WriteNotes.read(session.feed().entries(), head, key) : List.of();
+        Map<FieldWrite, PushLedger.Entry> entries = new HashMap<>();
+        Stream.concat(surviving.stream(), notes.stream()).forEach(write -> {
+            PushLedger.Entry entry = ledger.of(key, write);
+            if (entry != null) {
+                entries.put(write, entry);
+            }
+        });
+        List<FieldWrite> lost =
+                LostWrites.find(surviving, notes, unconfirmed.writes(head, key), entries, expiredBeforeMs);
+        return new RowConflict(layout, row, ConnectedDocuments.document(head, key), lost, isExact());
+    }
+
+    /** Returns the versions of a document before each of these events. */
+    static Stream<Value.Struct> versionsBefore(@Nullable Unconfirmed events, Image head, DocumentKey key) {
+        return events == null
+                ? Stream.empty()
+                : events.eventsOf(head, key)
+                        .filter(event -> event.origin() != ConnectorEvent.Origin.LOSS)
+                        .flatMap(event -> Stream.ofNullable(event.before()));
+    }
+
+    /** Returns null if nobody loses work. */
+    @Nullable
+    RejectionListing listing(Record record, RowConflict.Outcome outcome, List<FieldWrite> writes) {
+        if (outcome.reason() == RowConflict.Reason.NO_LOSS) {
+            return null;
+        }
+        boolean isHusk = !record.isVisible(true) && outcome.before() != null && outcome.after() != null;
+        ConnectorEvent lost = new ConnectorEvent(
+                record.commit(),
+                record.key(),
+                outcome.before(),
+                outcome.after(),
+                isHusk,
+                ConnectorEvent.Origin.MERGE,
+                writes);
+        return RejectionListing.ofResync(plan.startedMs(), table, lost, outcome.reason().message);
+    }
+}

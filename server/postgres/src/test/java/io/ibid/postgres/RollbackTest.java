@@ -1,0 +1,455 @@
+package io.ibid.postgres;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ibid.core.value.Json;
+import io.ibid.peer.runtime.OpenDatabase;
+import io.ibid.peer.runtime.folder.DatabaseOptions;
+import io.ibid.postgres.retry.SetAsideWrites;
+import io.ibid.postgres.session.ConnectorSession;
+import io.ibid.postgres.session.ConnectorTask;
+import io.ibid.postgres.session.TaskScheduler;
+import io.ibid.postgres.wal.Slots;
+import io.ibid.server.feed.Connector;
+import io.ibid.server.feed.Connectors;
+import io.ibid.server.routing.Role;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Rolls PostgreSQL or the server back. The test's thread runs the connector's steps. */
+class RollbackTest extends BacklogFixture {
+    private static final String LISTED =
+            "SELECT _id.id AS id, `values`.note AS note, increments.shelf AS n FROM connector_rejections ORDER BY _id.id, n";
+
+    @TempDir
+    private Path backup;
+
+    private ConnectorSession running;
+
+    @BeforeEach
+    void connectStock() throws Exception {
+        sql(STOCK + """
+                INSERT INTO stock VALUES (1, 100, 'old'), (2, 100, 'old'), (3, 100, 'old'); CREATE TABLE filler (n int);
+                CREATE TABLE sales (id text PRIMARY KEY, place int GENERATED ALWAYS AS IDENTITY)""");
+        connectTables("{'stock':{'counters':['shelf']},'sales':{'log':true}}");
+        restart();
+        settle();
+    }
+
+    @Test
+    void a_snapshot_of_postgres_with_its_slot_halts_although_its_log_has_grown_past_the_checkpoint() throws Exception {
+        postgres.snapshot();
+        sql("UPDATE stock SET note = 'lost' WHERE id = 1; INSERT INTO stock VALUES (9)");
+        settle();
+        rollBackPostgres();
+        sql("UPDATE stock SET note = 'new' WHERE id = 2; INSERT INTO filler SELECT generate_series(1, 5000)");
+
+        assertHalts("PostgreSQL lacks transactions");
+        restart();
+        assertHalts("PostgreSQL lacks transactions");
+        resync(Connector.Keep.POSTGRES);
+
+        assertStock("(1,100,old)", "(2,100,new)", "(3,100,old)");
+        assertListed();
+    }
+
+    @Test
+    @Tag("long")
+    void crashes_of_either_side_cause_no_halt_and_the_slot_follows() throws Exception {
+        for (int round = 0; round < 3; round++) {
+            sell(1, 1);
+            settle();
+            sell(1, 1);
+            step(ConnectorTask.Kind.PUSH);
+            if (round == 0) {
+                postgres.stop();
+            } else {
+                postgres.kill();
+            }
+            postgres.start();
+            sql = session();
+            if (round == 2) {
+                restart();
+            }
+            settle();
+        }
+        String lsn = sql("INSERT INTO filler SELECT generate_series(1, 5000); SELECT pg_current_wal_lsn()")
+                .getFirst();
+        settle();
+
+        assertStock("(1,94,old)", "(2,100,old)", "(3,100,old)");
+        waiting()
+                .untilValue(
+                        () -> sql("SELECT confirmed_flush_lsn > '" + lsn + "' FROM pg_replication_slots"),
+                        List.of("t")::equals);
+    }
+
+    @Test
+    @Tag("long")
+    void a_rollback_of_a_row_that_was_read_ahead_of_the_stream_halts() throws Exception {
+        sell(1, 200);
+        step(ConnectorTask.Kind.PUSH);
+        postgres.snapshot();
+        sql("UPDATE stock SET note = 'lost' WHERE id = 1");
+        while (dql(LISTED).isEmpty()) {
+            step(ConnectorTask.Kind.PULL);
+        }
+        assertThat(dql("SELECT * FROM stock WHERE note = 'lost'")).hasSize(1);
+        rollBackPostgres();
+
+        assertHalts("PostgreSQL lacks transactions");
+    }
+
+    @Test
+    @Tag("long")
+    void a_rollback_between_a_copy_and_its_first_transaction_halts() throws Exception {
+        postgres.snapshot();
+        sql("UPDATE stock SET note = 'lost' WHERE id = 1");
+        connectors.resync("shop", Connector.Keep.POSTGRES);
+        step(ConnectorTask.Kind.PULL);
+        rollBackPostgres();
+        sql("INSERT INTO filler SELECT generate_series(1, 5000)");
+        restart();
+
+        assertHalts("PostgreSQL lacks transactions");
+    }
+
+    @Test
+    void the_pushes_that_postgres_has_lost_are_listed_and_their_retry_adds() throws Exception {
+        sell(1, 1);
+        settle();
+        postgres.snapshot();
+        sell(1, 7);
+        write(
+                "UPDATE stock SET note = 'till' WHERE _id = 2",
+                "DELETE FROM stock WHERE _id = 3",
+                "INSERT INTO stock DOCUMENTS ({'_id': 4, 'note': 'four'})");
+        sql("UPDATE stock SET note = 'lost' WHERE id = 1");
+        settle();
+        rollBackPostgres();
+        sql("UPDATE stock SET shelf = shelf - 7 WHERE id = 1");
+        sell(1, 2);
+
+        assertHalts("PostgreSQL lacks changes");
+        resync(Connector.Keep.POSTGRES);
+
+        assertStock("(1,90,old)", "(2,100,old)", "(3,100,old)");
+        assertListed("{'id':1,'n':-7}", "{'id':2,'note':'till'}", "{'id':3}", "{'id':4,'note':'four'}");
+        sql("UPDATE stock SET shelf = shelf - 10 WHERE id = 1");
+        retryAll();
+        assertStock("(1,73,old)", "(2,100,till)", "(4,0,four)");
+    }
+
+    @Test
+    @Tag("long")
+    void repeated_rollbacks_list_no_increment_twice() throws Exception {
+        postgres.snapshot();
+        sell(1, 200);
+        settle();
+        sell(1, 7);
+        settle();
+        for (int round = 0; round < 2; round++) {
+            rollBackPostgres();
+            assertHalts("PostgreSQL lacks changes");
+            resync(Connector.Keep.POSTGRES);
+            assertListed("{'id':1,'n':-200}", "{'id':1,'n':-7}");
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void a_lost_write_is_listed_although_a_trigger_has_rewritten_it() throws Exception {
+        sql(trigger("stock", "NEW.note = upper(NEW.note)").replace("INSERT", "UPDATE"));
+        settle();
+        postgres.snapshot();
+        write("UPDATE stock SET note = 'till' WHERE _id = 1");
+        settle();
+        rollBackPostgres();
+        resync(Connector.Keep.POSTGRES);
+
+        assertListed("{'id':1,'note':'TILL'}");
+    }
+
+    @ParameterizedTest
+    @Tag("long")
+    @ValueSource(booleans = {false, true})
+    void a_restored_dump_halts_if_it_lacks_a_push_and_is_otherwise_read_again(boolean losesPush) throws Exception {
+        Path dump = backup.resolve("dump.sql");
+        assertThat(postgres.client("pg_dump", "postgres", "--clean", "--file=" + dump)
+                        .start()
+                        .waitFor())
+                .isZero();
+        sql("UPDATE stock SET note = 'lost'; INSERT INTO stock VALUES (9)");
+        if (losesPush) {
+            sell(1, 7);
+        }
+        settle();
+        postgres.sql("postgres", Files.readString(dump));
+        restart();
+        if (losesPush) {
+            assertHalts("PostgreSQL lacks changes");
+            resync(Connector.Keep.POSTGRES);
+            assertListed("{'id':1,'n':-7}");
+        }
+        settle();
+
+        assertStock("(1,100,old)", "(2,100,old)", "(3,100,old)");
+    }
+
+    @Test
+    void writes_that_were_pending_at_a_restore_arrive_once_and_in_their_order() throws Exception {
+        restoreWithPendingWrites(true, false);
+    }
+
+    @ParameterizedTest
+    @Tag("long")
+    @CsvSource({"true, true", "false, true", "false, false"})
+    void so_they_do_if_the_lost_server_has_pushed_them_or_the_folder_shows_no_sign(
+            boolean showsSign, boolean werePushed) throws Exception {
+        restoreWithPendingWrites(showsSign, werePushed);
+    }
+
+    private void restoreWithPendingWrites(boolean showsSign, boolean werePushed) throws Exception {
+        write("UPDATE stock SET note = 'till' WHERE _id = 2");
+        settle();
+        sell(1, 7);
+        dql("UPDATE stock APPLY shelf INCREMENT BY -1 SET note = 'desk' WHERE _id = 3");
+        write("INSERT INTO sales DOCUMENTS ({'_id': 'c'})", "INSERT INTO sales DOCUMENTS ({'_id': 'b'})");
+        dql("UPDATE stock SET note = 'far too long' WHERE _id = 1");
+        backUp(showsSign);
+        if (werePushed) {
+            settle();
+        } else {
+            pull();
+        }
+        sql("UPDATE stock SET note = 'office' WHERE id = 2");
+        reopen(backup);
+        write("INSERT INTO sales DOCUMENTS ({'_id': 'a'})");
+
+        assertHalts("restore");
+        resync(Connector.Keep.POSTGRES);
+
+        assertStock("(1,93,old)", "(2,100,office)", "(3,99,desk)");
+        assertThat(sql("SELECT id FROM sales ORDER BY place")).containsExactly("c", "b", "a");
+        assertListed("{'id':1,'note':'far too long'}");
+    }
+
+    @Test
+    @Tag("long")
+    void a_folder_that_is_put_back_takes_no_new_write_for_the_pushed_one_with_its_number() throws Exception {
+        backUp(false);
+        step(ConnectorTask.Kind.PULL);
+        dql("UPDATE stock APPLY shelf INCREMENT BY -1 WHERE _id = 1");
+        step(ConnectorTask.Kind.PUSH);
+        step(ConnectorTask.Kind.PUSH);
+        reopen(backup);
+        sell(2, 7);
+
+        assertHalts("from before its restore");
+        resync(Connector.Keep.POSTGRES);
+
+        assertStock("(1,99,old)", "(2,93,old)", "(3,100,old)");
+        assertListed();
+    }
+
+    @ParameterizedTest
+    @Tag("long")
+    @ValueSource(booleans = {false, true})
+    void both_sides_are_restored_to_different_times(boolean isPostgresOlder) throws Exception {
+        postgres.snapshot();
+        sell(1, 1);
+        settle();
+        sell(1, 2);
+        backUp(true);
+        settle();
+        if (!isPostgresOlder) {
+            postgres.snapshot();
+        }
+        sell(1, 4);
+        settle();
+        rollBackPostgres();
+        reopen(backup);
+        sell(1, 8);
+
+        assertHalts("restored");
+        resync(Connector.Keep.POSTGRES);
+        retryAll();
+
+        assertStock("(1,85,old)", "(2,100,old)", "(3,100,old)");
+    }
+
+    @Test
+    @Tag("long")
+    void the_writes_beyond_the_retention_are_listed_and_their_retry_adds() throws Exception {
+        connectors.update("shop", json("{'retentionBytes':1048576}"), Role.ADMIN);
+        sell(1, 7);
+        write("INSERT INTO sales DOCUMENTS ({'_id': 'b'})");
+        for (int i = 0; i < 4; i++) {
+            dql("UPDATE stock SET unconnected = '" + String.valueOf(i).repeat(200_000) + "' WHERE _id = 3");
+        }
+        sell(1, 2);
+        sql("UPDATE stock SET shelf = 50, note = 'office'");
+
+        assertHalts("retention");
+        resync(Connector.Keep.POSTGRES);
+
+        assertListed("{'id':1,'n':-7}", "{'id':'b'}");
+        retryAll();
+        assertStock("(1,41,office)", "(2,50,office)", "(3,50,office)");
+        assertThat(sql("SELECT id FROM sales")).containsExactly("b");
+    }
+
+    @ParameterizedTest
+    @Tag("long")
+    @EnumSource
+    void after_a_lost_slot_only_overwritten_work_is_listed(Connector.Keep keep) throws Exception {
+        Slots.drop(sql, running.slot());
+        sell(1, 7);
+        write("UPDATE stock SET note = 'till' WHERE _id < 3");
+        sql("UPDATE stock SET note = 'office' WHERE id > 1; UPDATE stock SET shelf = 98 WHERE id = 1");
+
+        assertHalts("is gone");
+        resync(keep);
+
+        if (keep == Connector.Keep.POSTGRES) {
+            assertStock("(1,91,till)", "(2,100,office)", "(3,100,office)");
+            assertListed("{'id':2,'note':'till'}");
+        } else {
+            assertStock("(1,93,till)", "(2,100,till)", "(3,100,old)");
+            assertListed("{'id':1,'n':-2}", "{'id':2,'note':'office'}", "{'id':3,'note':'office'}");
+        }
+    }
+
+    private void sell(int id, int count) {
+        write("UPDATE stock APPLY shelf INCREMENT BY -%d WHERE _id = %d".formatted(count, id));
+    }
+
+    private void write(String... transactions) {
+        offline(transactions);
+        deliver();
+        disconnect();
+    }
+
+    private void rollBackPostgres() throws SQLException {
+        postgres.rollBack();
+        sql = session();
+    }
+
+    /** A hard link keeps the identity of the file by which a store recognizes a copy, as the snapshot of a volume does. */
+    private void backUp(boolean showsSign) throws Exception {
+        connectors.close();
+        database.close();
+        try (Stream<Path> files = Files.walk(folder)) {
+            for (Path file : files.skip(1).toList()) {
+                Path copy = backup.resolve(folder.relativize(file));
+                if (!showsSign && file.getFileName().toString().startsWith("place-")) {
+                    Files.createLink(copy, file);
+                } else {
+                    Files.copy(file, copy);
+                }
+            }
+        }
+        reopen(folder);
+    }
+
+    private void reopen(Path data) {
+        connectors.close();
+        database.close();
+        database = OpenDatabase.open(DatabaseOptions.server(data, "demo"));
+        database.sync().start(List.of("127.0.0.1:0"), List.of());
+        restart();
+    }
+
+    private void restart() {
+        connectors.close();
+        TaskScheduler stepped = new TaskScheduler() {
+            @Override
+            public void start(ConnectorSession session) {
+                running = session;
+            }
+
+            @Override
+            public long monotonicMs() {
+                return THREADS.monotonicMs();
+            }
+
+            @Override
+            public long nowMs() {
+                return THREADS.nowMs();
+            }
+        };
+        connectors = new Connectors(database, () -> allowed, () -> new PostgresConnectorType(stepped));
+    }
+
+    private void step(ConnectorTask.Kind kind) throws InterruptedException {
+        running.worker(kind).step();
+    }
+
+    /** Pulls all that PostgreSQL has committed, unless the connector halts. */
+    private void pull() throws SQLException {
+        long lsn = running.positions().markStream(sql);
+        waiting().untilTrue(() -> {
+            step(ConnectorTask.Kind.PULL);
+            return progress().state() == Connector.State.HALTED
+                    || (running.worker(ConnectorTask.Kind.PULL).isOpen()
+                            && running.store().checkpoint().get().lsn() > lsn);
+        });
+    }
+
+    private void settle() {
+        waiting().untilTrue(() -> {
+            step(ConnectorTask.Kind.PUSH);
+            pull();
+            return progress().state() == Connector.State.STREAMING
+                    && running.worker(ConnectorTask.Kind.PUSH).isOpen()
+                    && running.store()
+                            .checkpoint()
+                            .get()
+                            .confirmed()
+                            .equals(running.feed().end());
+        });
+    }
+
+    private void resync(Connector.Keep keep) throws InterruptedException {
+        connectors.resync("shop", keep);
+        settle();
+    }
+
+    private void retryAll() throws InterruptedException {
+        new SetAsideWrites(running).retry(null);
+        settle();
+    }
+
+    private void assertHalts(String cause) {
+        waiting().untilTrue(() -> {
+            pull();
+            return progress().state() == Connector.State.HALTED;
+        });
+        assertThat(progress().problem().error()).contains(cause);
+        assertThat(progress().problem().remedy()).contains("connectors resync shop");
+    }
+
+    private void assertStock(String... expected) throws Exception {
+        assertThat(rows("stock")).containsExactly(expected);
+        assertThat(dql("SELECT _id AS id, shelf, note FROM stock ORDER BY _id"))
+                .isEqualTo(sql("SELECT to_json(stock) FROM stock ORDER BY id").stream()
+                        .map(Json::parse)
+                        .toList());
+    }
+
+    private void assertListed(String... expected) {
+        assertThat(dql(LISTED))
+                .isEqualTo(Stream.of(expected).map(ConnectorFixture::json).toList());
+    }
+}
