@@ -67,6 +67,13 @@ public final class UndoCommand extends ResourceCommand {
             description = "Whether to bring back the attachments whose data the server has erased since.")
     private @Nullable String erased;
 
+    @Option(
+            names = "--force",
+            paramLabel = "NAME",
+            description =
+                    "Undo in this connected collection although its rows may not return as they were. Repeatable.")
+    private List<String> forced = new ArrayList<>();
+
     @Option(names = "--apply", description = "Write the changes. Default: only show them.")
     private boolean isApplied;
 
@@ -101,7 +108,12 @@ public final class UndoCommand extends ResourceCommand {
             throw api.rejection(response);
         }
         Value.Struct report = awaitReport(response.body());
-        print(report, new UndoReport(report).text());
+        UndoReport shown = new UndoReport(report);
+        print(report, shown.text());
+        String failure = shown.failure();
+        if (failure != null) {
+            throw CommandFailure.failure(failure);
+        }
         if (UndoReport.number(report, "changed") > 0) {
             Console.warning(
                     err(),
@@ -116,6 +128,8 @@ public final class UndoCommand extends ResourceCommand {
                 .put("to", to == null ? Value.NULL : point(to))
                 .put("collections", texts(collections))
                 .put("origins", texts(origins))
+                // A server of release 0.5.0 rejects this field.
+                .put("force", forced.isEmpty() ? Value.MISSING : texts(forced))
                 .put("erasedAttachments", textOrNull(erased))
                 .put("apply", Value.of(isApplied))
                 .build();
@@ -140,7 +154,7 @@ public final class UndoCommand extends ResourceCommand {
                     return report;
                 }
                 if (event.get("error") instanceof Value.Struct error) {
-                    throw CommandFailure.failure(UndoReport.text(error, "description"));
+                    throw CommandFailure.failure(UndoReport.lines(error, "description"));
                 }
                 if (event.get("progress") instanceof Value.Struct progress) {
                     long documents = UndoReport.number(progress, "documents");

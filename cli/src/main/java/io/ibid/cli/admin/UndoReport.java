@@ -8,6 +8,7 @@ import io.ibid.transfer.message.Printable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Formats the server's report of an undo for a reader. Used once. */
 final class UndoReport {
@@ -39,8 +40,31 @@ final class UndoReport {
         return fields.get(name) instanceof Value.Text(String text) ? Printable.line(text) : "";
     }
 
+    static String lines(Value.Struct fields, String name) {
+        return fields.get(name) instanceof Value.Text(String text)
+                ? text.lines().map(Printable::line).collect(Collectors.joining(System.lineSeparator()))
+                : "";
+    }
+
+    /** Returns why PostgreSQL would not get the previewed undo, or has not got an earlier one, or null. */
+    @Nullable
+    String failure() {
+        if (!names("refused").isEmpty()) {
+            return "this cannot be applied, because " + lines(report, "obstacle");
+        }
+        return text(report, "unaccepted").isEmpty() ? null : text(report, "unaccepted");
+    }
+
+    private List<String> names(String field) {
+        return report.get(field) instanceof Value.Array(List<Value> names)
+                ? names.stream()
+                        .map(name -> Printable.line(((Value.Text) name).value()))
+                        .toList()
+                : List.of();
+    }
+
     String text() {
-        if (number(span, "commits") == 0) {
+        if (number(span, "commits") == 0 && rows("collections").isEmpty()) {
             return "no commit in this span has changed a document of the selected collections";
         }
         addCommits();
@@ -48,7 +72,9 @@ final class UndoReport {
         lines.add("");
         rows("collections").forEach(this::addCounts);
         addRemarks();
-        lines.add(conclusion());
+        if (failure() == null) {
+            lines.add(conclusion());
+        }
         return String.join(System.lineSeparator(), lines);
     }
 
@@ -102,6 +128,9 @@ final class UndoReport {
     }
 
     private void addRemarks() {
+        names("refused").forEach(name -> lines.add(name + ": refused"));
+        names("unselectedChildren")
+                .forEach(name -> lines.add(name + ": left out by --collection, although the deletion cascades to it"));
         addRemark("insertions in the span, which stay", number(span, "inserted"));
         addRemark("evictions in the span, which stay", number(span, "evicted"));
         addRemark("attachments that the server has erased since", number(report, "erasedAttachments"));
@@ -123,6 +152,9 @@ final class UndoReport {
         }
         if (report.get("applied").equals(Value.TRUE)) {
             return "undone in " + documents;
+        }
+        if (number(span, "commits") == 0) {
+            return "nothing is written yet. To change " + documents + ", add --apply";
         }
         return "nothing is written yet. To change " + documents + ", give the span as --from " + number(span, "from")
                 + " --to " + number(span, "to") + ", and add --apply";

@@ -165,7 +165,7 @@ final class Features {
         }
         SinkTypes sinks = new SinkTypes(options.sinkTypes());
         addFeeds(sinks);
-        addConnectors();
+        PerDatabase<Connectors> connectors = addConnectors();
         AuditHandler audits = new AuditHandler(audit, cluster == null ? target -> Map.of() : cluster::getFromOthers);
         addAdministration(audits);
         options.extraRoutes().forEach(routes::add);
@@ -174,7 +174,7 @@ final class Features {
         Archive archive = options.archive();
         this.archives = archive == null ? null : databases.attach(archive::add);
         addBackups(sinks, audits);
-        addUndo();
+        addUndo(connectors);
     }
 
     private void addKeys() {
@@ -304,7 +304,7 @@ final class Features {
         routes.add(Route.database(POST, "/api/v5/feed-hosts", handler::setHosts));
     }
 
-    private void addConnectors() {
+    private PerDatabase<Connectors> addConnectors() {
         PerDatabase<Connectors> connectors = databases.attach(
                 database -> new Connectors(database.open(), () -> FeedHosts.of(database.configuration())));
         databases.attach(database -> new ConnectorMeters(metrics.registry(), database.id(), connectors.of(database)));
@@ -328,6 +328,7 @@ final class Features {
         UnappliedWritesHandler unapplied = new UnappliedWritesHandler(connectors, audit);
         routes.add(Route.database(POST, "/api/v5/connectors/{name}/retry", unapplied::retry));
         routes.add(Route.database(POST, "/api/v5/connectors/{name}/give-up", unapplied::giveUp));
+        return connectors;
     }
 
     private void addAdministration(AuditHandler audits) {
@@ -355,8 +356,8 @@ final class Features {
     }
 
     /** Comes after the archive, so that a running undo ends before the archive closes. */
-    private void addUndo() {
-        UndoHandler undo = new UndoHandler(databases, archives, cluster != null, audit);
+    private void addUndo(PerDatabase<Connectors> connectors) {
+        UndoHandler undo = new UndoHandler(databases, connectors, archives, cluster != null, audit);
         drain.endStreamsWith(undo::stop);
         routes.add(Route.database(POST, "/api/v5/undo", undo::undo));
     }

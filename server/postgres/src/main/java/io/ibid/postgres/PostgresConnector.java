@@ -14,7 +14,9 @@ import io.ibid.postgres.session.TaskScheduler;
 import io.ibid.postgres.store.ConnectedDocuments;
 import io.ibid.postgres.store.ConnectorStore;
 import io.ibid.postgres.store.CopyPlan;
+import io.ibid.postgres.undo.PostgresUndo;
 import io.ibid.server.feed.Connector;
+import io.ibid.server.feed.ConnectorUndo;
 import io.ibid.server.feed.UnappliedWrites;
 import io.ibid.server.http.Fields;
 import java.sql.Connection;
@@ -116,6 +118,11 @@ final class PostgresConnector implements Connector {
     @Override
     public UnappliedWrites unapplied() {
         return new SetAsideWrites(session);
+    }
+
+    @Override
+    public ConnectorUndo beginUndo() {
+        return new PostgresUndo(() -> session);
     }
 
     @Override

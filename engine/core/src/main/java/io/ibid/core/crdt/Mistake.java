@@ -3,6 +3,8 @@ package io.ibid.core.crdt;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.Value;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -61,6 +63,35 @@ public final class Mistake {
         }
     }
 
+    /** Whether a commit has replaced a mistaken value. */
+    public boolean isOverwrittenBy(Document before, Document after) {
+        return !overwritten(before, after).isEmpty();
+    }
+
+    /** Adds a connector's commit that has respelled mistaken values, without its changes of other fields. */
+    public void addEcho(Document before, Document after) {
+        Dot event = Objects.requireNonNull(lastEdit(before.vv, after.vv));
+        List<SlotDamage> respelled = overwritten(before, after);
+        new Reversal(this, before).dropSuperseded();
+        addEvents(before.vv, after.vv, true);
+        seen = after.vv;
+        respelled.forEach(damage -> damage.add(before, after, event, this::includes));
+    }
+
+    private List<SlotDamage> overwritten(Document before, Document after) {
+        List<SlotDamage> found = new ArrayList<>();
+        for (SlotDamage damage : damages.values()) {
+            SortedMap<Dot, Cell> old = damage.countedCells(before);
+            if (!Amendment.isCounter(damage.key)
+                    && !old.isEmpty()
+                    && includes(old.lastKey())
+                    && !damage.countedCells(after).containsKey(old.lastKey())) {
+                found.add(damage);
+            }
+        }
+        return found;
+    }
+
     private void addEvents(VersionVector before, VersionVector after, boolean isLocal) {
         for (int i = 0; i < after.size(); i++) {
             Actor writer = after.actor(i);
@@ -114,6 +145,45 @@ public final class Mistake {
     /** Keeps the increments in a later version that a mistaken RESTART hides. */
     public void follow(Document later) {
         damages.values().forEach(damage -> damage.keepHiddenShares(later));
+    }
+
+    /** Whether the last mistaken commit has left the document deleted. */
+    public boolean hasDeleted() {
+        SlotDamage existence = damages.get(SlotKey.EXIST);
+        return existence != null && !existence.hasLeftValue;
+    }
+
+    public boolean includes(Dot event) {
+        return EventRanges.undoneIn(ranges).contains(event);
+    }
+
+    /**
+     * Drops a mistaken change that a connector has taken back. That has overwritten the other fields, but it has only
+     * added to the counters, which an undo would correct a second time.
+     */
+    public void dropRejected(Value.Struct before, Value.Struct after) {
+        for (SlotDamage damage : damages.values()) {
+            if (Amendment.isCounter(damage.key)) {
+                damage.dropRejected(
+                        damage.key.path().valueIn(before), damage.key.path().valueIn(after));
+            }
+        }
+    }
+
+    /** Drops the removed counters to which a new insertion has given their whole value. */
+    public void dropCountersOf(Value.Struct inserted) {
+        damages.values()
+                .removeIf(damage -> Amendment.isCounter(damage.key)
+                        && !damage.removed.isEmpty()
+                        && !(damage.key.path().valueIn(inserted) instanceof Value.Missing));
+    }
+
+    /** Whether the mistake has removed a register whose value a document does not have. */
+    public boolean hasRemovedOtherValuesThan(Value.Struct document) {
+        return damages.values().stream()
+                .anyMatch(damage -> !damage.removed.isEmpty()
+                        && damage.removed.get(damage.removed.lastKey()) instanceof Cell.Register(Value value)
+                        && !value.equals(damage.key.path().valueIn(document)));
     }
 
     /** Whether a version of the document has all the mistaken commits, as it must for {@link #undo}. */

@@ -64,6 +64,15 @@ final class SlotDamage {
         hasLeftValue = !written.isEmpty();
     }
 
+    /** Drops a change of the counter between two values, which another writer's increment has taken back. */
+    void dropRejected(Value before, Value after) {
+        if (after instanceof Value.Int && before instanceof Value.Int) {
+            added = minus(added, minus(after, before));
+        } else if (before instanceof Value.Int) {
+            removed.clear();
+        }
+    }
+
     boolean hasRestarted() {
         return !lastEpoch.equals(firstEpoch);
     }

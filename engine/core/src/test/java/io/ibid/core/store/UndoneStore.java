@@ -11,6 +11,7 @@ import io.ibid.core.store.change.Reception;
 import io.ibid.core.store.decision.UndoDecision;
 import io.ibid.core.store.image.Metadata;
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.undo.ConnectorTrail;
 import io.ibid.core.store.undo.MistakeTable;
 import io.ibid.core.store.undo.SpanCommit;
 import io.ibid.core.store.undo.SpanScan;
@@ -18,6 +19,7 @@ import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -107,18 +109,20 @@ final class UndoneStore {
         try (MemoryStorage scratch = new MemoryStorage();
                 Replay copy = new Replay(first - 1, last);
                 MistakeTable mistakes = new MistakeTable(scratch, 1, BATCH_BYTES);
-                SpanScan scan = new SpanScan(copy, client(origins), mistakes)) {
+                SpanScan scan = new SpanScan(copy, client(origins), mistakes, unconnected(mistakes))) {
             for (SpanCommit commit = scan.next(); commit != null; commit = scan.next()) {
                 commits.add(commit);
             }
             if (mistakes.hasRestartedCounter()) {
                 follow(last, mistakes);
             }
-            for (SortedMap<DocumentKey, Mistake> batch = mistakes.batchAfter(null);
-                    !batch.isEmpty();
-                    batch = mistakes.batchAfter(batch.lastKey())) {
-                server.write(UndoDecision.decide(
-                        server.store.head(), batch, token -> true, plan -> outcomes.add(plan.outcome())));
+            for (String collection : mistakes.collections()) {
+                for (SortedMap<DocumentKey, Mistake> batch = mistakes.batchAfter(collection, null);
+                        !batch.isEmpty();
+                        batch = mistakes.batchAfter(collection, batch.lastKey())) {
+                    server.write(UndoDecision.decide(
+                            server.store.head(), batch, token -> true, plan -> outcomes.add(plan.outcome())));
+                }
             }
         }
         return outcomes;
@@ -126,11 +130,15 @@ final class UndoneStore {
 
     private void follow(long last, MistakeTable mistakes) {
         try (Replay copy = new Replay(last, server.store.head().commitId());
-                SpanScan scan = new SpanScan(copy, client(origin -> false), mistakes)) {
+                SpanScan scan = new SpanScan(copy, client(origin -> false), mistakes, unconnected(mistakes))) {
             while (scan.next() != null) {
                 // The scan adds to the mistakes.
             }
         }
+    }
+
+    private static ConnectorTrail unconnected(MistakeTable mistakes) {
+        return new ConnectorTrail(mistakes, Set.of(), List.of(), List.of());
     }
 
     private SpanScan.Client client(Predicate<String> origins) {

@@ -87,4 +87,6 @@ public interface Connector {
     Progress progress();
 
     UnappliedWrites unapplied();
+
+    ConnectorUndo beginUndo();
 }

@@ -122,6 +122,13 @@ public final class Connectors implements AutoCloseable {
         return get(name).connector.unapplied();
     }
 
+    /** Returns each connector's part in a new undo. */
+    public List<ConnectorUndo> beginUndo() {
+        return byName.values().stream()
+                .map(running -> running.connector.beginUndo())
+                .toList();
+    }
+
     /** Contacts PostgreSQL, and returns what may go wrong with a connector that was just created. */
     List<String> warnings(String name) {
         Running running = get(name);

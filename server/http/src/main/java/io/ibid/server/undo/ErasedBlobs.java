@@ -11,6 +11,7 @@ import io.ibid.core.store.undo.MistakeTable;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.attachment.AttachmentStore;
 import io.ibid.peer.runtime.attachment.HeldBlob;
+import io.ibid.server.database.ArchivedSpan;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.util.Objects;
@@ -20,9 +21,9 @@ import org.jspecify.annotations.Nullable;
  * The attachments that the server had before a mistake, and has erased since. Their tokens alone would bring them back,
  * because the server asks the devices for missing data. Confined to one thread at a time.
  *
- * @param files those of the archive's copy
+ * @param span has the files of the archive's copy
  */
-record ErasedBlobs(MistakeTable mistakes, Blobs files, AttachmentStore attachments) {
+record ErasedBlobs(MistakeTable mistakes, ArchivedSpan span, AttachmentStore attachments) {
 
     /** Returns the blob of a token if it is erased in this state of the database, and otherwise null. */
     @Nullable
@@ -35,7 +36,7 @@ record ErasedBlobs(MistakeTable mistakes, Blobs files, AttachmentStore attachmen
     HeldBlob restore(AttachmentId id) {
         byte[] content = Objects.requireNonNull(mistakes.blob(id));
         HeldBlob blob;
-        try (Blobs.Reading file = content.length == 0 ? files.open(id.toString()) : null) {
+        try (Blobs.Reading file = content.length == 0 ? span.blobs().open(id.toString()) : null) {
             blob = attachments.add(file == null ? new ByteArrayInputStream(content) : streamOf(file));
         }
         if (!blob.id().equals(id)) {

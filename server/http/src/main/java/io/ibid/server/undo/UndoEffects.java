@@ -20,6 +20,16 @@ final class UndoEffects {
     private final List<Value> examples = new ArrayList<>();
     private long changed;
 
+    /** Removes the counts and examples of a collection that is not undone. */
+    void remove(String collection) {
+        long[] removed = counts.remove(collection);
+        if (removed != null) {
+            changed -= removed[Outcome.RESTORED.ordinal()] + removed[Outcome.REVERTED.ordinal()];
+            examples.removeIf(
+                    example -> ((Value.Struct) example).get("collection").equals(Value.of(collection)));
+        }
+    }
+
     void add(UndoDecision.Plan plan) {
         long[] ofCollection =
                 counts.computeIfAbsent(plan.key().collection(), name -> new long[Outcome.values().length]);
@@ -31,6 +41,11 @@ final class UndoEffects {
         if (examples.size() < EXAMPLES) {
             examples.add(example(plan));
         }
+    }
+
+    boolean hasRestored(String collection) {
+        long[] ofCollection = counts.get(collection);
+        return ofCollection != null && ofCollection[Outcome.RESTORED.ordinal()] > 0;
     }
 
     /** Returns the number of documents that are written. */

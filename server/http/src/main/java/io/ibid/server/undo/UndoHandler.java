@@ -6,6 +6,7 @@ import io.ibid.server.audit.AuditLog;
 import io.ibid.server.database.DatabaseArchive;
 import io.ibid.server.database.Databases;
 import io.ibid.server.database.PerDatabase;
+import io.ibid.server.feed.Connectors;
 import io.ibid.server.http.ClientGoneException;
 import io.ibid.server.http.ClientWatch;
 import io.ibid.server.http.Deadline;
@@ -18,6 +19,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +31,11 @@ public final class UndoHandler {
     private static final Failure STOPPING = new Failure(503, "http/unavailable", "the server is stopping");
     private static final Failure CLIENT_GONE = new Failure(503, "http/unavailable", "the client has disconnected");
 
+    /** The pauses add up to 40 s, which is more than twice the backoff of a connector's waiting writes. */
+    private static final int IDLE_ROUNDS_MAX = 200;
+
     private final @Nullable PerDatabase<DatabaseArchive> archives;
+    private final PerDatabase<Connectors> connectors;
     private final PerDatabase<UndoWorker> workers;
     private final String whyNoArchive;
     private final AuditLog audit;
@@ -38,7 +44,12 @@ public final class UndoHandler {
 
     /** @param archives null if the server has no archive */
     public UndoHandler(
-            Databases databases, @Nullable PerDatabase<DatabaseArchive> archives, boolean isCluster, AuditLog audit) {
+            Databases databases,
+            PerDatabase<Connectors> connectors,
+            @Nullable PerDatabase<DatabaseArchive> archives,
+            boolean isCluster,
+            AuditLog audit) {
+        this.connectors = connectors;
         this.archives = archives;
         this.workers = databases.attach(database -> new UndoWorker());
         this.audit = audit;
@@ -67,7 +78,12 @@ public final class UndoHandler {
         if (request.isApplied()) {
             exchange.beginCommits();
         }
-        UndoRun run = new UndoRun(exchange.database().open(), archives.of(exchange.database()), request);
+        UndoRun run = new UndoRun(
+                exchange.database().open(),
+                archives.of(exchange.database())::openSpan,
+                connectors.of(exchange.database()).beginUndo(),
+                request,
+                UndoHandler::pause);
         String action = request.isApplied() ? "undo" : "undo.preview";
         if (!Objects.requireNonNullElse(exchange.header(HeaderNames.ACCEPT), "").contains("text/event-stream")) {
             exchange.sendJson(200, execute(exchange, run, action, body, progress -> {}));
@@ -83,6 +99,11 @@ public final class UndoHandler {
             events.send(field("error", failure.toValue()));
         }
         events.end();
+    }
+
+    private static boolean pause(int idleRounds) {
+        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(2L * (idleRounds + 1)));
+        return idleRounds < IDLE_ROUNDS_MAX;
     }
 
     private static Value field(String name, Value value) {
@@ -140,7 +161,7 @@ public final class UndoHandler {
     private static Failure explain(UndoRun run, Throwable cause) {
         Failure cancellation = run.cancellation();
         Failure failure = cancellation == null ? Failure.of(cause, Deadline.ofRequest()) : cancellation;
-        return run.written() == 0
+        return run.written() == 0 || run.hasWrittenAll()
                 ? failure
                 : failure.describedAs("the undo has stopped after " + run.written()
                         + " documents, and continues if you repeat it: " + failure.description());

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param to the state after the span
  * @param collections empty for all
  * @param origins whose commits are mistaken. It is empty if the caller has not chosen, and may have {@link #ALL}
+ * @param forced the connected collections that are undone although their rows may not return as they were
  * @param isApplied false for a preview
  */
 record UndoRequest(
@@ -23,6 +24,7 @@ record UndoRequest(
         RestorePoint to,
         Set<String> collections,
         Set<String> origins,
+        Set<String> forced,
         @Nullable Erased erased,
         boolean isApplied) {
 
@@ -41,7 +43,7 @@ record UndoRequest(
             throw Fields.invalid("the body must be an object with \"from\" and \"to\"");
         }
         Fields fields = new Fields(object);
-        fields.allowOnly("from", "to", "collections", "origins", "erasedAttachments", "apply");
+        fields.allowOnly("from", "to", "collections", "origins", "force", "erasedAttachments", "apply");
         boolean isApplied = fields.flag("apply");
         if (isApplied && !fields.has("to")) {
             throw Fields.invalid("an undo needs the end of its span (--to), or it would take back later writes too");
@@ -54,6 +56,7 @@ record UndoRequest(
                 last,
                 names(fields, "collections"),
                 names(fields, "origins"),
+                names(fields, "force"),
                 erased(fields.optionalText("erasedAttachments")),
                 isApplied);
     }

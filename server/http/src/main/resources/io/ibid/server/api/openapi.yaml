@@ -1161,7 +1161,7 @@ paths:
             What was changed, or would be. With `Accept: text/event-stream`, events with `progress` come first, and the last event
             has this object as `report`, or has an `error`.
           content: {application/json: {schema: {$ref: '#/components/schemas/UndoReport'}}}
-        '409': {description: '`http/conflict`: there is no archive, another undo is running, or `apply` meets an `obstacle`.', content: *failure}
+        '409': {description: '`http/conflict`: there is no archive, another undo is running, `apply` meets an `obstacle`, or PostgreSQL has not accepted the undo.', content: *failure}
         <<: *bodyErrors
 
   /api/v5/schema:
@@ -2157,6 +2157,7 @@ components:
         to: {description: 'The last commit, or a time after it. The default is the newest commit, but `apply` needs it.'}
         collections: {type: array, items: {type: string}, description: The default is all.}
         origins: {type: array, items: {type: string}, description: 'Whose commits are mistaken, or `all`. Needed if the span has several origins.'}
+        force: {type: array, items: {type: string}, description: The connected collections to undo although their rows may not return as they were.}
         erasedAttachments: {type: string, enum: [restore, omit], description: Needed if the server has erased attachments that the mistake has removed.}
         apply: {type: boolean, default: false}
     UndoReport:
@@ -2215,7 +2216,10 @@ components:
               before: {type: object, nullable: true, additionalProperties: true, description: The fields that change; null if the document is deleted.}
               after: {type: object, nullable: true, additionalProperties: true}
         erasedAttachments: {type: integer, format: int64, description: The removed attachments whose data the server has erased since.}
-        obstacle: {type: string, nullable: true, description: A choice that the request must make before it can be applied.}
+        obstacle: {type: string, nullable: true, description: Why the request cannot be applied as it is.}
+        refused: {type: array, items: {type: string}, description: The connected collections whose undo would not be right. `obstacle` has the reasons.}
+        unselectedChildren: {type: array, items: {type: string}, description: The collections to which a deletion cascades and that the request leaves out.}
+        unaccepted: {type: string, nullable: true, description: The writes of an earlier run that PostgreSQL has not accepted. With `apply` they are an error.}
     SettingList:
       type: object
       required: [settings]

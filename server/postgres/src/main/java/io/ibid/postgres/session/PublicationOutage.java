@@ -1,7 +1,7 @@
 package io.ibid.postgres.session;
 
 /** The stream lacks changes because of the publication. The connector fails until that is complete, and then reads all tables. */
-final class PublicationOutage extends RuntimeException {
+public final class PublicationOutage extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     private final String remedy;

@@ -23,10 +23,12 @@ public record RejectedWrite(String generation, int parts, ConnectorEvent event) 
 
     public static @Nullable RejectedWrite find(ConnectorEntries keys, Image image, DocumentId rejection) {
         ByteReader in = ConnectorEntries.get(image, key(keys, rejection));
-        return in == null
-                ? null
-                : new RejectedWrite(
-                        in.text(), in.varint(Integer.MAX_VALUE), ConnectorEvent.decode(FeedEvent.decode(in.blob())));
+        return in == null ? null : decode(in);
+    }
+
+    public static RejectedWrite decode(ByteReader in) {
+        return new RejectedWrite(
+                in.text(), in.varint(Integer.MAX_VALUE), ConnectorEvent.decode(FeedEvent.decode(in.blob())));
     }
 
     byte[] encode() {

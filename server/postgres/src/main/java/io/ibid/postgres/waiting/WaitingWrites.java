@@ -94,7 +94,7 @@ public record WaitingWrites(ConnectorEntries keys, Image image) {
     }
 
     /** Returns the sequence numbers of a document's writes in their order. */
-    List<Long> sequencesOf(DocumentKey key) {
+    public List<Long> sequencesOf(DocumentKey key) {
         return sequences(queueKey(WaitingWrite.queueOf(key)).toByteArray());
     }
 

@@ -12,8 +12,10 @@ import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.DocumentId;
 import java.util.Arrays;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +27,16 @@ public final class MistakeTable implements AutoCloseable {
     private static final int MISTAKES = 0;
     private static final int BLOBS = 1;
 
+    private static final int NOTES = 2;
+
+    /** What a {@link ConnectorTrail} has learned about a document. */
+    enum Note {
+        DELETED_PARENT,
+        REPLACED,
+        REJECTED_REPAIR
+    }
+
+    private final Set<String> collections = new TreeSet<>();
     private final Storage scratch;
     private final long run;
     private final long batchBytes;
@@ -48,8 +60,20 @@ public final class MistakeTable implements AutoCloseable {
         this.batchBytes = batchBytes;
     }
 
-    @Nullable
-    Mistake get(DocumentKey document) {
+    /** Returns the collections that have a mistake. */
+    public Set<String> collections() {
+        return new TreeSet<>(collections);
+    }
+
+    void putNote(Note kind, byte[] name, byte[] value) {
+        write(prefix(NOTES).u8(kind.ordinal()).bytes(name).toByteArray(), value);
+    }
+
+    byte @Nullable [] note(Note kind, byte[] name) {
+        return read(prefix(NOTES).u8(kind.ordinal()).bytes(name).toByteArray());
+    }
+
+    public @Nullable Mistake get(DocumentKey document) {
         byte[] value = read(keyOf(document));
         return value == null ? null : Mistake.read(new ByteReader(value));
     }
@@ -58,6 +82,7 @@ public final class MistakeTable implements AutoCloseable {
         ByteWriter out = new ByteWriter(256);
         mistake.write(out);
         write(keyOf(document), out.toByteArray());
+        collections.add(document.collection());
         hasRestartedCounter |= mistake.hasRestartedCounter();
     }
 
@@ -82,25 +107,21 @@ public final class MistakeTable implements AutoCloseable {
         return read(keyOf(id));
     }
 
-    /** Returns the mistakes that follow a document, or the first ones for null. The map is empty at the end. */
-    public SortedMap<DocumentKey, Mistake> batchAfter(@Nullable DocumentKey last) {
+    /** Returns a collection's mistakes that follow a document, or the first ones for null. The map is empty at the end. */
+    public SortedMap<DocumentKey, Mistake> batchAfter(String collection, @Nullable DocumentKey last) {
         SortedMap<DocumentKey, Mistake> batch = new TreeMap<>();
         flush();
         if (stored == null) {
             return batch;
         }
-        byte[] prefix = prefix(MISTAKES).toByteArray();
+        byte[] prefix = prefix(MISTAKES).text(collection).toByteArray();
         byte[] from = last == null
                 ? prefix
                 : new ByteWriter().bytes(keyOf(last)).u8(0).toByteArray();
         try (Cursor cursor = stored.scan(from, Keys.after(prefix), false)) {
             for (long bytes = 0; bytes < batchBytes && cursor.next(); ) {
                 ByteReader key = new ByteReader(cursor.key()).skip(prefix.length);
-                DocumentKey document = new DocumentKey(key.text(), DocumentId.readOrderedKey(key));
-                // The keys order the collections by the lengths of their names, so a batch has only one.
-                if (!batch.isEmpty() && !batch.firstKey().collection().equals(document.collection())) {
-                    break;
-                }
+                DocumentKey document = new DocumentKey(collection, DocumentId.readOrderedKey(key));
                 byte[] value = cursor.value();
                 batch.put(document, Mistake.read(new ByteReader(value)));
                 bytes += value.length;

@@ -61,9 +61,11 @@ public final class SpanScan implements AutoCloseable {
     private final Copy copy;
     private final Client client;
     private final MistakeTable mistakes;
+    private final ConnectorTrail trail;
     private Image image;
 
-    public SpanScan(Copy copy, Client client, MistakeTable mistakes) {
+    public SpanScan(Copy copy, Client client, MistakeTable mistakes, ConnectorTrail trail) {
+        this.trail = trail;
         this.copy = copy;
         this.client = client;
         this.mistakes = mistakes;
@@ -109,6 +111,7 @@ public final class SpanScan implements AutoCloseable {
             long commit = image.head().commit();
             return new Step(before, writes.repairCommit == commit ? writes.repairedStore : null).read();
         } finally {
+            trail.onCommitEnd();
             before.snapshot().close();
         }
     }
@@ -118,8 +121,8 @@ public final class SpanScan implements AutoCloseable {
         image.snapshot().close();
     }
 
-    /** Watches the writes of a commit for the two facts that the state after it does not show cheaply. */
-    private static final class Writes implements Consumer<Batch.Operation> {
+    /** Watches the writes of a commit for the facts that the state after it does not show cheaply. */
+    private final class Writes implements Consumer<Batch.Operation> {
         private boolean hasNewNames;
 
         /** A unit records a repair for its sender whenever the change index does not name that sender. */
@@ -132,6 +135,7 @@ public final class SpanScan implements AutoCloseable {
             if (!(operation instanceof Batch.Put(byte[] key, byte[] value)) || key.length < 2) {
                 return;
             }
+            trail.onPut((Batch.Put) operation, image, client.selectsOrigin(SpanCommit.CONNECTOR));
             if (key[0] == Keys.META) {
                 hasNewNames |= key[1] == Keys.COLLECTION_NAMES || key[1] == Keys.ACTORS || key[1] == Keys.STORES;
             } else if (key[0] == Keys.ACKNOWLEDGEMENTS && key[1] == Keys.REPAIR) {
@@ -152,6 +156,9 @@ public final class SpanScan implements AutoCloseable {
         private long deleted;
         private long evicted;
 
+        /** Whether a cascade has deleted a parent, whose children this pass may have missed. */
+        private boolean isPassDue;
+
         Step(Image before, @Nullable StoreId repairedStore) {
             this.before = before;
             this.repairedStore = repairedStore;
@@ -159,22 +166,40 @@ public final class SpanScan implements AutoCloseable {
 
         SpanCommit read() {
             SortedSet<String> selected = new TreeSet<>(image.existing(null));
-            selected.removeIf(name -> !DocumentKey.isOfUsers(name) || !client.selectsCollection(name));
+            selected.removeIf(
+                    name -> !DocumentKey.isOfUsers(name) || !(client.selectsCollection(name) || trail.isParent(name)));
+            forEachChange(selected, change -> compare(change, before.record(change.key()), image.record(change.key())));
+            while (isPassDue) {
+                isPassDue = false;
+                forEachChange(
+                        selected, change -> addIfCascade(before.record(change.key()), image.record(change.key())));
+            }
+            return new SpanCommit(image.head().commit(), origin, collections, inserted, updated, deleted, evicted);
+        }
+
+        private void forEachChange(SortedSet<String> selected, Consumer<ChangeEntry> action) {
             try (ChangeScan changes = image.changes(selected, before.head().commit(), null)) {
                 for (ChangeEntry change = changes.next(); change != null; change = changes.next()) {
                     client.onDocument();
-                    compare(change, before.record(change.key()), image.record(change.key()));
+                    action.accept(change);
                 }
             }
-            return new SpanCommit(image.head().commit(), origin, collections, inserted, updated, deleted, evicted);
+        }
+
+        /** Lists a changed document's collection and returns 1, unless that is only read for its cascades. */
+        private int count(DocumentKey key) {
+            if (!client.selectsCollection(key.collection())) {
+                return 0;
+            }
+            collections.add(key.collection());
+            return 1;
         }
 
         private void compare(ChangeEntry change, @Nullable Record old, @Nullable Record now) {
             // A version without the events of the one before has followed an eviction, or the purge of a tombstone.
             boolean isContinued = old != null && now != null && old.vv().isAtMost(now.vv());
             if (now == null || (old != null && !isContinued && !old.isTombstone())) {
-                evicted++;
-                collections.add(change.key().collection());
+                evicted += count(change.key());
                 return;
             }
             Dot event = Mistake.lastEdit(old != null && isContinued ? old.vv() : VersionVector.EMPTY, now.vv());
@@ -186,8 +211,7 @@ public final class SpanScan implements AutoCloseable {
             if (old != null && isContinued) {
                 add(old, now, sender == null);
             } else if (!now.isTombstone()) {
-                inserted++;
-                collections.add(change.key().collection());
+                inserted += count(change.key());
             }
         }
 
@@ -202,23 +226,54 @@ public final class SpanScan implements AutoCloseable {
         private void add(Record old, Record now, boolean isLocal) {
             boolean isInsertion = old.isTombstone() && now.isVisible(true);
             if (isInsertion) {
-                inserted++;
+                inserted += count(now.key());
             } else if (now.isTombstone() || (old.isVisible(true) && !now.isVisible(true))) {
-                deleted++;
+                deleted += count(now.key());
             } else {
-                updated++;
+                updated += count(now.key());
             }
-            collections.add(now.key().collection());
-            if (!client.selectsOrigin(origin)) {
+            boolean isOfConnector = origin.equals(SpanCommit.CONNECTOR);
+            if (isOfConnector && ConnectorTrail.removesHusk(old, now)) {
+                if (trail.isDeletedByMistake(old)) {
+                    addMistake(old, now, isLocal);
+                }
+            } else if (client.selectsOrigin(origin)) {
+                if (!isInsertion || mistakes.get(now.key()) != null) {
+                    addMistake(old, now, isLocal);
+                }
+            } else {
                 follow(now);
+                if (!old.isVisible(true)
+                        && now.isVisible(true)
+                        && trail.isConnected(now.key().collection())) {
+                    trail.onInserted(now);
+                } else if (isOfConnector) {
+                    addIfCascade(old, now);
+                    trail.addIfEcho(old, now, before, image);
+                }
+            }
+        }
+
+        private void addIfCascade(@Nullable Record old, @Nullable Record now) {
+            if (old == null || now == null || !trail.isCascade(old, now, image)) {
                 return;
             }
             Mistake earlier = mistakes.get(now.key());
-            if (earlier != null || !isInsertion) {
-                Mistake mistake = earlier == null ? new Mistake() : earlier;
-                mistake.add(old.document(), now.document(), isLocal, () -> client.present(now.key()));
-                mistakes.put(now.key(), mistake);
-                keepBlobs(old, now);
+            Dot event = Mistake.lastEdit(old.vv(), now.vv());
+            if (event != null && (earlier == null || !earlier.includes(event))) {
+                addMistake(old, now, true);
+                isPassDue |= now.isTombstone() && trail.isParent(now.key().collection());
+            }
+        }
+
+        private void addMistake(Record old, Record now, boolean isLocal) {
+            Mistake earlier = mistakes.get(now.key());
+            Mistake mistake = earlier == null ? new Mistake() : earlier;
+            mistake.add(old.document(), now.document(), isLocal, () -> client.present(now.key()));
+            mistakes.put(now.key(), mistake);
+            keepBlobs(old, now);
+            if (old.isVisible(true) && !now.isVisible(true)) {
+                trail.onDeleted(old, origin.equals(SpanCommit.CONNECTOR));
             }
         }
 
