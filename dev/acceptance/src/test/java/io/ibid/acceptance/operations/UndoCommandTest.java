@@ -15,8 +15,11 @@ import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.attachment.HeldBlob;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
+import io.ibid.postgres.table.SetupSql;
 import io.ibid.runtime.statement.ExecuteOptions;
 import io.ibid.runtime.statement.Execution;
+import io.ibid.testbed.LocalPostgres;
+import io.ibid.testkit.Programs;
 import io.ibid.testkit.Wait;
 import java.io.ByteArrayInputStream;
 import java.io.PrintWriter;
@@ -153,6 +156,40 @@ class UndoCommandTest {
         for (AttachmentId photo : photos) {
             assertThat(server.get("/api/v5/attachments/" + photo, KEY).statusCode())
                     .isEqualTo(isRestored ? 200 : 404);
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void a_refused_table_fails_the_preview_and_leaves_the_others_to_undo() throws Exception {
+        Programs.require("postgres", LocalPostgres.find());
+        try (LocalPostgres postgres = LocalPostgres.create("fsync=off")) {
+            postgres.sql("postgres", """
+                    CREATE ROLE shop LOGIN REPLICATION PASSWORD 'secret';
+                    CREATE TABLE members (id int PRIMARY KEY); INSERT INTO members VALUES (1);
+                    CREATE TABLE orders (id serial PRIMARY KEY, changed timestamptz);
+                    CREATE TABLE lines (id serial PRIMARY KEY, parent int UNIQUE REFERENCES orders ON DELETE CASCADE);
+                    CREATE FUNCTION stamp() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN NEW.changed = now(); RETURN NEW; END $$;
+                    CREATE TRIGGER stamp BEFORE INSERT OR UPDATE ON orders FOR EACH ROW EXECUTE FUNCTION stamp();
+                    INSERT INTO orders SELECT FROM generate_series(1, 5000); INSERT INTO lines (parent) SELECT id FROM orders;
+                    """ + SetupSql.of("shop", "shop", List.of("orders", "lines"), List.of("members")));
+            String connector = """
+                    {"name": "shop", "postgres": "%s", "password": "secret", "tables": ["orders", "lines"], "readOnly": ["members"]}
+                    """.formatted(postgres.url("postgres").replace("//postgres@", "//shop@"));
+            assertThat(server.send("POST", "/api/v5/connectors", KEY, connector).body())
+                    .contains("state");
+            Wait.until(() -> server.get("/api/v5/connectors/shop", KEY).body().contains("streaming"));
+            long first = server.database.publishedCommit() + 1;
+            postgres.sql("postgres", "DELETE FROM members");
+            Wait.until(() -> rows(server.database, "SELECT * FROM members").isEmpty());
+            String span =
+                    "--origin all --from " + first + " --to " + write(server.database, "DELETE FROM orders WHERE true");
+
+            String others = " --collection lines --collection orders";
+            assertThat(undo(1, span)).contains("members: the table is read-only", "own backup", others);
+            assertThat(undo(1, span + " --force members --apply")).contains("nothing was undone");
+            assertThat(undo(0, span + others + " --apply")).contains("undone in 10,000 documents");
+            assertThat(postgres.sql("postgres", "SELECT count(*) FROM lines")).contains("5000");
         }
     }
 
