@@ -129,7 +129,14 @@ final class InjectedFaults implements Interceptor {
     private static Message.Resume with(
             Message.Resume resume, List<DocumentKey> evicted, List<Message.BackfillOffer> backfills) {
         return new Message.Resume(
-                resume.storeId(), resume.commit(), resume.chain(), resume.queries(), resume.tags(), evicted, backfills);
+                resume.storeId(),
+                resume.commit(),
+                resume.chain(),
+                resume.queries(),
+                resume.tags(),
+                evicted,
+                backfills,
+                resume.droppedCommit());
     }
 
     // ---- writes

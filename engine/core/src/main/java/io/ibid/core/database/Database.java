@@ -202,6 +202,7 @@ public final class Database {
         this.trimming =
                 new Trimming(env, store::published, writer, this::keeping, attachments::discard, redelivery::onTrimmed);
         publisher.listen(trimming::onCommit);
+        publisher.listen(redelivery::onCommit);
         writer.whenDiskIsFull(trimming::onDiskFull);
         // Earlier channels get the capacity of a paced link first, and a remote query must not wait for a whole
         // attachment.

@@ -16,6 +16,7 @@ import io.ibid.core.store.image.Metadata;
 import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.Record;
 import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.MalformedException;
 import java.util.ArrayList;
@@ -57,6 +58,9 @@ final class LossInquiry {
      */
     private final Set<DocumentKey> unverifiable = new TreeSet<>();
 
+    /** Whether this pass has skipped a document that sync sends, and that an eviction may still keep from the server. */
+    private boolean hasSkippedStored;
+
     private boolean needsAnotherPass;
     private int pageBytes = FIRST_PAGE_BYTES;
     private boolean hasWarned;
@@ -81,10 +85,15 @@ final class LossInquiry {
     void wake() {
         if (phase instanceof Idle) {
             position = null;
+            hasSkippedStored = false;
             askNext();
         } else {
             needsAnotherPass = true;
         }
+    }
+
+    boolean hasSkippedStored() {
+        return hasSkippedStored;
     }
 
     void close() {
@@ -122,7 +131,9 @@ final class LossInquiry {
             unverifiable.clear();
             new DeliveredEvictions(now.image()).forEachInDoubt(position, entry -> {
                 position = entry.key();
-                if (mayAskAbout(entry, login)) {
+                if (isSentBySync(entry, login, now)) {
+                    hasSkippedStored = true;
+                } else if (mayAskAbout(entry, login)) {
                     page.add(new Delivered(entry.key(), entry.uncopied()));
                     page.getLast().write(encoded);
                     if (inheritedUpTo > 0
@@ -137,6 +148,13 @@ final class LossInquiry {
         }
         pageBytes = page.isEmpty() ? pageBytes : Math.min(2 * pageBytes, PAGE_BYTES_MAX);
         return page;
+    }
+
+    /** Whether the delivered version is stored or retained again, and the login may send it. */
+    private static boolean isSentBySync(DeliveredEviction entry, Permissions login, Published now) {
+        DocumentKey key = entry.key();
+        Record record = now.recordOrRetained(key);
+        return record != null && entry.version().isAtMost(record.vv()) && login.mayWrite(key.collection(), key.id());
     }
 
     /**

@@ -9,6 +9,7 @@ import io.ibid.core.env.PeerKey;
 import io.ibid.core.env.Timers;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.store.Commit;
 import io.ibid.core.store.Decided;
 import io.ibid.core.store.Writer;
 import io.ibid.core.store.decision.DeliveryStatus;
@@ -17,8 +18,11 @@ import io.ibid.core.store.read.Published;
 import io.ibid.core.value.MalformedException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -39,6 +43,9 @@ public final class Redelivery implements SideChannel {
     private final DeliveryStatus delivery;
     private final Consumer<Consumer<@Nullable Throwable>> whenRightsApplied;
     private final List<ServerLink> servers = new ArrayList<>();
+
+    /** The {@code intactUpTo} of each server's failed checks. Its next session may no longer show the rollback. */
+    private final Map<PeerKey, Long> unchecked = new TreeMap<>();
 
     /** @param whenRightsApplied calls back with null once the store has the present rights, or with a failure */
     public Redelivery(
@@ -80,7 +87,20 @@ public final class Redelivery implements SideChannel {
      * {@code intactUpTo}.
      */
     public void onRollback(PeerKey server, long intactUpTo) {
-        servers.stream().filter(each -> each.link.peerKey().equals(server)).forEach(each -> each.check(intactUpTo));
+        linksTo(server).forEach(each -> each.check(intactUpTo));
+    }
+
+    private Stream<ServerLink> linksTo(PeerKey server) {
+        return servers.stream().filter(each -> each.link.peerKey().equals(server));
+    }
+
+    /** An eviction may remove a document in doubt before sync has sent it. */
+    public void onCommit(Commit commit) {
+        if (commit.evicts()) {
+            servers.stream()
+                    .filter(server -> server.inquiry.hasSkippedStored())
+                    .forEach(server -> server.recheck.schedule(RETRY_MS));
+        }
     }
 
     /** Called when copies were dropped, so that a server may have to be asked about their documents. */
@@ -118,7 +138,9 @@ public final class Redelivery implements SideChannel {
             });
         }
 
-        void check(long intactUpTo) {
+        void check(long shownUpTo) {
+            Long failed = unchecked.remove(link.peerKey());
+            long intactUpTo = failed == null ? shownUpTo : Math.min(failed, shownUpTo);
             RedeliveryDecision decision =
                     new RedeliveryDecision(link.peerKey().bytes(), link.storeId(), intactUpTo, delivery);
             writer.submit(decision, decided -> {
@@ -138,10 +160,7 @@ public final class Redelivery implements SideChannel {
             });
         }
 
-        /**
-         * Repeats a failed check while the session lasts. The next session finds a new store id by itself. It also
-         * finds a rollback, since a server takes a new id when it learns of one.
-         */
+        /** Repeats a failed check, in this session or in the next. */
         private void retry(long intactUpTo, Throwable cause) {
             if (cause instanceof IbidException e && e.code() == ErrorCode.STORE_CLOSED) {
                 return;
@@ -153,11 +172,8 @@ public final class Redelivery implements SideChannel {
                         link.peerKey(),
                         cause.getMessage());
             }
-            timers.after(RETRY_MS, () -> {
-                if (servers.contains(this)) {
-                    check(intactUpTo);
-                }
-            });
+            unchecked.merge(link.peerKey(), intactUpTo, Math::min);
+            linksTo(link.peerKey()).forEach(each -> each.recheck.schedule(RETRY_MS));
         }
 
         @Override

@@ -7,7 +7,6 @@ import io.ibid.core.store.image.DeliveredEvictions;
 import io.ibid.core.store.image.LoginTable;
 import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.record.DocumentKey;
-import io.ibid.core.store.record.Record;
 import io.ibid.core.store.record.StoreId;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,7 +15,8 @@ import java.util.List;
  * Turns the copies of the {@link DeliveredEvictions} that a server may have lost into retained copies, which sync
  * delivers again. The others stay in doubt: those without a copy, and those that the present login may not send. A
  * server whose store id has changed may have lost all of them. One commit records the copies and the doubts, so a crash
- * cannot separate them. Used once; read its results after it is decided.
+ * cannot separate them. A document that is stored again counts too, since it may be evicted before it is sent.
+ * Used once; read its results after it is decided.
  */
 public final class RedeliveryDecision implements Decision {
     /** The value of {@code intactUpTo} for a server that shows no sign of a rollback. */
@@ -58,7 +58,7 @@ public final class RedeliveryDecision implements Decision {
         }
         if (isNewStore || intactUpTo != ALL_COMMITS) {
             evictions.forEach(entry -> {
-                if ((isNewStore || entry.commit() > intactUpTo) && !isStored(head, entry)) {
+                if (isNewStore || intactUpTo == 0 || entry.commit() > intactUpTo) {
                     suspected++;
                     boolean isSent = redeliver(entry, permissions);
                     if (!isSent || !entry.uncopied().isEmpty()) {
@@ -83,12 +83,6 @@ public final class RedeliveryDecision implements Decision {
             return Change.NOTHING;
         }
         return suspected > 0 ? head.localState(puts) : head.beside(puts);
-    }
-
-    /** Whether the document is stored again, so that sync sends it like any other. */
-    private static boolean isStored(Head head, DeliveredEviction entry) {
-        Record record = head.record(entry.key());
-        return record != null && entry.version().isAtMost(record.vv());
     }
 
     private boolean redeliver(DeliveredEviction entry, Permissions permissions) {

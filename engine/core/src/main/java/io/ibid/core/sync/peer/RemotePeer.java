@@ -100,6 +100,11 @@ public record RemotePeer(
         return has(Message.Hello.OPENING_ACTORS);
     }
 
+    /** Returns whether its RESUME names the commit of a token that it has dropped, and whether ours may. */
+    public boolean namesDroppedTokens() {
+        return has(Message.Hello.DROPPED_TOKENS);
+    }
+
     /** Returns whether it accepts a new credential within a session. */
     public boolean supportsRenewal() {
         return has(Message.Hello.RENEWALS);

@@ -87,6 +87,12 @@ public final class Deliveries implements DeliveryStatus {
     private volatile Supplier<KeepingPolicy> keeping = () -> KeepingPolicy.NONE;
     private ObjLongConsumer<PeerKey> rollbackListener = (server, intactUpTo) -> {};
 
+    /** Counts the signs that a remote peer has lost commits. Each one voids the confirmations from before it. */
+    private long rollbacks;
+
+    /** A server's store may lack the documents that came from it, until it has acknowledged this commit of ours. */
+    private final Map<PeerKey, Long> distrustedOrigins = new ConcurrentSkipListMap<>();
+
     /** Only ever moves to a later constant. */
     private final AtomicReference<Destination> destination = new AtomicReference<>(Destination.NONE);
 
@@ -109,6 +115,10 @@ public final class Deliveries implements DeliveryStatus {
             StoreId store, boolean isServer, long commit, Predicate<Record> wanted, SyncScopes scopes, long wallMs) {
         boolean covers(Record record, long upTo) {
             return upTo <= commit && scopes.of(record.key().collection()).admits(isServer) && wanted.test(record);
+        }
+
+        PeerAck limitedTo(long upTo) {
+            return new PeerAck(store, isServer, Math.min(commit, upTo), wanted, scopes, wallMs);
         }
     }
 
@@ -228,6 +238,7 @@ public final class Deliveries implements DeliveryStatus {
         }
         PeerAck known = acks.get(remote.peerKey());
         if (deliversTo(remote) && (known == null || !known.store.equals(remote.storeId()))) {
+            rollbacks += known == null ? 0 : 1;
             acks.put(remote.peerKey(), ack(remote.storeId(), remote.isServer(), 0, any -> false));
         }
     }
@@ -307,6 +318,7 @@ public final class Deliveries implements DeliveryStatus {
      */
     public void dropAcknowledgement(PeerKey peer) {
         acks.remove(peer);
+        distrustedOrigins.remove(peer);
     }
 
     /** Drops the acknowledgements that are older than this, except those of servers. */
@@ -415,7 +427,12 @@ public final class Deliveries implements DeliveryStatus {
 
     @Override
     public boolean endsAt(StoreId remote, String collection) {
-        boolean isOfServer = acks.values().stream().anyMatch(ack -> ack.isServer && ack.store.equals(remote));
+        boolean isOfServer = acks.entrySet().stream().anyMatch(each -> {
+            PeerAck ack = each.getValue();
+            return ack.isServer
+                    && ack.store.equals(remote)
+                    && ack.commit >= distrustedOrigins.getOrDefault(each.getKey(), 0L);
+        });
         return isOfServer || endsAt(false, collection);
     }
 
@@ -449,11 +466,24 @@ public final class Deliveries implements DeliveryStatus {
 
     /**
      * Called when the remote peer has shown that it may lack our commits after {@code intactUpTo}, although it has
-     * acknowledged them.
+     * acknowledged them. Those commits count as undelivered again, so an eviction from now on retains their documents.
+     * The listener takes care of the earlier evictions.
      */
     public void onRollback(RemotePeer remote, long intactUpTo) {
+        rollbacks++;
+        PeerAck known = acks.get(remote.peerKey());
+        if (known != null) {
+            acks.put(remote.peerKey(), known.limitedTo(intactUpTo));
+        }
         if (remote.isServer()) {
             rollbackListener.accept(remote.peerKey(), intactUpTo);
+        }
+    }
+
+    /** Stops assuming that a server has the documents that came from it, until it acknowledges this commit. */
+    public void distrustOrigin(RemotePeer remote, long commit) {
+        if (remote.isServer()) {
+            distrustedOrigins.put(remote.peerKey(), commit);
         }
     }
 
@@ -462,17 +492,20 @@ public final class Deliveries implements DeliveryStatus {
     /**
      * Drops retained copies that are delivered, in several commits if there are many.
      *
-     * @param onFailure gets the copies that are left if the storage rejects a commit
+     * @param onFailure gets the copies that are left if the storage rejects a commit, or if a rollback may have voided their confirmation
      */
     public void release(List<RetainedDocuments.Entry> confirmed, Consumer<List<RetainedDocuments.Entry>> onFailure) {
         if (confirmed.isEmpty()) {
             return;
         }
         int count = SyncThreshold.CHANGE_SCAN_ENTRIES.cap(confirmed.size());
+        long rollbacksBefore = rollbacks;
         writer.submit(new ReleaseDecision(confirmed.subList(0, count), this), decided -> {
             if (decided instanceof Decided.Failed(Throwable cause)) {
                 log.debug("Dropping the delivered copies of evicted documents failed: {}", cause.getMessage());
                 onFailure.accept(confirmed);
+            } else if (rollbacks != rollbacksBefore && count < confirmed.size()) {
+                onFailure.accept(confirmed.subList(count, confirmed.size()));
             } else {
                 release(confirmed.subList(count, confirmed.size()), onFailure);
             }

@@ -55,7 +55,10 @@ public final class PeerProgress {
      */
     private long acknowledged;
 
-    /** Whether the last RESUME had no token, although the peer had acknowledged commits. */
+    /** Like {@link #acknowledged} and never greater, but a sign of a rollback takes it back. Not stored. */
+    private long intact;
+
+    /** Whether another RESUME without a token would show nothing new; see {@link #mayHaveRolledBack}. */
     private boolean hasResumedWithoutToken;
 
     /**
@@ -123,6 +126,7 @@ public final class PeerProgress {
         PeerProgress progress = new PeerProgress(registry, PeerKey.of(row.peerKey()), row.storeId());
         progress.isServer = row.isServer();
         progress.acknowledged = row.commit();
+        progress.intact = row.commit();
         progress.setAside = SetAside.load(row, opened);
         progress.lastReceivedMs = row.lastReceivedMs();
         progress.lastSeenMs = row.lastMetMs();
@@ -151,6 +155,7 @@ public final class PeerProgress {
             // The peer was restored, and may have lost documents that its former store had.
             storeId = remote.storeId();
             acknowledged = 0;
+            intact = 0;
             delivered = 0;
             setSetAside(SetAside.NONE);
             antiEntropy = null;
@@ -236,6 +241,10 @@ public final class PeerProgress {
                 acknowledged = commit;
                 registry.onAcknowledged();
             }
+            if (commit > 0 && remote.namesDroppedTokens()) {
+                hasResumedWithoutToken = false;
+            }
+            intact = Math.max(intact, commit);
             delivered = isDelivered ? commit : 0;
             markSeen();
         }
@@ -243,13 +252,23 @@ public final class PeerProgress {
 
     /**
      * Notes the commit of a RESUME, and returns whether it is behind the remote peer's last acknowledgement. If several
-     * RESUMEs in a row have no token, only the first counts. A peer with many evictions keeps dropping its token, and
-     * would otherwise get the same copies in every session.
+     * RESUMEs in a row name no commit, only the first after an acknowledgement counts. For a release before 0.6.0, only
+     * the very first counts: it hides the tokens that it drops, and would otherwise get the same copies in every session.
      */
     public boolean mayHaveRolledBack(long resumedCommit) {
         boolean isRepeated = resumedCommit == 0 && hasResumedWithoutToken;
         hasResumedWithoutToken = resumedCommit == 0 && acknowledged() > 0;
         return resumedCommit < acknowledged() && !isRepeated;
+    }
+
+    /** Records that the peer may lack our commits after this one, until it acknowledges them again. */
+    public void onRollback(long intactUpTo) {
+        intact = Math.min(intact, intactUpTo);
+    }
+
+    /** Returns our greatest commit that the peer has acknowledged and shows no sign of having lost. */
+    public long intactUpTo() {
+        return intact;
     }
 
     /** Returns our greatest commit that the peer has acknowledged. It passes the documents that are set aside. */

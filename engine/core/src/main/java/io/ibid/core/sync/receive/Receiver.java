@@ -295,6 +295,7 @@ public final class Receiver {
         boolean dropsToken = SyncThreshold.RESUME_EVICTIONS.isExceededBy(evicted.size());
         phase = phase.transitionTo(new Phase.AwaitingResumeOk(dropsToken ? Start.TOKEN_DROPPED : start), this);
         tokens.restrictTo(queries.keys(context.wanted()));
+        ResumeToken dropped = dropsToken ? tokens.current() : null;
         if (dropsToken) {
             tokens.invalidate(List.of());
             reconciliation.offerSurplusOf(List.of());
@@ -310,7 +311,7 @@ public final class Receiver {
         boolean hasEvicted = !evicted.isEmpty() || evictions.unconfirmedCount() > 0;
         offers.select(interrupted, token, hasEvicted, backfill -> mayResume(backfill, wanted));
         setAside.start();
-        sendResume(token, evicted);
+        sendResume(token, dropped, evicted);
         antiEntropy.schedule();
         if (setAside.takeUnreported()) {
             antiEntropy.scheduleNow();
@@ -337,11 +338,13 @@ public final class Receiver {
                 .toList();
     }
 
-    private void sendResume(@Nullable ResumeToken token, List<EvictionPosition> evicted) {
+    private void sendResume(
+            @Nullable ResumeToken token, @Nullable ResumeToken dropped, List<EvictionPosition> evicted) {
         SessionContext session = context.session();
         if (token == null || token.commit() == 0) {
+            long droppedCommit = dropped != null && context.remote().namesDroppedTokens() ? dropped.commit() : 0;
             session.send(new Message.Resume(
-                    context.sender(), 0, 0, List.of(), Message.NO_TAGS, List.of(), offers.forResume()));
+                    context.sender(), 0, 0, List.of(), Message.NO_TAGS, List.of(), offers.forResume(), droppedCommit));
         } else {
             evictions.addBacklog(evicted);
             // A sender applies the list in RESUME to the live lane alone, and FORGET to the backfills too.

@@ -87,7 +87,7 @@ final class OutgoingSetAside {
     }
 
     boolean mayBeUndelivered(Record record) {
-        return record.commit() > Math.min(progress.acknowledged(), list().mark(record.key()));
+        return record.commit() > Math.min(progress.intactUpTo(), list().mark(record.key()));
     }
 
     private void update(SetAsideList list) {
@@ -103,7 +103,7 @@ final class OutgoingSetAside {
     /** Returns whether the list may be incomplete, so that the resume token must be rejected. */
     boolean onResume() {
         if (statedReport != 0 && statedReport != progress.setAside().receivedReport()) {
-            update(list().withUnlisted(progress.acknowledged()));
+            update(list().withUnlisted(progress.intactUpTo()));
         }
         progress.setSetAside(progress.setAside().withReceivedReport(statedReport));
         isFindingUnlisted = list().hasUnlisted();
@@ -248,7 +248,7 @@ final class OutgoingSetAside {
     }
 
     private SetAsideList.Entry entry(SetAsideReason reason, Record record) {
-        long unchangedUpTo = host.recentChanges().history().unchangedUpTo(record.key(), progress.acknowledged());
+        long unchangedUpTo = host.recentChanges().history().unchangedUpTo(record.key(), progress.intactUpTo());
         return new SetAsideList.Entry(reason, Math.min(unchangedUpTo, record.commit() - 1));
     }
 
@@ -257,7 +257,7 @@ final class OutgoingSetAside {
         SetAsideList list = list().with(entries);
         if (isTruncated) {
             // A backfill may have carried documents of any commit, and the truncated report does not name them.
-            list = list.withUnlisted(Math.min(progress.acknowledged(), list.leastMark()));
+            list = list.withUnlisted(Math.min(progress.intactUpTo(), list.leastMark()));
             inFlight.clear();
         }
         isFindingUnlisted &= !isTruncated && list.documents().keySet().containsAll(entries.keySet());

@@ -10,6 +10,7 @@ import io.ibid.core.store.change.Change;
 import io.ibid.core.store.change.Touch;
 import io.ibid.core.store.decision.Decision;
 import io.ibid.core.store.image.ChangeEntry;
+import io.ibid.core.store.image.DeliveredEvictions;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
@@ -222,8 +223,11 @@ public final class Sender {
             throw new ProtocolException(isResumed() ? "a second RESUME" : "RESUME before SUBS");
         }
         transitionTo(Phase.RESUMING);
+        boolean awaitsRedelivery;
         try (Published snapshot = host.published()) {
             unit.start(snapshot.commitId(), context.nowMs());
+            awaitsRedelivery = reportRollback(resume, snapshot)
+                    && new DeliveredEvictions(snapshot.image()).totals().documents() > 0;
             boolean isTokenIntact = applyToken(resume, snapshot);
             SendLane reopened = reopenCollections();
             if (!Ablation.DROP_QUEUED_REPAIRS.isOn()) {
@@ -257,11 +261,30 @@ public final class Sender {
         reportProgress();
         // The peer may have evicted documents of units that we are still applying from its earlier sessions.
         // It treats our first CUT as confirmation that we handled those evictions, so the units must commit first.
-        if (host.isApplying().test(remote.storeId())) {
-            host.writer().submit(head -> Change.NOTHING, afterEarlierUnits -> session.event(this::startStreaming));
+        // That CUT also replaces the token that has shown a rollback, so the doubts about evictions must be durable
+        // too.
+        if (awaitsRedelivery || host.isApplying().test(remote.storeId())) {
+            host.writer().submit(head -> Change.NOTHING, afterEarlierWrites -> session.event(this::startStreaming));
         } else {
             startStreaming();
         }
+    }
+
+    /**
+     * Reports a rollback if RESUME shows one, and returns whether it does. A missing or rejected token counts too, because
+     * the remote peer's backup may be older than its first token, or than our history.
+     */
+    private boolean reportRollback(Message.Resume resume, Published snapshot) {
+        if (!host.progress(remote).mayHaveRolledBack(resume.receivedUpTo())) {
+            return false;
+        }
+        if (session.mayResumeWithoutToken(snapshot)) {
+            // Only our token would make the remote peer take a new store id if it has lost what it sent us.
+            host.deliveries().distrustOrigin(remote, snapshot.commitId());
+        }
+        host.progress(remote).onRollback(resume.receivedUpTo());
+        host.deliveries().onRollback(remote, resume.receivedUpTo());
+        return true;
     }
 
     private void startStreaming() {
@@ -289,11 +312,6 @@ public final class Sender {
         }
         if (reset != null) {
             session.send(reset);
-        }
-        // This also applies to a missing or rejected token. The remote peer's backup may be older than its first token,
-        // or than our history.
-        if (host.progress(remote).mayHaveRolledBack(resume.commit())) {
-            host.deliveries().onRollback(remote, resume.commit());
         }
         if (reset != null && reset.collections().isEmpty()) {
             if (reset.reason().provesRestore()) {

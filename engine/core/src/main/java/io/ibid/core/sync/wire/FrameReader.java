@@ -273,7 +273,8 @@ public final class FrameReader {
         int flags = in.varint(MessageType.RESUME_TOKEN
                 | MessageType.RESUME_TAGS
                 | MessageType.RESUME_EVICTED
-                | MessageType.RESUME_BACKFILLS);
+                | MessageType.RESUME_BACKFILLS
+                | MessageType.RESUME_DROPPED);
         StoreId storeId = new StoreId(0, 0);
         long commit = 0;
         int chain = 0;
@@ -292,7 +293,8 @@ public final class FrameReader {
                 backfills.add(interruptedBackfill());
             }
         }
-        return new Message.Resume(storeId, commit, chain, queries, tags, evicted, backfills);
+        long droppedCommit = (flags & MessageType.RESUME_DROPPED) != 0 ? unsigned() : 0;
+        return new Message.Resume(storeId, commit, chain, queries, tags, evicted, backfills, droppedCommit);
     }
 
     private Message.BackfillOffer interruptedBackfill() {

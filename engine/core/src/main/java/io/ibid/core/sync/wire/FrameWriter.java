@@ -219,7 +219,8 @@ public final class FrameWriter {
         out.u8((m.commit() == 0 ? 0 : MessageType.RESUME_TOKEN)
                 | (m.tags().isEmpty() ? 0 : MessageType.RESUME_TAGS)
                 | (m.evicted().isEmpty() ? 0 : MessageType.RESUME_EVICTED)
-                | (m.backfills().isEmpty() ? 0 : MessageType.RESUME_BACKFILLS));
+                | (m.backfills().isEmpty() ? 0 : MessageType.RESUME_BACKFILLS)
+                | (m.droppedCommit() == 0 ? 0 : MessageType.RESUME_DROPPED));
         if (m.commit() != 0) {
             out.bytes(m.storeId().bytes()).varint(m.commit()).fixed32(m.chain());
             numbers(m.queries());
@@ -231,6 +232,9 @@ public final class FrameWriter {
         if (!m.backfills().isEmpty()) {
             out.varint(m.backfills().size());
             m.backfills().forEach(this::interruptedBackfill);
+        }
+        if (m.droppedCommit() != 0) {
+            out.varint(m.droppedCommit());
         }
     }
 

@@ -103,6 +103,8 @@ public sealed interface Message {
 
         /** A device follows the sets of its login by {@link Sets}, and a server lets it. */
         public static final long FOLLOWS_SETS = 4_194_304;
+        /** {@link Resume#droppedCommit} is sent and understood. */
+        public static final long DROPPED_TOKENS = 8_388_608;
 
         public static final int PEER_KEY_BYTES = 33;
         public static final int NONCE_BYTES = 16;
@@ -148,6 +150,7 @@ public sealed interface Message {
      * @param commit the receiver has, durably, all that the queries selected at this commit; 0 if there is no token
      * @param evicted the documents that the receiver has evicted since
      * @param backfills the interrupted backfills that the receiver could resume
+     * @param droppedCommit the commit of a token that the receiver has dropped because of too many evictions; 0 for none
      */
     record Resume(
             StoreId storeId,
@@ -156,12 +159,25 @@ public sealed interface Message {
             List<Long> queries,
             SortedMap<String, Long> tags,
             List<DocumentKey> evicted,
-            List<BackfillOffer> backfills)
+            List<BackfillOffer> backfills,
+            long droppedCommit)
             implements Message {
         public Resume {
             queries = List.copyOf(queries);
             evicted = List.copyOf(evicted);
             backfills = List.copyOf(backfills);
+        }
+
+        /** Without a dropped token. */
+        public Resume(
+                StoreId storeId,
+                long commit,
+                int chain,
+                List<Long> queries,
+                SortedMap<String, Long> tags,
+                List<DocumentKey> evicted,
+                List<BackfillOffer> backfills) {
+            this(storeId, commit, chain, queries, tags, evicted, backfills, 0);
         }
 
         /** Without interrupted backfills. */
@@ -173,6 +189,11 @@ public sealed interface Message {
                 SortedMap<String, Long> tags,
                 List<DocumentKey> evicted) {
             this(storeId, commit, chain, queries, tags, evicted, List.of());
+        }
+
+        /** Returns the sender's commit up to which the receiver's store has applied units; 0 for none or unknown. */
+        public long receivedUpTo() {
+            return Math.max(commit, droppedCommit);
         }
     }
 

@@ -49,6 +49,7 @@ enum MessageType {
     static final int RESUME_TAGS = 0x02;
     static final int RESUME_EVICTED = 0x04;
     static final int RESUME_BACKFILLS = 0x08;
+    static final int RESUME_DROPPED = 0x10;
 
     static final int OFFER_DOCUMENT = 0x01;
     static final int OFFER_CHECKED = 0x02;

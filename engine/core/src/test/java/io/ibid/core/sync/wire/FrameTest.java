@@ -8,6 +8,7 @@ import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.Slots;
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.StoreId;
 import io.ibid.core.store.record.VersionSignature;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
@@ -71,6 +72,15 @@ class FrameTest {
         Message.Hello read =
                 (Message.Hello) read(new FrameReader(), writer.take()).getFirst();
         assertThat(read).usingRecursiveComparison().isEqualTo(hello);
+    }
+
+    @Test
+    void a_resume_names_the_commit_of_a_dropped_token() {
+        Message resume =
+                new Message.Resume(new StoreId(0, 0), 0, 0, List.of(), Message.NO_TAGS, List.of(), List.of(), 99);
+        byte[] frame = firstFrame(resume);
+        assertThat(HexFormat.of().formatHex(frame)).isEqualTo("0010031063");
+        assertThat(read(greeted(), frame)).containsExactly(resume);
     }
 
     /** Whoever changes these bytes changes the protocol: peers of the version before would not understand. */
