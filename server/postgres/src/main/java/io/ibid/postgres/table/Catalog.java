@@ -118,9 +118,7 @@ public final class Catalog {
                         type,
                         type.resolve(connection).with(table.choice().decimalsOf(entry.getKey())),
                         // The stream may know a column that is left out by an earlier name.
-                        table.omitted().isEmpty() && !table.choice().choosesColumns()
-                                ? Column.Role.REGISTER
-                                : Column.Role.OMITTED);
+                        table.mayHideColumns() ? Column.Role.OMITTED : Column.Role.REGISTER);
             } else if (!column.declared().equals(type)) {
                 throw new Halt("its column " + column.sqlName() + " had another type", "");
             }

@@ -41,9 +41,14 @@ public final class Table {
      * The fields that depend on the table's {@link ColumnHistory}.
      *
      * @param former the earlier names of each renamed column
+     * @param hasHidden whether a column is hidden, or was when it was dropped
      */
     private record FieldNames(
-            Map<String, List<String>> former, Set<String> hidden, Set<String> held, Set<String> withdrawn) {}
+            Map<String, List<String>> former,
+            Set<String> hidden,
+            Set<String> held,
+            Set<String> withdrawn,
+            boolean hasHidden) {}
 
     private final TableName name;
     private final Selection selection;
@@ -64,7 +69,12 @@ public final class Table {
     private final FieldNames fieldNames;
 
     Table(TableChoice choice, Storage storage, Selection selection, List<Column> all) {
-        this(choice, storage, selection, all, new FieldNames(Map.of(), selection.omitted, Set.of(), Set.of()));
+        this(
+                choice,
+                storage,
+                selection,
+                all,
+                new FieldNames(Map.of(), selection.omitted, Set.of(), Set.of(), !selection.omitted.isEmpty()));
     }
 
     private Table(TableChoice choice, Storage storage, Selection selection, List<Column> all, FieldNames fieldNames) {
@@ -201,6 +211,11 @@ public final class Table {
         return fieldNames.withdrawn;
     }
 
+    /** Whether a column that only the stream still knows may be a hidden one. */
+    boolean mayHideColumns() {
+        return fieldNames.hasHidden || choice.choosesColumns();
+    }
+
     public Value.Struct withoutOmitted(Value.Struct document) {
         Value.Struct rest = document;
         for (String column : fieldNames.hidden) {
@@ -244,7 +259,8 @@ public final class Table {
                         renamed.keySet().stream().sorted().collect(Collectors.groupingBy(renamed::get)),
                         Set.copyOf(hidden),
                         history.heldFields(),
-                        history.withdrawnFields()));
+                        history.withdrawnFields(),
+                        history.columns().stream().anyMatch(KnownColumn::isHidden)));
     }
 
     /** Returns the names that a column had earlier, under which an older app still reads and writes it. */
