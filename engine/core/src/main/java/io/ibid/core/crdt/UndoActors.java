@@ -56,6 +56,16 @@ public final class UndoActors {
         return EventRanges.undoneIn(vv)::contains;
     }
 
+    /** Whether an undo has restored a cell of this event, or a later cell of its writer. */
+    public static boolean hasRestored(VersionVector vv, Dot event) {
+        for (int i = 0; i < vv.size(); i++) {
+            if (isStandIn(vv.actor(i)) && vv.hlc(i) >= event.hlc() && fingerprint(vv.actor(i)) == fingerprint(event.actor())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     static int reversalsIn(VersionVector vv) {
         int reversals = 0;
         for (int i = 0; i < vv.size(); i++) {

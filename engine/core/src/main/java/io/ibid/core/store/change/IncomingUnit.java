@@ -1,5 +1,7 @@
 package io.ibid.core.store.change;
 
+import io.ibid.core.store.image.SenderReceipt;
+
 import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.store.image.EvictedVersion;
@@ -21,6 +23,11 @@ public interface IncomingUnit {
 
     /** Returns the store that sent the unit. */
     StoreId sender();
+
+    /** Returns what the sender had received from this store at a time of its clock, or null if that is unknown. */
+    default @Nullable SenderReceipt receiptAt(long hlc) {
+        return null;
+    }
 
     /**
      * Opens a new scan. Every scan yields the same deltas in the order of their arrival. One document may have several.

@@ -36,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  * @param concurrentInsert the values of a merged insert whose author did not know that the document existed, or null
  * @param winningInsert null unless a new document is a merge of concurrent inserts. It is {@code after} without the
  *     writes of those that have lost
+ * @param receipt as of the earliest write; null unless a remote peer has sent the writes to release 0.6.0 or later
  */
 public record ConnectorEvent(
         long commit,
@@ -46,10 +47,13 @@ public record ConnectorEvent(
         Origin origin,
         List<FieldWrite> writes,
         Value.@Nullable Struct concurrentInsert,
-        Value.@Nullable Struct winningInsert) {
+        Value.@Nullable Struct winningInsert, @Nullable SenderReceipt receipt) {
 
     /** The member of the stored {@code before} that holds the concurrent insert, and of {@code after} for the winning one. */
     private static final String CONCURRENT_INSERT = "\0insert";
+
+    /** The member of the stored {@code after}, or for a deletion of {@code before}, that holds the receipt. */
+    private static final String RECEIPT = "\0receipt";
 
     /** What has caused an event. The ordinal is stored. */
     public enum Origin {
@@ -79,7 +83,7 @@ public record ConnectorEvent(
             boolean isHusk,
             Origin origin,
             List<FieldWrite> writes) {
-        this(commit, key, before, after, isHusk, origin, writes, null, null);
+        this(commit, key, before, after, isHusk, origin, writes, null, null, null);
     }
 
     /** Returns the event of a write or a merge, or null if a connector sees no change. */
@@ -106,14 +110,14 @@ public record ConnectorEvent(
                     false,
                     Origin.MERGE,
                     insert.withWrite(writes),
-                    insert.values(),
+                    insert.values(), null,
                     null);
         }
         List<Dot> losers = isLocal || before != null ? List.of() : ConcurrentInsert.losers(old, now.document());
         if (after != null && !losers.isEmpty()) {
             Value.Struct winner = ConcurrentInsert.without(losers, now.document())
                     .with("_id", now.key().id().value());
-            return new ConnectorEvent(commit, now.key(), null, after, false, Origin.MERGE, writes, null, winner);
+            return new ConnectorEvent(commit, now.key(), null, after, false, Origin.MERGE, writes, null, winner, null);
         }
         // Writes that change no value still make an event, because they may change one if a device brings them back.
         if (after != null && after.equals(before) && writes.isEmpty()) {
@@ -127,14 +131,14 @@ public record ConnectorEvent(
 
     /**
      * Returns an event that changes nothing for each insert which has lost against a concurrent one before this merge
-     * has brought both. It has no writes, since this event has them.
+     * has brought both. Its only write names the inserter, and no ledger may take it for a duplicate.
      */
     public List<ConnectorEvent> losingInserts(@Nullable Record old, Record now) {
         if (concurrentInsert == null && winningInsert == null) {
             return List.of();
         }
         return ConcurrentInsert.losers(old, now.document()).stream()
-                .map(dot -> new ConnectorEvent(commit, key, after, after, false)
+                .map(dot -> new ConnectorEvent(commit, key, after, after, false, Origin.STORE, List.of(new FieldWrite(Path.ROOT, dot, null)))
                         .withConcurrentInsert(ConcurrentInsert.valuesOf(dot, now.document())))
                 .toList();
     }
@@ -150,7 +154,7 @@ public record ConnectorEvent(
                                 .valueIn(winningInsert)
                                 .equals(write.path().valueIn(after)))
                 .toList();
-        return new ConnectorEvent(commit, key, null, winningInsert, false, origin, own);
+        return new ConnectorEvent(commit, key, null, winningInsert, false, origin, own, null, null, receipt);
     }
 
     /**
@@ -229,27 +233,32 @@ public record ConnectorEvent(
 
     /** Returns this event as a change between other values. */
     public ConnectorEvent between(Value.@Nullable Struct from, Value.@Nullable Struct to) {
-        return new ConnectorEvent(commit, key, from, to, isHusk, origin, writes);
+        return new ConnectorEvent(commit, key, from, to, isHusk, origin, writes, null, null, receipt);
     }
 
     public ConnectorEvent withConcurrentInsert(Value.Struct values) {
-        return new ConnectorEvent(commit, key, before, after, isHusk, origin, writes, values, null);
+        return new ConnectorEvent(commit, key, before, after, isHusk, origin, writes, values, null, receipt);
+    }
+
+    public ConnectorEvent withReceipt(@Nullable SenderReceipt ofSender) {
+        return new ConnectorEvent(commit, key, before, after, isHusk, origin, writes, concurrentInsert, winningInsert, ofSender);
+    }
+
+    /** Returns the time of the earliest write, or 0 if there is none. */
+    public long earliestHlc() {
+        long earliest = writes.isEmpty() ? 0 : Long.MAX_VALUE;
+        for (FieldWrite write : writes) {
+            earliest = Math.min(earliest, write.dot().hlc());
+        }
+        return earliest;
     }
 
     public FeedEvent encode(long timeMs) {
         ByteWriter out = new ByteWriter(256);
         Cbor.write(out, key.id().value());
         out.varint(commit).varint(2L * origin.ordinal() + (isHusk ? 1 : 0));
-        Cbor.write(
-                out,
-                before == null
-                        ? Value.NULL
-                        : concurrentInsert == null ? before : before.with(CONCURRENT_INSERT, concurrentInsert));
-        Cbor.write(
-                out,
-                after == null
-                        ? Value.NULL
-                        : winningInsert == null ? after : after.with(CONCURRENT_INSERT, winningInsert));
+Cbor.write(out, stored(before, concurrentInsert, after == null ? receipt : null));
+Cbor.write(out, stored(after, winningInsert, receipt));
         for (FieldWrite write : writes) {
             write.write(out);
         }
@@ -268,32 +277,28 @@ public record ConnectorEvent(
         while (in.remaining() > 0) {
             writes.add(FieldWrite.read(in));
         }
-        Origin origin = Origin.values()[kind / 2];
-        if (before != null && before.get(CONCURRENT_INSERT) instanceof Value.Struct insert) {
-            return new ConnectorEvent(
-                    commit,
-                    key,
-                    before.with(CONCURRENT_INSERT, Value.MISSING),
-                    after,
-                    false,
-                    origin,
-                    writes,
-                    insert,
-                    null);
+return new ConnectorEvent(commit, key, plain(before), plain(after), kind % 2 == 1, Origin.values()[kind / 2], writes,
+ member(before, CONCURRENT_INSERT) instanceof Value.Struct insert ? insert : null,
+ before == null && member(after, CONCURRENT_INSERT) instanceof Value.Struct winner ? winner : null,
+ member(after == null ? before : after, RECEIPT) instanceof Value.Binary sent ? SenderReceipt.decode(sent) : null);
+    }
+
+    /** A document's own field of a reserved name is dropped, so that no writer can forge a receipt. */
+    private static Value stored(Value.@Nullable Struct document, Value.@Nullable Struct insert, @Nullable SenderReceipt receipt) {
+        Value.Struct stored = plain(document);
+        if (stored == null) {
+            return Value.NULL;
         }
-        if (after != null && after.get(CONCURRENT_INSERT) instanceof Value.Struct winner && before == null) {
-            return new ConnectorEvent(
-                    commit,
-                    key,
-                    null,
-                    after.with(CONCURRENT_INSERT, Value.MISSING),
-                    false,
-                    origin,
-                    writes,
-                    null,
-                    winner);
-        }
-        return new ConnectorEvent(commit, key, before, after, kind % 2 == 1, origin, writes);
+        stored = insert == null ? stored : stored.with(CONCURRENT_INSERT, insert);
+        return receipt == null ? stored : stored.with(RECEIPT, receipt.encode());
+    }
+
+    private static Value member(Value.@Nullable Struct stored, String name) {
+        return stored == null ? Value.MISSING : stored.get(name);
+    }
+
+    private static Value.@Nullable Struct plain(Value.@Nullable Struct stored) {
+        return stored == null ? null : stored.with(CONCURRENT_INSERT, Value.MISSING).with(RECEIPT, Value.MISSING);
     }
 
     /** Decodes only the key. */

@@ -92,6 +92,11 @@ public record RemotePeer(
      * result.
      */
     public Predicate<Actor> deriveActors() {
+        return deriveActors(peerKey, storeId);
+    }
+
+    /** Like {@link #deriveActors()}, for a peer without a session. */
+    public static Predicate<Actor> deriveActors(PeerKey peerKey, StoreId storeId) {
         return Author.actorsOf(peerKey.bytes(), storeId.bytes(), EPOCHS, SUCCESSORS);
     }
 

@@ -58,6 +58,12 @@ public final class PeerProgress {
     /** Like {@link #acknowledged} and never greater, but a sign of a rollback takes it back. Not stored. */
     private long intact;
 
+    /** As of the last RESUME. Not stored. */
+    private ReceivedCommits received = ReceivedCommits.NONE;
+
+    /** The time in the peer's last HELLO. */
+    private long helloMs;
+
     /** Whether another RESUME without a token would show nothing new; see {@link #mayHaveRolledBack}. */
     private boolean hasResumedWithoutToken;
 
@@ -156,6 +162,7 @@ public final class PeerProgress {
             storeId = remote.storeId();
             acknowledged = 0;
             intact = 0;
+received = ReceivedCommits.NONE;
             delivered = 0;
             setSetAside(SetAside.NONE);
             antiEntropy = null;
@@ -171,6 +178,7 @@ public final class PeerProgress {
 
     /** Records the wall time in the peer's HELLO. */
     public void observeClock(long remoteWallMs) {
+helloMs = remoteWallMs;
         clockOffsetMs = remoteWallMs - registry.clock().monotonicMs();
         markSeen();
     }
@@ -269,6 +277,15 @@ public final class PeerProgress {
     /** Returns our greatest commit that the peer has acknowledged and shows no sign of having lost. */
     public long intactUpTo() {
         return intact;
+}
+
+    /** @param commit that of the RESUME's token, or 0 if the token is not of our history */
+    public void onResume(long commit) {
+        received = received().upTo(commit).startingAt(helloMs);
+    }
+
+    public ReceivedCommits received() {
+        return received.upTo(acknowledged);
     }
 
     /** Returns our greatest commit that the peer has acknowledged. It passes the documents that are set aside. */

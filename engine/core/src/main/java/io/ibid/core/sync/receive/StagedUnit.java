@@ -1,5 +1,9 @@
 package io.ibid.core.sync.receive;
 
+import io.ibid.core.sync.progress.ReceivedCommits;
+import io.ibid.core.crdt.HybridClock;
+import io.ibid.core.store.image.SenderReceipt;
+
 import io.ibid.core.removal.SelfGrantReview;
 import io.ibid.core.store.change.Change;
 import io.ibid.core.store.change.IncomingUnit;
@@ -28,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class StagedUnit implements IncomingUnit {
     private final RemotePeer remote;
+private final ReceivedCommits received;
     private final Reception reception;
     private final List<Segment> segments;
     private final Set<DocumentKey> unconfirmedEvictions;
@@ -50,7 +55,7 @@ final class StagedUnit implements IncomingUnit {
      */
     StagedUnit(
             RemotePeer remote,
-            Reception reception,
+ReceivedCommits received, Reception reception,
             List<Segment> segments,
             Set<DocumentKey> unconfirmedEvictions,
             EvictedCopyFilter.Pass copies,
@@ -64,6 +69,7 @@ final class StagedUnit implements IncomingUnit {
         this.review = review;
         this.prebuild = prebuild;
         this.remote = remote;
+this.received = received;
         this.reception = reception;
         this.segments = List.copyOf(segments);
         this.unconfirmedEvictions = unconfirmedEvictions;
@@ -80,6 +86,11 @@ final class StagedUnit implements IncomingUnit {
     @Override
     public StoreId sender() {
         return remote.storeId();
+    }
+
+    @Override
+    public SenderReceipt receiptAt(long hlc) {
+        return new SenderReceipt(remote.peerKey(), remote.storeId(), received.at(HybridClock.milliseconds(hlc)));
     }
 
     @Override
