@@ -89,6 +89,8 @@ class ConnectedUndoTest extends ConnectorFixture {
             sync(second, write(second, COUNTED + "INCREMENT BY -1 WHERE _id = 1"));
 
             undoTwice("");
+            assertThat(connectors.unapplied("shop").retry(null).skipped()).isZero();
+            awaitConfirmation();
             assertThat(rows("stock")).containsExactly("(1,86,early)", "(2,94,b)");
             sync(late, ofLate);
             assertThat(rows("stock")).containsExactly("(1,76,early)", "(2,84,late)");

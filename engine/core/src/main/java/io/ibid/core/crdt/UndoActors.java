@@ -59,7 +59,9 @@ public final class UndoActors {
     /** Whether an undo has restored a cell of this event, or a later cell of its writer. */
     public static boolean hasRestored(VersionVector vv, Dot event) {
         for (int i = 0; i < vv.size(); i++) {
-            if (isStandIn(vv.actor(i)) && vv.hlc(i) >= event.hlc() && fingerprint(vv.actor(i)) == fingerprint(event.actor())) {
+            if (isStandIn(vv.actor(i))
+                    && vv.hlc(i) >= event.hlc()
+                    && fingerprint(vv.actor(i)) == fingerprint(event.actor())) {
                 return true;
             }
         }

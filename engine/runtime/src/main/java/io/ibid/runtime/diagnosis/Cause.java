@@ -86,6 +86,7 @@ public enum Cause {
     COLUMN_HELD_BACK("Run ibid connectors show, and then allow or omit the column with ibid connectors update."),
     SECRET_SYNCS("Run ibid connectors show, and then allow or omit the column with ibid connectors update."),
     WRITES_WAITING("Run ibid connectors show for the cause and its remedy."),
+    KEY_IN_SEQUENCE("Let devices choose random keys above the range of the sequence."),
     WAL_RETAINED("Let the connector catch up, resync it, or delete it."),
     OBJECT_STORE(
             "Start every server of the cluster with an --object-store that it can reach. Devices keep large attachments until then, and deliver them by themselves."),

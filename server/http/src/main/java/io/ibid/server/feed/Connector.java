@@ -54,6 +54,7 @@ public interface Connector {
      * @param retainedWalBytes the log that PostgreSQL keeps for the connector, or -1 if that is unknown
      * @param pullLagSeconds how long after its commit the newest transaction of PostgreSQL was stored here
      * @param missingTables the tables that no longer exist. They leave the state as it is, since a migration may drop one
+     * @param keyWarnings one for each table into which a device has inserted a key inside the range of its sequence
      */
     record Progress(
             State state,
@@ -64,7 +65,8 @@ public interface Connector {
             long pulledRows,
             long pushedEvents,
             long rejections,
-            List<String> missingTables) {}
+            List<String> missingTables,
+            List<String> keyWarnings) {}
 
     /** Stores that the first copy is due. Called once, after the feed's creation. */
     void requestFirstCopy() throws InterruptedException;

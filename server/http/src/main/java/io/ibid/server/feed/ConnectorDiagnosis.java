@@ -75,6 +75,16 @@ final class ConnectorDiagnosis {
                     showsErrors ? String.join(", ", progress.missingTables()) : null));
         }
         findings.addAll(newColumns(connector, showsErrors));
+        for (String warning : progress.keyWarnings()) {
+            findings.add(new Finding(
+                    Cause.KEY_IN_SEQUENCE,
+                    subject + " has received a device's key that a sequence may give to another row.",
+                    null,
+                    connector.name(),
+                    null,
+                    null,
+                    showsErrors ? warning : null));
+        }
         Connector.Problem refusal = connector.waiting().problem();
         if (refusal != null) {
             findings.add(new Finding(

@@ -140,6 +140,13 @@ public final class ConnectorsHandler {
                 .put("remedy", problem == null ? Value.NULL : Value.of(problem.remedy()))
                 .put("failingSince", problem == null ? Value.NULL : time(problem.since()))
                 .put(
+                        "keyWarnings",
+                        progress.keyWarnings().isEmpty()
+                                ? Value.MISSING
+                                : new Value.Array(progress.keyWarnings().stream()
+                                        .<Value>map(Value::of)
+                                        .toList()))
+                .put(
                         "missingTables",
                         new Value.Array(progress.missingTables().stream()
                                 .<Value>map(Value::of)

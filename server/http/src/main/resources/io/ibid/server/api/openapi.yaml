@@ -1931,6 +1931,7 @@ components:
         waitingBytes: *int64
         waitingSince: {<<: *time, nullable: true}
         missingTables: {type: array, items: {type: string}, description: The tables that no longer exist. The others stream.}
+        keyWarnings: {type: array, items: {type: string}, description: Keys of devices that a sequence may give out too. Absent if there are none.}
         newColumns:
           type: array
           description: The columns that migrations have brought, if they do not sync or may hold secrets. Absent if there are none.

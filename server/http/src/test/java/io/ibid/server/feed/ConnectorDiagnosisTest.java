@@ -20,7 +20,8 @@ final class ConnectorDiagnosisTest {
         Connector.Problem problem = state == FAILING || state == HALTED
                 ? new Connector.Problem("db.internal refuses", "Ask db.internal.", Instant.EPOCH)
                 : null;
-        Connector.Progress progress = new Connector.Progress(state, problem, walBytes, pullLag, 0, 0, 0, 0, List.of());
+        Connector.Progress progress =
+                new Connector.Progress(state, problem, walBytes, pullLag, 0, 0, 0, 0, List.of(), List.of());
         return new ConnectorStatus(
                 "shop", Instant.EPOCH, Value.Struct.EMPTY, progress, UnappliedWrites.Waiting.NONE, 3, 300, pushLag);
     }
@@ -74,7 +75,8 @@ final class ConnectorDiagnosisTest {
 
     @Test
     void a_missing_table_is_named() {
-        Connector.Progress progress = new Connector.Progress(STREAMING, null, 0, 0, 0, 0, 0, 0, List.of("teams"));
+        Connector.Progress progress =
+                new Connector.Progress(STREAMING, null, 0, 0, 0, 0, 0, 0, List.of("teams"), List.of());
         ConnectorStatus status = new ConnectorStatus(
                 "shop", Instant.EPOCH, Value.Struct.EMPTY, progress, UnappliedWrites.Waiting.NONE, 0, 0, 0);
 
@@ -86,7 +88,7 @@ final class ConnectorDiagnosisTest {
     @Test
     void a_copy_that_waits_for_a_transaction_names_it() {
         Connector.Problem obstacle = new Connector.Problem("the process 42", "End it.", Instant.EPOCH);
-        Connector.Progress progress = new Connector.Progress(COPYING, obstacle, 0, 0, 0, 0, 0, 0, List.of());
+        Connector.Progress progress = new Connector.Progress(COPYING, obstacle, 0, 0, 0, 0, 0, 0, List.of(), List.of());
         ConnectorStatus waiting = new ConnectorStatus(
                 "shop", Instant.EPOCH, Value.Struct.EMPTY, progress, UnappliedWrites.Waiting.NONE, 0, 0, 0);
 

@@ -63,7 +63,7 @@ public final class ColumnValues {
         return all;
     }
 
-    static boolean isMap(Value value) {
+    public static boolean isMap(Value value) {
         return value instanceof Value.Struct fields && !AttachmentToken.is(fields);
     }
 

@@ -2,6 +2,7 @@ package io.ibid.postgres.change;
 
 import io.ibid.core.crdt.Actor;
 import io.ibid.core.crdt.Author;
+import io.ibid.core.crdt.UndoActors;
 import io.ibid.core.store.image.ConnectorEvent;
 import io.ibid.core.store.image.FieldWrite;
 import io.ibid.core.value.Value;
@@ -32,6 +33,12 @@ public final class ConnectorEvents {
     public static Actor deviceOf(ConnectorEvent event) {
         FieldWrite write = decisiveWrite(event);
         return write == null ? Actor.ZERO : Author.prefixOf(write.dot().actor());
+    }
+
+    /** Like {@link #deviceOf}, but {@link Actor#ZERO} for a copy, a resync and an undo, which write for others. */
+    public static Actor authorOf(ConnectorEvent event) {
+        Actor device = deviceOf(event);
+        return event.commit() == COPY_COMMIT || UndoActors.contains(device) ? Actor.ZERO : device;
     }
 
     private static @Nullable FieldWrite decisiveWrite(ConnectorEvent event) {
@@ -65,6 +72,7 @@ public final class ConnectorEvents {
                 .filter(write ->
                         write.path().depth() > 0 && part.indexOf(write.path().key(0)) >= 0)
                 .toList();
-        return new ConnectorEvent(event.commit(), event.key(), before, after, false, event.origin(), writes).withReceipt(event.receipt());
+        return new ConnectorEvent(event.commit(), event.key(), before, after, false, event.origin(), writes)
+                .withReceipt(event.receipt());
     }
 }

@@ -32,6 +32,9 @@ public record Refusal(
     public static final Refusal LOG =
             new Refusal("IB005", null, "the table is a log, whose documents are only inserted");
 
+    /** The SQLSTATE of a write that means the row of a rejected insert. */
+    public static final String ORPHANED = "IB007";
+
     /** Separates a stored message from the part that follows it. No message contains it. */
     private static final char SEPARATOR = '\u001e';
 
@@ -111,6 +114,8 @@ public record Refusal(
                 "Define what the message names. A setting that a trigger reads can be given to the connector's role with"
                         + " ALTER ROLE ... SET.";
             case "IB005" -> "Insert another document that corrects this one.";
+            case ORPHANED ->
+                "Retry the rejected insert, and then this write. If another row has its key, write both again with a new key.";
             case "0A000" -> "Remove the rule or the trigger that the message names, or make the table read-only.";
             default ->
                 state.startsWith("22") || state.startsWith("23")
@@ -128,7 +133,7 @@ public record Refusal(
     public boolean mayDependOnOtherRows() {
         return sqlState == null
                 || !(sqlState.startsWith("22")
-                        || Set.of("23502", "23514", "02000", "25006", "40001", "IB005")
+                        || Set.of("23502", "23514", "02000", "25006", "40001", "IB005", ORPHANED)
                                 .contains(sqlState));
     }
 

@@ -75,9 +75,9 @@ public record RejectionListing(
             contents.put(
                     VALUES,
                     table == null ? changedFields(before, after) : new RowChange(table, event).attemptedValues());
-            Value.Struct increments = table == null ? Value.Struct.EMPTY : increments(new RowChange(table, event));
-            contents.put("increments", increments.isEmpty() ? Value.MISSING : increments);
         }
+        Value.Struct increments = table == null ? Value.Struct.EMPTY : increments(new RowChange(table, event));
+        contents.put("increments", increments.isEmpty() ? Value.MISSING : increments);
         // Any update may outlive its document, since the deletion of the row can follow or accompany the rejection.
         Value.Struct whole = after == null ? before : after;
         if (before != null && whole != null && event.origin() != ConnectorEvent.Origin.LOSS) {
@@ -101,7 +101,7 @@ public record RejectionListing(
     private static Value.Struct increments(RowChange change) {
         Value.Struct.Builder increments = Value.Struct.builder();
         for (Column column : change.writtenColumns()) {
-            Long increment = change.increment(column);
+            Long increment = change.intendedIncrement(column);
             if (increment != null) {
                 increments.put(column.name(), Value.of((long) increment));
             }
@@ -130,7 +130,11 @@ public record RejectionListing(
     }
 
     public static DocumentId idOf(WaitingWrite write) {
-        return of(write.sequence(), null, write.event(), write.refusal()).documentId();
+        return idOf(write.event().key(), write.sequence());
+    }
+
+    public static DocumentId idOf(DocumentKey document, long sequence) {
+        return documentId(document.collection(), document.id().value(), sequence);
     }
 
     /** Returns the sequence number in the id of a rejection, or 0 if it has none. */
@@ -152,10 +156,14 @@ public record RejectionListing(
 
     /** Returns the rejection's {@code _id}. If that would be too long, it holds an abbreviation of the document's id. */
     public DocumentId documentId() {
+        return documentId(collection, id, sequence);
+    }
+
+    private static DocumentId documentId(String collection, Value id, long sequence) {
         try {
-            return documentId(id);
+            return exactId(collection, id, sequence);
         } catch (IbidException tooLong) {
-            return documentId(abbreviated(id));
+            return exactId(collection, abbreviated(id), sequence);
         }
     }
 
@@ -165,7 +173,7 @@ public record RejectionListing(
         return Value.of(json.substring(0, end) + "..." + HexFormat.of().toHexDigits(json.hashCode()));
     }
 
-    private DocumentId documentId(Value shownId) {
+    private static DocumentId exactId(String collection, Value shownId, long sequence) {
         return DocumentId.of(Value.Struct.builder()
                 .put("collection", Value.of(collection))
                 .put("id", shownId)

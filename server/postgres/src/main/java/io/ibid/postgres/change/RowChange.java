@@ -1,6 +1,8 @@
 package io.ibid.postgres.change;
 
 import io.ibid.core.store.image.ConnectorEvent;
+import io.ibid.core.store.image.FieldWrite;
+import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
 import io.ibid.postgres.table.Column;
 import io.ibid.postgres.table.Table;
@@ -185,6 +187,31 @@ public record RowChange(Table table, ConnectorEvent event) {
         return increment == null || table.formerNames(column).isEmpty()
                 ? increment
                 : Long.valueOf(increment + incrementsOfOtherNames(column));
+    }
+
+    /**
+     * Like {@link #increment}, but also for the event of a husk, where null may mean that the amount is unknown.
+     * A writer's share includes its
+     * increments from before the deletion, which has removed their sum.
+     */
+    public @Nullable Long intendedIncrement(Column column) {
+        if (!event.isHusk() || event.before() != null) {
+            return increment(column);
+        }
+        Long sum = null;
+        for (FieldWrite write : event.writes()) {
+            FieldWrite.Share share = write.share();
+            if (write.path().equals(Path.of(field(column)))) {
+                if (!column.isCounter()
+                        || share == null
+                        || share.epochHlc() != 0
+                        || (share.knownHlc() != 0 && share.before() == 0)) {
+                    return null;
+                }
+                sum = (sum == null ? 0 : sum) + share.after() - share.before();
+            }
+        }
+        return sum;
     }
 
     /** One merge may bring the increments of apps that know a counter by different names. */

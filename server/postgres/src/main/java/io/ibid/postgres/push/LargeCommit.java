@@ -80,6 +80,7 @@ final class LargeCommit {
     private final Map<String, Table> tables;
     private final long end;
     private final Collisions collisions;
+    private final Orphans orphans;
     private final StaleWrites staleWrites;
     private final Set<Table> written = new HashSet<>();
 
@@ -110,6 +111,7 @@ final class LargeCommit {
             Map<String, Table> tables,
             long end,
             Collisions collisions,
+            Orphans orphans,
             StaleWrites staleWrites) {
         this.session = session;
         this.gate = gate;
@@ -117,14 +119,17 @@ final class LargeCommit {
         this.tables = tables;
         this.end = end;
         this.collisions = collisions;
+        this.orphans = orphans;
         this.staleWrites = staleWrites;
     }
 
     /**
-     * Whether a batch must not be pushed before the rest of its commit: a merge has its writes in no order, and a cascade
-     * may reach a row that the rest moves away.
+     * Whether a batch must not be pushed before the rest of its commit: a merge has its writes in no order, a cascade
+     * may reach a row that the rest moves away, and the rest may have a parent that is rejected.
      */
-    static boolean mustStayWhole(ConnectorFeed feed, ConnectorCheckpoint from, List<ConnectorEvent> batch) {
+    static boolean mustStayWhole(
+            ConnectorFeed feed, ConnectorCheckpoint from, List<ConnectorEvent> batch, Orphans orphans)
+            throws SQLException {
         long start = from.confirmed().sequence();
         long end = start + batch.size();
         if (end >= feed.lastSequence()) {
@@ -135,11 +140,14 @@ final class LargeCommit {
             return deletes && end < from.copyEnd();
         }
         ConnectorEvent first = batch.getFirst();
-        return (deletes || first.origin() != ConnectorEvent.Origin.STORE || RetryMarker.of(first) != null)
-                && first.commit() == batch.getLast().commit()
+        return first.commit() == batch.getLast().commit()
                 && first.commit()
                         == feed.read(image -> ConnectorEvent.decode(feed.event(image, end)))
-                                .commit();
+                                .commit()
+                && (deletes
+                        || first.origin() != ConnectorEvent.Origin.STORE
+                        || RetryMarker.of(first) != null
+                        || orphans.mayPrecedeParents(batch));
     }
 
     /** Returns the commit with which a batch begins, or null if the batch has retried all of it already. */
@@ -150,13 +158,14 @@ final class LargeCommit {
             List<ConnectorEvent> batch,
             WaitGate gate,
             Collisions collisions,
+            Orphans orphans,
             StaleWrites staleWrites)
             throws SQLException {
         long commit = batch.getFirst().commit();
         long end = scan(session.feed(), from, commit);
         long start = from.confirmed().sequence();
         return end > start + batch.size() || start < from.copyEnd()
-                ? new LargeCommit(session, gate, from, session.reloadTables(sql), end, collisions, staleWrites)
+                ? new LargeCommit(session, gate, from, session.reloadTables(sql), end, collisions, orphans, staleWrites)
                 : null;
     }
 
@@ -203,6 +212,9 @@ final class LargeCommit {
             }
             isLeft = left::contains;
         }
+        if (orphans.review(new Orphans.Attempt(this::changeAt, this::eventAt, end, refusals), gate)) {
+            return false;
+        }
         AtomicBoolean mustRepeat = new AtomicBoolean();
         forEachPart(refusals::containsKey, part -> {
             Map<PendingChange, Refusal> rejected = new HashMap<>();
@@ -216,6 +228,17 @@ final class LargeCommit {
         return !mustRepeat.get();
     }
 
+    private ConnectorEvent eventAt(long sequence) {
+        return ConnectorEvent.decode(session.feed().read(image -> session.feed().event(image, sequence - 1)));
+    }
+
+    private @Nullable PendingChange changeAt(long sequence) {
+        PendingChange change = gate.admit(sequence, eventAt(sequence), tables);
+        return change == null
+                ? null
+                : DuplicateWrites.remove(List.of(change), pushed).getFirst();
+    }
+
     /** Reads the events in the order of the feed, records them in the ledger, and finds the order of their writing. */
     private void survey(Connection sql) throws SQLException, InterruptedException {
         record Place(long commitStart, long time, long sequence) {}
@@ -226,6 +249,7 @@ final class LargeCommit {
         forEachPart(sequence -> true, part -> {
             pushed.putAll(session.ledger().findPushed(sql, part));
             session.ledger().record(sql, part);
+            KeySequences.warnOfReachableKeys(session, sql, part);
             staleWrites.find(sql, DuplicateWrites.remove(part, pushed)).forEach((change, refusal) -> {
                 if (change.staleColumns().isEmpty()) {
                     refusals.put(change.sequence(), refusal);
@@ -334,7 +358,7 @@ final class LargeCommit {
         PushBatch.Context context = new PushBatch.Context(
                 tables, new MergeLosses(session), gate.waiting(tables), moves.values(), blockedDevices);
         Map<PendingChange, Refusal> refused =
-                new PushBatch(sql, collisions.mark(sql, changes, end), context).apply(null);
+                new PushBatch(sql, orphans.mark(collisions.mark(sql, changes, end)), context).apply(null);
         refused.replaceAll((change, refusal) -> {
             long sequence = change.sequence();
             if (ownMoves.containsKey(sequence)) {

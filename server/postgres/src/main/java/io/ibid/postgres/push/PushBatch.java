@@ -61,7 +61,8 @@ final class PushBatch {
         Map<List<Column>, String> upserts = new HashMap<>();
         PendingChange commitStart = null;
         for (PendingChange given : changes) {
-            PendingChange change = given.change().isLoss() ? context.losses().corrected(given) : given;
+            PendingChange change =
+                    given.change().isLoss() ? context.losses().corrected(given).with(given.dangling()) : given;
             commitStart = commitStart == null || commitStart.commit() != change.commit() ? change : commitStart;
             if (change.change().concernsRow() && admits(change)) {
                 RowWrite step = new RowWrite(change, commitStart.sequence(), upserts);

@@ -11,15 +11,19 @@ import io.ibid.postgres.waiting.WaitGate;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** One attempt to push the events after a checkpoint in one SQL transaction. Used once. */
 final class PushTransaction {
     private final ConnectorSession session;
     private final Connection sql;
     private final Collisions collisions;
+    private final Orphans orphans;
     private final StaleWrites staleWrites;
     private final ConnectorCheckpoint from;
     private final List<ConnectorEvent> events;
@@ -30,6 +34,7 @@ final class PushTransaction {
             ConnectorSession session,
             Connection sql,
             Collisions collisions,
+            Orphans orphans,
             StaleWrites staleWrites,
             ConnectorCheckpoint from,
             List<ConnectorEvent> events,
@@ -37,6 +42,7 @@ final class PushTransaction {
         this.session = session;
         this.sql = sql;
         this.collisions = collisions;
+        this.orphans = orphans;
         this.staleWrites = staleWrites;
         this.from = from;
         this.events = events;
@@ -46,8 +52,9 @@ final class PushTransaction {
 
     /** Returns the sequence number that PostgreSQL has afterwards. */
     long run(LockQueue queue) throws SQLException, InterruptedException {
-        LargeCommit ordered = LargeCommit.mustStayWhole(feed, from, events)
-                ? LargeCommit.beyond(session, sql, from, events, gate, collisions, staleWrites)
+        orphans.begin(from);
+        LargeCommit ordered = LargeCommit.mustStayWhole(feed, from, events, orphans)
+                ? LargeCommit.beyond(session, sql, from, events, gate, collisions, orphans, staleWrites)
                 : null;
         if (ordered != null) {
             sql.setAutoCommit(false);
@@ -55,6 +62,7 @@ final class PushTransaction {
         }
         List<PendingChange> changes = changes(session.tables());
         changes = DuplicateWrites.remove(changes, session.ledger().findPushed(sql, changes));
+        KeySequences.warnOfReachableKeys(session, sql, changes);
         changes = collisions.mark(sql, changes, feed.lastSequence());
         // The events are converted before the transaction, which must not be idle for long.
         List<PendingChange> attempted = new ArrayList<>(gate.combine(changes));
@@ -62,7 +70,7 @@ final class PushTransaction {
         Map<String, Table> tables = session.tables();
         PushBatch batch = new PushBatch(
                 sql,
-                attempted,
+                orphans.mark(attempted),
                 new PushBatch.Context(tables, new MergeLosses(session), gate.waiting(tables), List.of(), Set.of()));
         sql.setAutoCommit(false);
         long end = from.confirmed().sequence() + events.size();
@@ -73,7 +81,7 @@ final class PushTransaction {
                     || (refusals.containsValue(Refusal.NO_ROW)
                             && from.confirmed().sequence() < from.copyEnd());
             LargeCommit large = mayNeedLaterRows
-                    ? LargeCommit.beyond(session, sql, from, events, gate, collisions, staleWrites)
+                    ? LargeCommit.beyond(session, sql, from, events, gate, collisions, orphans, staleWrites)
                     : null;
             if (large != null) {
                 sql.rollback();
@@ -85,6 +93,7 @@ final class PushTransaction {
                     .toList();
             if (!collisions.hasRaced(sql, refusals)
                     && !isOutdated(written)
+                    && !reviewReferences(attempted, refusals, end)
                     && gate.holdBack(refusals, changes, () -> changes(tables))) {
                 refusals.keySet().removeIf(gate::isHeld);
                 gate.reject(sql, refusals);
@@ -101,6 +110,24 @@ final class PushTransaction {
         }
         sql.setAutoCommit(true);
         return end;
+    }
+
+    /** Returns whether the attempt must be repeated; see {@link Orphans#review}. */
+    private boolean reviewReferences(List<PendingChange> attempted, Map<PendingChange, Refusal> refusals, long end)
+            throws SQLException, InterruptedException {
+        long first = from.confirmed().sequence() + 1;
+        @Nullable PendingChange[] changes = new PendingChange[events.size()];
+        Stream.concat(attempted.stream(), refusals.keySet().stream())
+                .forEach(change -> changes[(int) (change.sequence() - first)] = change);
+        Map<Long, Refusal> bySequence = new HashMap<>();
+        refusals.forEach((change, refusal) -> bySequence.put(change.sequence(), refusal));
+        return orphans.review(
+                new Orphans.Attempt(
+                        sequence -> changes[(int) (sequence - first)],
+                        sequence -> events.get((int) (sequence - first)),
+                        end,
+                        bySequence),
+                gate);
     }
 
     /** Returns the sequence number that PostgreSQL has afterwards, or the confirmed one if the push must be repeated. */

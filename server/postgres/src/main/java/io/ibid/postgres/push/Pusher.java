@@ -56,6 +56,7 @@ public final class Pusher implements ConnectorTask {
     private final ConnectorFeed feed;
     private final Connection sql;
     private final Collisions collisions;
+    private final Orphans orphans;
     private final StaleWrites staleWrites;
     private final RetryRounds rounds;
     private final RetryRequests requests;
@@ -74,6 +75,7 @@ public final class Pusher implements ConnectorTask {
         this.feed = session.feed();
         this.sql = worker.own(session.connect());
         this.collisions = new Collisions(feed);
+        this.orphans = new Orphans(session, sql);
         this.staleWrites = staleWrites;
         this.rounds = new RetryRounds(session);
         this.requests = new RetryRequests(session);
@@ -86,7 +88,7 @@ public final class Pusher implements ConnectorTask {
 
     /** Returns the factory for one session. What the push has learned about stale writes outlasts its connection. */
     public static ConnectorTask.Factory factory(ConnectorStore store) {
-        StaleWrites staleWrites = new StaleWrites(store.configuration());
+        StaleWrites staleWrites = new StaleWrites(store);
         return (session, worker) -> new Pusher(session, worker, staleWrites);
     }
 
@@ -177,7 +179,8 @@ public final class Pusher implements ConnectorTask {
                 () -> feed.lastSequence() > start + events.size()
                         || events.stream().anyMatch(event -> RetryMarker.of(event) == null));
         try {
-            long end = new PushTransaction(session, sql, collisions, staleWrites, from, events, gate).run(queue);
+            long end =
+                    new PushTransaction(session, sql, collisions, orphans, staleWrites, from, events, gate).run(queue);
             if (end < start || !sql.getAutoCommit()) {
                 throw new AssertionError("the push from " + start + " to " + end + " has gone back, or is still open");
             }

@@ -93,7 +93,9 @@ final class RowWrite {
         boolean isStale = !whole.staleColumns().isEmpty()
                 && change.writtenColumns().stream().anyMatch(whole.staleColumns()::contains);
         this.statement = converted;
-        this.unfit = isStale ? StaleWrites.STALE : refusal;
+        PendingChange.Dangling dangling = whole.dangling();
+        this.unfit =
+                dangling != null && dangling.isIn(change) ? dangling.refusal() : isStale ? StaleWrites.STALE : refusal;
     }
 
     PendingChange whole() {

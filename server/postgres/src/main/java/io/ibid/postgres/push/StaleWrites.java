@@ -10,7 +10,10 @@ import io.ibid.postgres.change.PendingChange;
 import io.ibid.postgres.change.Refusal;
 import io.ibid.postgres.change.RowChange;
 import io.ibid.postgres.session.SqlErrors;
+import io.ibid.postgres.store.ConnectorFeed;
+import io.ibid.postgres.store.ConnectorStore;
 import io.ibid.postgres.store.Reread;
+import io.ibid.postgres.store.RetryNote;
 import io.ibid.postgres.store.StoredConfiguration;
 import io.ibid.postgres.store.TableRecords;
 import io.ibid.postgres.table.Column;
@@ -28,6 +31,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedSet;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -44,12 +48,14 @@ public final class StaleWrites {
     private static final int TAINTED_MAX = 10_000;
 
     private final StoredConfiguration configuration;
+    private final ConnectorFeed feed;
 
     /** The documents whose last write was stale. They show its values until it is undone, so the next may build on them. */
     private final SequencedSet<DocumentKey> tainted = new LinkedHashSet<>();
 
-    StaleWrites(StoredConfiguration configuration) {
-        this.configuration = configuration;
+    StaleWrites(ConnectorStore store) {
+        this.configuration = store.configuration();
+        this.feed = store.feed();
     }
 
     /**
@@ -75,6 +81,8 @@ public final class StaleWrites {
      * unless one may be stale.
      */
     Map<PendingChange, Refusal> find(Connection sql, List<PendingChange> changes) throws SQLException {
+        // A retry has compared its write with the document, which may be behind the row.
+        Set<Long> retries = RetryNote.retriesAmong(feed, changes);
         TableRecords records = configuration.tables();
         Map<String, Reread> rereads = records.rereads();
         Map<Table, Map<Value, List<PendingChange>>> suspects = new HashMap<>();
@@ -85,6 +93,7 @@ public final class StaleWrites {
             Reread reread = rereads.get(table.collection());
             boolean isSuspect = suspects.getOrDefault(table, Map.of()).containsKey(id)
                     || tainted.contains(event.key())
+                    || retries.contains(pending.sequence())
                     || (reread != null && reread.isStale())
                     || precedes(event, records.repair(table.collection()));
             if (isSuspect && event.commit() != ConnectorEvents.COPY_COMMIT) {

@@ -6,7 +6,9 @@ import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
 import io.ibid.postgres.session.ConnectorSession;
 import io.ibid.postgres.store.ConnectedDocuments;
+import io.ibid.postgres.store.RejectedWrite;
 import io.ibid.server.feed.Connector;
+import java.sql.SQLException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +24,7 @@ public final class RetryRequests {
 
     private final ConnectorSession session;
     private final Retries retries;
+    private final EntryExpiry expiry;
     private long lookedAtMs;
     private long sweptAtMs;
     private @Nullable Value lastRequest;
@@ -31,11 +34,12 @@ public final class RetryRequests {
     public RetryRequests(ConnectorSession session) {
         this.session = session;
         this.retries = new Retries(session);
+        this.expiry = new EntryExpiry(session.feed());
         this.lookedAtMs = session.scheduler().monotonicMs();
         this.sweptAtMs = lookedAtMs;
     }
 
-    public void serveIfDue() throws InterruptedException {
+    public void serveIfDue() throws SQLException, InterruptedException {
         long nowMs = session.scheduler().monotonicMs();
         if (nowMs - lookedAtMs < LOOK_MS) {
             return;
@@ -46,9 +50,11 @@ public final class RetryRequests {
             sweptAtMs = nowMs;
             dismissed = session.feed().read(this::nextDismissed); // first, since a request may come with a dismissal
             removeNextOrphans();
+            expiry.removeNext();
         }
-        List<Value> requests = ConnectedDocuments.ids(session.feed().database(), Connector.RETRIES, lastRequest, PAGE);
-        lastRequest = requests.size() < PAGE ? null : requests.getLast();
+        List<Value> requests =
+                ConnectedDocuments.ids(session.feed().database(), Connector.RETRIES, lastRequest, Retries.REQUEST_MAX);
+        lastRequest = requests.size() < Retries.REQUEST_MAX ? null : requests.getLast();
         retries.retry(requests.stream().filter(this::isDue).map(DocumentId::of).toList());
         if (!dismissed.isEmpty()) {
             retries.removeDismissed(dismissed);
@@ -77,10 +83,10 @@ public final class RetryRequests {
     }
 
     private List<DocumentId> nextDismissed(Image image) {
-        List<DocumentId> page = retries.copied(image, lastSwept, PAGE);
+        List<DocumentId> page = RejectedWrite.ids(session.feed().entries(), image, lastSwept, PAGE);
         lastSwept = page.size() < PAGE ? null : page.getLast();
         return page.stream()
-                .filter(id -> !Retries.isListed(image, id)
+                .filter(id -> !RejectedWrite.isListed(image, id)
                         && ConnectedDocuments.document(image, new DocumentKey(Connector.RETRIES, id)) == null)
                 .toList();
     }

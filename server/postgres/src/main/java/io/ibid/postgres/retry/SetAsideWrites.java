@@ -10,23 +10,22 @@ import io.ibid.postgres.change.Refusal;
 import io.ibid.postgres.change.RejectionListing;
 import io.ibid.postgres.change.WaitingWrite;
 import io.ibid.postgres.session.ConnectorSession;
+import io.ibid.postgres.session.SqlErrors;
+import io.ibid.postgres.store.RejectedWrite;
 import io.ibid.postgres.waiting.WaitingWrites;
 import io.ibid.server.feed.Connector;
 import io.ibid.server.feed.UnappliedWrites;
 import io.ibid.server.http.Failure;
 import io.ibid.server.http.Fields;
+import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /** What the operator sees of a connector's waiting and rejected writes, and does with them. Thread-safe. */
 public record SetAsideWrites(ConnectorSession session) implements UnappliedWrites {
-    /** The rejections that one request for all retries, since it sorts them in memory. The others count as skipped. */
-    private static final int RETRIES_MAX = 100_000;
-
     private static final int ENDINGS_PER_BATCH = 10_000;
 
     @Override
@@ -60,31 +59,39 @@ public record SetAsideWrites(ConnectorSession session) implements UnappliedWrite
             throw Fields.invalid(
                     "cannot retry: the connector " + session.settings().name() + " is not streaming");
         }
-        Retries retries = new Retries(session);
         if (rejection == null) {
             AtomicLong listed = new AtomicLong();
-            List<DocumentId> ids = session.feed().read(image -> listedRejections(retries, image, listed));
-            long retried = Collections.frequency(retries.retry(ids), Retries.Result.RETRIED);
+            List<DocumentId> ids = session.feed().read(image -> listedRejections(image, listed));
+            long retried = retryAll(ids).stream().filter(RetryOutcome::isDone).count();
             return new Retried(retried, listed.get() - retried);
         }
         DocumentId id = DocumentId.of(rejection);
-        if (!session.feed().read(image -> Retries.isListed(image, id))) {
+        if (!session.feed().read(image -> RejectedWrite.isListed(image, id))) {
             throw unknown("rejection", rejection);
         }
-        Retries.Result result = retries.retry(List.of(id)).getFirst();
-        if (result != Retries.Result.RETRIED) {
+        RetryOutcome result = retryAll(List.of(id)).getFirst();
+        if (!result.isDone()) {
             throw Fields.invalid("cannot retry the rejection " + Json.write(rejection) + ": " + result.reason);
         }
         return new Retried(1, 0);
     }
 
-    private static List<DocumentId> listedRejections(Retries retries, Image image, AtomicLong count) {
+    private List<RetryOutcome> retryAll(List<DocumentId> rejections) throws InterruptedException {
+        try {
+            return new Retries(session).retry(rejections);
+        } catch (SQLException e) {
+            throw Fields.invalid(
+                    "cannot retry: " + SqlErrors.describe(e) + "; repeat the request when PostgreSQL responds");
+        }
+    }
+
+    private List<DocumentId> listedRejections(Image image, AtomicLong count) {
         List<DocumentId> ids = new ArrayList<>();
-        for (List<DocumentId> page = retries.copied(image, null, RETRIES_MAX);
+        for (List<DocumentId> page = RejectedWrite.ids(session.feed().entries(), image, null, Retries.REQUEST_MAX);
                 !page.isEmpty();
-                page = retries.copied(image, page.getLast(), RETRIES_MAX)) {
+                page = RejectedWrite.ids(session.feed().entries(), image, page.getLast(), Retries.REQUEST_MAX)) {
             for (DocumentId id : page) {
-                if (Retries.isListed(image, id) && count.incrementAndGet() <= RETRIES_MAX) {
+                if (RejectedWrite.isListed(image, id) && count.incrementAndGet() <= Retries.REQUEST_MAX) {
                     ids.add(id);
                 }
             }

@@ -2,6 +2,8 @@ package io.ibid.postgres.session;
 
 import io.ibid.server.feed.Connector;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -11,6 +13,10 @@ public final class Activity {
     private final AtomicLong pulledRows = new AtomicLong();
     private final AtomicLong pushedEvents = new AtomicLong();
     private final AtomicLong endings = new AtomicLong();
+
+    /** By collection, the first warning of a device's key inside the range of a sequence. */
+    private final Map<String, String> keyWarnings = new ConcurrentSkipListMap<>();
+
     private volatile long retainedWalBytes = -1;
     private volatile long pullLagMs;
     private volatile Connector.@Nullable Problem copyObstacle;
@@ -26,6 +32,14 @@ public final class Activity {
 
     public void onPushed(long events) {
         pushedEvents.addAndGet(events);
+    }
+
+    public void onKeyWarning(String collection, String warning) {
+        keyWarnings.put(collection, warning);
+    }
+
+    public boolean hasKeyWarning(String collection) {
+        return keyWarnings.containsKey(collection);
     }
 
     /** Counts that the operator has ended waits. */
@@ -60,6 +74,7 @@ public final class Activity {
                 pulledRows.get(),
                 pushedEvents.get(),
                 rejections,
-                missingTables);
+                missingTables,
+                List.copyOf(keyWarnings.values()));
     }
 }

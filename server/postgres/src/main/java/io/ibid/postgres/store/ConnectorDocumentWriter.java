@@ -24,13 +24,17 @@ import io.ibid.core.value.Value;
 import io.ibid.postgres.change.ColumnValues;
 import io.ibid.postgres.change.Refusal;
 import io.ibid.postgres.change.RejectionListing;
+import io.ibid.postgres.change.WaitingWrite;
 import io.ibid.postgres.table.Column;
 import io.ibid.postgres.table.RowImage;
 import io.ibid.postgres.table.Table;
 import io.ibid.server.feed.Connector;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
@@ -57,6 +61,11 @@ public final class ConnectorDocumentWriter {
     private final Transaction transaction;
     private final Set<Actor> actors;
     private final WriteNotes notes;
+    private final UnappliedInserts inserts;
+
+    /** The last rejected write of each document in this transaction. */
+    private final Map<DocumentKey, RejectedWrite> lastRejected = new HashMap<>();
+
     private long rejections;
 
     /** @param actors receives each actor under which the transaction writes */
@@ -74,6 +83,7 @@ public final class ConnectorDocumentWriter {
         this.transaction = transaction;
         this.actors = actors;
         this.notes = new WriteNotes(keys, head, transaction);
+        this.inserts = new UnappliedInserts(keys, head);
         actors.add(transaction.lastActor());
     }
 
@@ -247,11 +257,58 @@ public final class ConnectorDocumentWriter {
         }
         ConnectorEvent write = rejection.retriableWrite();
         if (write != null) {
-            transaction.put(
-                    new SidePut(RejectedWrite.key(keys, id), new RejectedWrite(generation, parts, write).encode()));
+            keep(rejection, write, parts);
         }
         notes.onListed(rejection);
         rejections += rejection.isWaiting() ? 0 : 1;
+    }
+
+    /** A push's rejection must follow the write that undoes it. */
+    private void keep(RejectionListing rejection, ConnectorEvent write, int parts) {
+        DocumentKey key = write.key();
+        Row undone = transaction.source().find(key.collection(), key.id(), Typing.FLEXIBLE);
+        String state = Objects.requireNonNullElse(rejection.refusal().sqlState(), "");
+        boolean hadNoRow = undone == null || state.equals(Refusal.NO_ROW.sqlState());
+        // The row of a resync or of a stale write may have values that the author has not seen.
+        Value.Struct replaced = undone == null || rejection.sequence() < 0 || state.equals(Refusal.LOST.sqlState())
+                ? Value.Struct.EMPTY
+                : RejectedWrite.replacedBy(write, lastRejected.get(key), undone.document());
+        RejectedWrite copy = new RejectedWrite(
+                generation,
+                parts,
+                write,
+                head.head().commit() + 1,
+                state,
+                Objects.requireNonNullElse(rejection.refusal().constraint(), ""),
+                hadNoRow,
+                replaced);
+        lastRejected.put(key, copy);
+        transaction.put(new SidePut(RejectedWrite.key(keys, rejection.documentId()), copy.encode()));
+        inserts.adding(rejection.sequence(), write, copy.commit(), transaction.hlc())
+                .forEach(transaction::put);
+    }
+
+    public void noteWaiting(WaitingWrite write) {
+        ConnectorEvent event = write.event();
+        Value.Struct concurrent = event.concurrentInsert();
+        inserts.adding(
+                        write.sequence(),
+                        concurrent == null ? event : event.between(null, concurrent),
+                        UnappliedInsert.WAITING,
+                        0)
+                .forEach(transaction::put);
+    }
+
+    /** Notes that this transaction's write of a document is the retry of a rejected event. */
+    public void noteRetried(long sequence, ConnectorEvent event) {
+        Dot written = transaction.dotOf(event.key());
+        if (written != null) {
+            boolean isNew = ConnectedDocuments.document(head, event.key()) == null;
+            transaction.put(RetryNote.find(keys, head, event.key())
+                    .with(sequence, event, isNew, written.hlc())
+                    .toSidePut(keys, event.key()));
+            inserts.retrying(sequence, event, written.hlc()).forEach(transaction::put);
+        }
     }
 
     /** Writes contents that no document can hold as JSON in several documents, and returns their number. */

@@ -39,7 +39,16 @@ public record ConnectorEntries(int feed) {
         /** The {@link UndoneFields} of a document, by its collection and its id. */
         UNDONE,
         /** The {@link WriteNotes} of a document, by a hash of its key. */
-        NOTES
+        NOTES,
+
+        /** The {@link ReferencedKey}s under which the {@link UnappliedInserts} are indexed. */
+        REFERENCED_KEYS,
+
+        /** An {@link UnappliedInsert}, by a referenced key and its values. */
+        UNAPPLIED_INSERT,
+
+        /** The {@link RetryNote} of a document, by its collection and its id. */
+        RETRY_NOTE
     }
 
     public ByteWriter key(Kind kind) {
@@ -48,6 +57,16 @@ public record ConnectorEntries(int feed) {
 
     public byte[] key(Kind kind, long sequence) {
         return key(kind).fixed64(sequence).toByteArray();
+    }
+
+    public boolean hasAny(Image image, Kind kind) {
+        return hasAny(image, key(kind).toByteArray());
+    }
+
+    static boolean hasAny(Image image, byte[] prefix) {
+        try (Cursor cursor = image.snapshot().scan(prefix, Keys.after(prefix), false)) {
+            return cursor.next();
+        }
     }
 
     /** Returns the value as it was put, or null. */

@@ -8,6 +8,7 @@ import io.ibid.core.store.image.FeedDefinition;
 import io.ibid.core.store.image.FeedEvent;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.Outbox;
+import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.record.FeedKeys;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.feed.FeedStore;
@@ -58,6 +59,15 @@ public final class ConnectorFeed {
         feeds.write(head -> head.newest().image().feeds().definitions().containsKey(feed)
                 ? new Change.Feeds(HybridClock.at(nowMs), new FeedStep.Backfill(feed, encoded, null))
                 : Change.NOTHING);
+    }
+
+    /** Writes entries durably, unless the connector was deleted meanwhile. */
+    public void changeEntries(Function<Image, List<SidePut>> changing) throws InterruptedException {
+        feeds.write(head -> {
+            Image image = head.newest().image();
+            List<SidePut> puts = image.feeds().definitions().containsKey(feed) ? changing.apply(image) : List.of();
+            return puts.isEmpty() ? Change.NOTHING : head.localState(puts);
+        });
     }
 
     /** Returns the sequence number of the last durable event. */

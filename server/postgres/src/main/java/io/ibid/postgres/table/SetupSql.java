@@ -115,7 +115,7 @@ public final class SetupSql {
               -- The connector moves a key's sequence past the keys that devices choose.
               FOR part IN SELECT seqrelid FROM pg_sequence JOIN pg_depend ON objid = seqrelid
                   WHERE classid = 'pg_class'::regclass AND refclassid = classid AND refobjid = t AND t = ANY (writable) LOOP
-                EXECUTE format('GRANT USAGE, UPDATE ON SEQUENCE %s TO %I', part, login);
+                EXECUTE format('GRANT SELECT, USAGE, UPDATE ON SEQUENCE %s TO %I', part, login);
               END LOOP;
               -- Row-level security must hide no row from the connector. The policy changes nothing for other roles.
               IF found_row.relrowsecurity AND NOT EXISTS (SELECT FROM pg_roles r WHERE rolname = login AND (rolsuper OR rolbypassrls

@@ -124,7 +124,7 @@ public final class PostgresUndo implements ConnectorUndo {
     @Override
     public @Nullable ConnectorEvent rejectedWrite(Batch.Put put) {
         return Arrays.mismatch(put.key(), rejectedPrefix) == rejectedPrefix.length
-                ? RejectedWrite.decode(ConnectorEntries.value(put.value())).event()
+                ? RejectedWrite.eventOf(put.value())
                 : null;
     }
 

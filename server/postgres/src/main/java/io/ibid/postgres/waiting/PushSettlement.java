@@ -118,6 +118,7 @@ public final class PushSettlement {
                     (keys, head) -> new WaitingWrites(keys, head).changing(stored.values(), removed.values()));
         }
         heldFields.forEach((key, fields) -> documents.unset(key, List.copyOf(fields)));
+        stored.values().forEach(documents::noteWaiting);
         undone.forEach(documents::noteUndone);
         outdated.forEach(documents::unlist);
         listed.values().forEach(documents::list);

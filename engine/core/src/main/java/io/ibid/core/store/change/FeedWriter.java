@@ -48,7 +48,7 @@ final class FeedWriter {
     private final long commit;
     private final long timeMs;
     private final boolean isLocal;
-private final @Nullable IncomingUnit incoming;
+    private final @Nullable IncomingUnit incoming;
     private final StoreId storeId;
     private final SortedMap<Integer, Outbox> outboxes;
     private SortedMap<Integer, FeedDefinition> definitions;
@@ -66,7 +66,7 @@ private final @Nullable IncomingUnit incoming;
         this.commit = commit;
         this.timeMs = HybridClock.milliseconds(change.hlc());
         this.isLocal = change instanceof Change.Local;
-this.incoming = change instanceof Change.Unit merge ? merge.unit() : null;
+        this.incoming = change instanceof Change.Unit merge ? merge.unit() : null;
         this.storeId = base.identity().storeId();
         this.definitions = before.definitions();
         this.outboxes = new TreeMap<>(before.outboxes());
@@ -133,7 +133,7 @@ this.incoming = change instanceof Change.Unit merge ? merge.unit() : null;
 
     private void record(int feed, FeedDefinition definition, @Nullable ConnectorEvent event) {
         if (event != null && !silenced.contains(feed)) {
-ConnectorEvent sent = incoming == null ? event : event.withReceipt(incoming.receiptAt(event.earliestHlc()));
+            ConnectorEvent sent = incoming == null ? event : event.withReceipt(incoming.receiptAt(event.earliestHlc()));
             record(feed, definition, new Stored(sent.encode(timeMs)));
         }
     }

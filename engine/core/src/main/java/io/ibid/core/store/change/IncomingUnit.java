@@ -1,10 +1,9 @@
 package io.ibid.core.store.change;
 
-import io.ibid.core.store.image.SenderReceipt;
-
 import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.store.image.EvictedVersion;
+import io.ibid.core.store.image.SenderReceipt;
 import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.PlainDocument;

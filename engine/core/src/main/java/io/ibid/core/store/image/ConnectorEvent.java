@@ -47,7 +47,8 @@ public record ConnectorEvent(
         Origin origin,
         List<FieldWrite> writes,
         Value.@Nullable Struct concurrentInsert,
-        Value.@Nullable Struct winningInsert, @Nullable SenderReceipt receipt) {
+        Value.@Nullable Struct winningInsert,
+        @Nullable SenderReceipt receipt) {
 
     /** The member of the stored {@code before} that holds the concurrent insert, and of {@code after} for the winning one. */
     private static final String CONCURRENT_INSERT = "\0insert";
@@ -110,7 +111,8 @@ public record ConnectorEvent(
                     false,
                     Origin.MERGE,
                     insert.withWrite(writes),
-                    insert.values(), null,
+                    insert.values(),
+                    null,
                     null);
         }
         List<Dot> losers = isLocal || before != null ? List.of() : ConcurrentInsert.losers(old, now.document());
@@ -138,7 +140,14 @@ public record ConnectorEvent(
             return List.of();
         }
         return ConcurrentInsert.losers(old, now.document()).stream()
-                .map(dot -> new ConnectorEvent(commit, key, after, after, false, Origin.STORE, List.of(new FieldWrite(Path.ROOT, dot, null)))
+                .map(dot -> new ConnectorEvent(
+                                commit,
+                                key,
+                                after,
+                                after,
+                                false,
+                                Origin.STORE,
+                                List.of(new FieldWrite(Path.ROOT, dot, null)))
                         .withConcurrentInsert(ConcurrentInsert.valuesOf(dot, now.document())))
                 .toList();
     }
@@ -241,7 +250,8 @@ public record ConnectorEvent(
     }
 
     public ConnectorEvent withReceipt(@Nullable SenderReceipt ofSender) {
-        return new ConnectorEvent(commit, key, before, after, isHusk, origin, writes, concurrentInsert, winningInsert, ofSender);
+        return new ConnectorEvent(
+                commit, key, before, after, isHusk, origin, writes, concurrentInsert, winningInsert, ofSender);
     }
 
     /** Returns the time of the earliest write, or 0 if there is none. */
@@ -257,8 +267,8 @@ public record ConnectorEvent(
         ByteWriter out = new ByteWriter(256);
         Cbor.write(out, key.id().value());
         out.varint(commit).varint(2L * origin.ordinal() + (isHusk ? 1 : 0));
-Cbor.write(out, stored(before, concurrentInsert, after == null ? receipt : null));
-Cbor.write(out, stored(after, winningInsert, receipt));
+        Cbor.write(out, stored(before, concurrentInsert, after == null ? receipt : null));
+        Cbor.write(out, stored(after, winningInsert, receipt));
         for (FieldWrite write : writes) {
             write.write(out);
         }
@@ -277,14 +287,24 @@ Cbor.write(out, stored(after, winningInsert, receipt));
         while (in.remaining() > 0) {
             writes.add(FieldWrite.read(in));
         }
-return new ConnectorEvent(commit, key, plain(before), plain(after), kind % 2 == 1, Origin.values()[kind / 2], writes,
- member(before, CONCURRENT_INSERT) instanceof Value.Struct insert ? insert : null,
- before == null && member(after, CONCURRENT_INSERT) instanceof Value.Struct winner ? winner : null,
- member(after == null ? before : after, RECEIPT) instanceof Value.Binary sent ? SenderReceipt.decode(sent) : null);
+        return new ConnectorEvent(
+                commit,
+                key,
+                plain(before),
+                plain(after),
+                kind % 2 == 1,
+                Origin.values()[kind / 2],
+                writes,
+                member(before, CONCURRENT_INSERT) instanceof Value.Struct insert ? insert : null,
+                before == null && member(after, CONCURRENT_INSERT) instanceof Value.Struct winner ? winner : null,
+                member(after == null ? before : after, RECEIPT) instanceof Value.Binary sent
+                        ? SenderReceipt.decode(sent)
+                        : null);
     }
 
     /** A document's own field of a reserved name is dropped, so that no writer can forge a receipt. */
-    private static Value stored(Value.@Nullable Struct document, Value.@Nullable Struct insert, @Nullable SenderReceipt receipt) {
+    private static Value stored(
+            Value.@Nullable Struct document, Value.@Nullable Struct insert, @Nullable SenderReceipt receipt) {
         Value.Struct stored = plain(document);
         if (stored == null) {
             return Value.NULL;
@@ -298,7 +318,11 @@ return new ConnectorEvent(commit, key, plain(before), plain(after), kind % 2 == 
     }
 
     private static Value.@Nullable Struct plain(Value.@Nullable Struct stored) {
-        return stored == null ? null : stored.with(CONCURRENT_INSERT, Value.MISSING).with(RECEIPT, Value.MISSING);
+        return stored == null ? null : without(without(stored, CONCURRENT_INSERT), RECEIPT);
+    }
+
+    private static Value.Struct without(Value.Struct stored, String name) {
+        return stored.indexOf(name) < 0 ? stored : stored.with(name, Value.MISSING);
     }
 
     /** Decodes only the key. */

@@ -162,7 +162,7 @@ public final class PeerProgress {
             storeId = remote.storeId();
             acknowledged = 0;
             intact = 0;
-received = ReceivedCommits.NONE;
+            received = ReceivedCommits.NONE;
             delivered = 0;
             setSetAside(SetAside.NONE);
             antiEntropy = null;
@@ -178,7 +178,7 @@ received = ReceivedCommits.NONE;
 
     /** Records the wall time in the peer's HELLO. */
     public void observeClock(long remoteWallMs) {
-helloMs = remoteWallMs;
+        helloMs = remoteWallMs;
         clockOffsetMs = remoteWallMs - registry.clock().monotonicMs();
         markSeen();
     }
@@ -277,7 +277,7 @@ helloMs = remoteWallMs;
     /** Returns our greatest commit that the peer has acknowledged and shows no sign of having lost. */
     public long intactUpTo() {
         return intact;
-}
+    }
 
     /** @param commit that of the RESUME's token, or 0 if the token is not of our history */
     public void onResume(long commit) {

@@ -28,7 +28,8 @@ public record ReceivedCommits(List<Start> starts, long newest) {
         // A later time is that of a clock which has been set back since.
         kept.removeIf(start -> start.commit == newest || start.remoteMs > remoteMs);
         kept.add(new Start(remoteMs, newest));
-        return new ReceivedCommits(List.copyOf(kept.subList(Math.max(0, kept.size() - STARTS_MAX), kept.size())), newest);
+        return new ReceivedCommits(
+                List.copyOf(kept.subList(Math.max(0, kept.size() - STARTS_MAX), kept.size())), newest);
     }
 
     /** Returns the newest commit that the peer may have had at a time of its own clock. */

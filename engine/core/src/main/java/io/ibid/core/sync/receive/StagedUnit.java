@@ -1,9 +1,6 @@
 package io.ibid.core.sync.receive;
 
-import io.ibid.core.sync.progress.ReceivedCommits;
 import io.ibid.core.crdt.HybridClock;
-import io.ibid.core.store.image.SenderReceipt;
-
 import io.ibid.core.removal.SelfGrantReview;
 import io.ibid.core.store.change.Change;
 import io.ibid.core.store.change.IncomingUnit;
@@ -13,10 +10,12 @@ import io.ibid.core.store.change.Refusals;
 import io.ibid.core.store.decision.Head;
 import io.ibid.core.store.decision.UnitPrebuild;
 import io.ibid.core.store.image.EvictedVersion;
+import io.ibid.core.store.image.SenderReceipt;
 import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.peer.RemotePeer;
+import io.ibid.core.sync.progress.ReceivedCommits;
 import io.ibid.core.sync.progress.ResumeToken;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.threshold.StoreThreshold;
@@ -32,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class StagedUnit implements IncomingUnit {
     private final RemotePeer remote;
-private final ReceivedCommits received;
+    private final ReceivedCommits received;
     private final Reception reception;
     private final List<Segment> segments;
     private final Set<DocumentKey> unconfirmedEvictions;
@@ -55,7 +54,8 @@ private final ReceivedCommits received;
      */
     StagedUnit(
             RemotePeer remote,
-ReceivedCommits received, Reception reception,
+            ReceivedCommits received,
+            Reception reception,
             List<Segment> segments,
             Set<DocumentKey> unconfirmedEvictions,
             EvictedCopyFilter.Pass copies,
@@ -69,7 +69,7 @@ ReceivedCommits received, Reception reception,
         this.review = review;
         this.prebuild = prebuild;
         this.remote = remote;
-this.received = received;
+        this.received = received;
         this.reception = reception;
         this.segments = List.copyOf(segments);
         this.unconfirmedEvictions = unconfirmedEvictions;

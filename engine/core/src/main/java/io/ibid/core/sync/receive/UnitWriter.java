@@ -59,7 +59,7 @@ final class UnitWriter {
         }
         return new StagedUnit(
                 context.remote(),
-context.progress().received(),
+                context.progress().received(),
                 new AcceptancePolicy(context),
                 segments,
                 evictions.unconfirmedAt(forgetSeen),

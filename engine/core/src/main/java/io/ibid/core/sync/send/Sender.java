@@ -313,7 +313,9 @@ public final class Sender {
         if (reset != null) {
             session.send(reset);
         }
-        boolean isOfOurHistory = reset == null || (reset.reason() != Message.Reset.Reason.STORE && !reset.reason().provesRestore());
+        boolean isOfOurHistory = reset == null
+                || (reset.reason() != Message.Reset.Reason.STORE
+                        && !reset.reason().provesRestore());
         host.progress(remote).onResume(isOfOurHistory ? resume.commit() : 0);
         if (reset != null && reset.collections().isEmpty()) {
             if (reset.reason().provesRestore()) {

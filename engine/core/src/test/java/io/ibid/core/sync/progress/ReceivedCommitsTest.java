@@ -1,12 +1,13 @@
 package io.ibid.core.sync.progress;
 
-import org.junit.jupiter.api.Test;
-import java.util.stream.Stream;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
 class ReceivedCommitsTest {
-    private final ReceivedCommits twoSessions = ReceivedCommits.NONE.upTo(5).startingAt(100).upTo(9).startingAt(200).upTo(12);
+    private final ReceivedCommits twoSessions =
+            ReceivedCommits.NONE.upTo(5).startingAt(100).upTo(9).startingAt(200).upTo(12);
 
     @Test
     void a_write_from_before_a_session_knows_nothing_that_the_session_brings() {

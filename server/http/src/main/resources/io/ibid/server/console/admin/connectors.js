@@ -14,7 +14,7 @@ const REJECTIONS_SHOWN = 50;
 const REJECTIONS = `SELECT ${UNDECLARED} * FROM connector_rejections WHERE connector = :name ORDER BY rejectedAt DESC LIMIT ${REJECTIONS_SHOWN}`;
 
 const GIVE_UP_EFFECT = 'A write gets a last attempt. If that fails, it is undone on every device, and listed as a rejection that can be retried.';
-const RETRY_EFFECT = 'The rejected values replace those that the document has now. A document that was deleted meanwhile is inserted again.';
+const RETRY_EFFECT = 'The rejected values are written again. A write that would replace a newer value stays listed, with the reason.';
 
 const COMMANDS = `ibid connectors setup shop --table orders
 ibid connectors create shop --table orders \\
