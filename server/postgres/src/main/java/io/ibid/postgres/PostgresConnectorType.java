@@ -40,7 +40,7 @@ public final class PostgresConnectorType implements ConnectorType {
         this(TaskScheduler.THREADS);
     }
 
-    PostgresConnectorType(TaskScheduler scheduler) {
+    public PostgresConnectorType(TaskScheduler scheduler) {
         this.scheduler = scheduler;
     }
 

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Offline writes that meet a migration. {@link ConnectorModelTest} mixes the two at random. */
+/** Offline writes that meet a migration. {@code ConnectorModelTest} mixes the two at random. */
 class MigratedBacklogTest extends BacklogFixture {
     @Test
     void writes_under_an_old_name_are_judged_apart() throws Exception {

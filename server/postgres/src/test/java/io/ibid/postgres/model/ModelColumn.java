@@ -1,4 +1,4 @@
-package io.ibid.postgres;
+package io.ibid.postgres.model;
 
 import io.ibid.core.value.Value;
 import java.util.ArrayList;

@@ -1,20 +1,38 @@
-package io.ibid.postgres;
+package io.ibid.postgres.model;
 
+import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
-import io.ibid.postgres.push.StaleWrites;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Remembers the steps and the writes of {@link ConnectorModelTest}, and finds those that the outcome does not explain. */
 final class WriteOracle {
-    record Row(String table, int id) {
+    record Row(String table, int id) implements Comparable<Row> {
+        /** Reads the fields {@code collection} and {@code id}, as the id of a rejection has them. */
+        static Row of(Value name) {
+            Value.Struct fields = (Value.Struct) name;
+            return new Row(
+                    ((Value.Text) fields.get("collection")).value(), (int) ((Value.Int) fields.get("id")).value());
+        }
+
+        static Row of(String table, Value.Struct document) {
+            return new Row(table, (int) ((Value.Int) document.get("_id")).value());
+        }
+
+        @Override
+        public int compareTo(Row other) {
+            return Comparator.comparing(Row::table).thenComparingInt(Row::id).compare(this, other);
+        }
+
         @Override
         public String toString() {
             return table + " " + id;
@@ -37,15 +55,10 @@ final class WriteOracle {
     record Write(int step, Row row, @Nullable ModelColumn column, Value value, Validity validity, int position) {
         @Override
         public String toString() {
-            return "step " + step + " (" + row + (column == null ? " deleted" : ", " + column + " = " + value) + ")";
+            return "step " + step + " (" + row
+                    + (column == null ? " deleted" : ", " + column + " = " + Json.write(value)) + ")";
         }
     }
-
-    record Version(int position, Value.Struct fields) {}
-
-    /** What PostgreSQL and the server hold. The versions of a row are in their order. */
-    record Outcome(
-            Map<Row, Value.Struct> rows, Map<Row, List<Version>> history, Map<Row, List<Value.Struct>> rejections) {}
 
     private record Field(Row row, ModelColumn column) {}
 
@@ -61,6 +74,22 @@ final class WriteOracle {
     /** The rows that a TRUNCATE has removed, although only one device writes to them. */
     private final Set<Row> removed = new HashSet<>();
 
+    private final Set<Row> retried = new HashSet<>();
+
+    /** The rows that a mistake has updated or deleted. */
+    private final Set<Row> mistaken = new HashSet<>();
+
+    /** The rows whose documents the server has evicted. */
+    private final Set<Row> evicted = new HashSet<>();
+
+    /** The steps between a snapshot of PostgreSQL and the rollback to it. */
+    private final Set<Integer> rolledBack = new HashSet<>();
+
+    private boolean hasKeptIbid;
+
+    /** The step by which the last resync has certainly ended; 0 without one. */
+    private int resyncedStep;
+
     private final Set<ModelColumn> dropped = new HashSet<>();
     private final Map<Row, Long> counters = new HashMap<>();
     private int position;
@@ -69,11 +98,62 @@ final class WriteOracle {
     private int repairedStep;
 
     void onStep(String description) {
-        steps.add(steps.size() + ": " + description);
+        steps.add(steps.size() + ": " + description.replace("long".repeat(100), "long..."));
     }
 
     String steps() {
         return String.join("\n", steps);
+    }
+
+    int step() {
+        return steps.size() - 1;
+    }
+
+    void onRetry(Row row) {
+        retried.add(row);
+    }
+
+    boolean isRetried(Row row) {
+        return retried.contains(row);
+    }
+
+    void onMistake(Row row) {
+        mistaken.add(row);
+    }
+
+    void onEviction(Row row) {
+        evicted.add(row);
+    }
+
+    boolean wasEvicted(Row row) {
+        return evicted.contains(row);
+    }
+
+    void onRollback(int snapshotStep) {
+        IntStream.rangeClosed(snapshotStep, step()).forEach(rolledBack::add);
+    }
+
+    boolean mayBeRolledBack(int step) {
+        return rolledBack.contains(step);
+    }
+
+    void onResync(boolean keepsIbid) {
+        hasKeptIbid |= keepsIbid;
+        resyncedStep = Integer.MAX_VALUE;
+    }
+
+    boolean hasKeptIbid() {
+        return hasKeptIbid;
+    }
+
+    /** Whether PostgreSQL may have lost committed work, to a rollback or to the operator's choice of Ibid. */
+    boolean mayPostgresHaveLost() {
+        return hasKeptIbid || !rolledBack.isEmpty();
+    }
+
+    /** Whether the operator may have changed the row, so that a device cannot know which of its writes are valid. */
+    boolean isContested(Row row) {
+        return mayPostgresHaveLost() || retried.contains(row) || mistaken.contains(row);
     }
 
     void onHistory(int lastPosition) {
@@ -118,6 +198,7 @@ final class WriteOracle {
     void onCaughtUp() {
         backendWrites.replaceAll((field, step) -> Math.min(step, steps.size()));
         repairedStep = Math.min(repairedStep, steps.size());
+        resyncedStep = Math.min(resyncedStep, steps.size());
     }
 
     /**
@@ -140,18 +221,19 @@ final class WriteOracle {
                 && !writesTo(new Row("lists", (int) id)).allMatch(this::isValid);
     }
 
-    List<String> violations(Outcome outcome, ModelColumn counter) {
+    List<String> violations(ModelOutcome outcome, ModelColumn counter) {
         List<String> found = new ArrayList<>();
         for (Write write : writes) {
             String violation = write.column() == null ? checkDeletion(write, outcome) : checkAssignment(write, outcome);
             if (violation != null) {
-                found.add(write + " " + violation + "; the row is "
-                        + outcome.rows().get(write.row()) + ", its rejections are "
-                        + outcome.rejections().get(write.row()));
+                found.add(write + " " + violation + "; " + outcome.describe(write.row()));
             }
         }
+        if (mayPostgresHaveLost()) {
+            return found; // A sum cannot show which increments remain, but the digits of the products' counters do.
+        }
         counters.forEach((row, total) -> {
-            long listed = outcome.rejections().getOrDefault(row, List.of()).stream()
+            long listed = outcome.rejectionsOf(row).stream()
                     .mapToLong(rejection -> counter.valuesIn(rejection.get("increments")).stream()
                             .filter(Value.Int.class::isInstance)
                             .mapToLong(amount -> ((Value.Int) amount).value())
@@ -161,24 +243,30 @@ final class WriteOracle {
             Value shelf = outcome.rows().get(row).get(counter.name());
             if (!shelf.equals(Value.of(total - listed)) || (row.id() == ModelSchema.AMPLE && listed != 0)) {
                 found.add(row + " has " + shelf + ", but the increments make " + total + ", and " + listed
-                        + " are listed: " + outcome.rejections().get(row));
+                        + " are listed; " + outcome.describe(row));
             }
         });
         return found;
     }
 
-    private @Nullable String checkDeletion(Write write, Outcome outcome) {
-        if (isListed(write, outcome, rejection -> rejection.get("operation").equals(Value.of("delete")))) {
+    private @Nullable String checkDeletion(Write write, ModelOutcome outcome) {
+        if (isListed(write, outcome, RejectionOracle::isDeletion)) {
             return isValid(write) && !rewritten.contains(write.row()) ? "is valid, but was rejected" : null;
         }
-        return outcome.rows().containsKey(write.row()) ? "has not arrived, and is not listed" : null;
+        // The retry of an update inserts its document again.
+        return outcome.rows().containsKey(write.row()) && !retried.contains(write.row())
+                ? "has not arrived, and is not listed"
+                : null;
     }
 
-    private @Nullable String checkAssignment(Write write, Outcome outcome) {
+    private @Nullable String checkAssignment(Write write, ModelOutcome outcome) {
         ModelColumn column = write.column();
         boolean hasArrived = hasArrived(write, outcome);
         if (hasArrived && write.validity() == Validity.INVALID) {
             return "is invalid, but has arrived";
+        }
+        if (hasArrivedTwice(write, outcome)) {
+            return "has arrived twice";
         }
         if (isListed(
                 write,
@@ -187,7 +275,9 @@ final class WriteOracle {
             boolean isBlameless = writesTo(write.row())
                     .filter(other -> other.column() == column && other.value().equals(write.value()))
                     .allMatch(this::isValid);
-            return isBlameless && !isAbandoned(write) && !isStale(write, outcome) ? "is valid, but was rejected" : null;
+            return isBlameless && !isAbandoned(write) && !isStale(write, outcome) && !hasLostToRenewal(write, outcome)
+                    ? "is valid, but was rejected"
+                    : null;
         }
         if (hasLaterWrite(write)) {
             return null;
@@ -206,7 +296,7 @@ final class WriteOracle {
      * A write that reaches the server with one from before the repair of a migration is also rejected if it would
      * overwrite an unseen value of another device.
      */
-    private boolean isStale(Write write, Outcome outcome) {
+    private boolean isStale(Write write, ModelOutcome outcome) {
         return !isOwned(write.row())
                 && writesTo(write.row()).anyMatch(other -> other.step() < repairedStep)
                 && writesTo(write.row())
@@ -214,10 +304,43 @@ final class WriteOracle {
                 && isListed(
                         write,
                         outcome,
-                        rejection -> rejection.get("message").equals(Value.of(StaleWrites.STALE.message()))
+                        rejection -> Json.write(rejection.get("message")).contains("was behind its row")
                                 && write.column()
                                         .valuesIn(rejection.get("values"))
                                         .contains(write.value()));
+    }
+
+    /** A resync or an eviction gives old values a new time. An offline write that loses against them is listed, and so
+     * is each loser of a conflict in the minutes after a table was read again. */
+    private boolean hasLostToRenewal(Write write, ModelOutcome outcome) {
+        boolean isLoserAfterReread =
+                repairedStep + (long) resyncedStep > 0 && !isOwned(write.row()) && hasLaterWrite(write);
+        return (isLoserAfterReread
+                        || evicted.contains(write.row())
+                        || writesTo(write.row()).anyMatch(other -> other.step() < resyncedStep))
+                && isListed(
+                        write,
+                        outcome,
+                        rejection -> rejection.get("sqlState").equals(Value.of("40001"))
+                                && write.column()
+                                        .valuesIn(rejection.get("values"))
+                                        .contains(write.value()));
+    }
+
+    /** Only a fresh text shows which write it is from. An undo and the choice of Ibid bring values back on purpose. */
+    private boolean hasArrivedTwice(Write write, ModelOutcome outcome) {
+        return write.value() instanceof Value.Text(String text)
+                && text.startsWith("v")
+                && !hasKeptIbid
+                && !mistaken.contains(write.row())
+                && outcome.arrivals(write.row(), write.column(), write.value())
+                        > writesOf(write.row(), write.column(), write.value()).size();
+    }
+
+    List<Write> writesOf(Row row, ModelColumn column, Value value) {
+        return writesTo(row)
+                .filter(write -> write.column() == column && write.value().equals(value))
+                .toList();
     }
 
     /** Whether the device has deleted the row after an invalid write, which is then listed without being divided. */
@@ -234,12 +357,13 @@ final class WriteOracle {
     private boolean isValid(Write write) {
         return write.validity() == Validity.VALID
                 && !removed.contains(write.row())
+                && !isContested(write.row())
                 && !backendWrites.containsKey(new Field(write.row(), write.column()));
     }
 
     /** Whether the row has had the value at any time since the write. */
-    private static boolean hasArrived(Write write, Outcome outcome) {
-        List<Version> versions = outcome.history().getOrDefault(write.row(), List.of());
+    private static boolean hasArrived(Write write, ModelOutcome outcome) {
+        List<ModelOutcome.Version> versions = outcome.versionsOf(write.row());
         long earlier = versions.stream()
                 .filter(version -> version.position() <= write.position())
                 .count();
@@ -248,9 +372,8 @@ final class WriteOracle {
                 .anyMatch(version -> write.column().valuesIn(version.fields()).contains(write.value()));
     }
 
-    private static boolean isListed(Write write, Outcome outcome, Predicate<Value.Struct> holdsWrite) {
-        return outcome.rejections().getOrDefault(write.row(), List.of()).stream()
-                .anyMatch(holdsWrite);
+    private static boolean isListed(Write write, ModelOutcome outcome, Predicate<Value.Struct> holdsWrite) {
+        return outcome.rejectionsOf(write.row()).stream().anyMatch(holdsWrite);
     }
 
     /** Dropping a column counts as its last write. */
@@ -262,7 +385,7 @@ final class WriteOracle {
                                 && (other.column() == null || other.column() == write.column()));
     }
 
-    private Stream<Write> writesTo(Row row) {
+    Stream<Write> writesTo(Row row) {
         return writes.stream().filter(write -> write.row().equals(row));
     }
 }

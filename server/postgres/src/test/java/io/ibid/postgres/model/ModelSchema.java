@@ -1,12 +1,33 @@
-package io.ibid.postgres;
+package io.ibid.postgres.model;
 
+import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The tables of {@link ConnectorModelTest}, as the migrations so far have left them. */
 final class ModelSchema {
-    static final List<String> TABLES = List.of("lists", "items", "holds", "stock", "marks");
+    static final List<String> TABLES = List.of(
+            "lists",
+            "items",
+            "holds",
+            "stock",
+            "products",
+            "shelves",
+            "sales",
+            "invoices",
+            "lines",
+            "members",
+            "accounts",
+            "clients");
+
+    /** The connector's tables. The only row of {@code marks} changes before each step of the pull. */
+    static final String OPTIONS = """
+            {"lists": {}, "items": {}, "holds": {}, "stock": {"counters": ["shelf"]}, "products": {"counters": ["sold"]},
+             "shelves": {"readOnly": true}, "sales": {"log": true}, "invoices": {}, "lines": {}, "members": {"readOnly": true},
+             "accounts": {"omit": ["iban"]}, "clients": {"id": ["id"]}, "marks": {"readOnly": true}}""";
 
     /** Only device n writes to the rows with ids from n times this. All write to the rows below it. */
     static final int IDS_PER_OWNER = 1_000;
@@ -23,7 +44,7 @@ final class ModelSchema {
             "23503", "23505", "25006", "0A000", "ZERO.", "UNSET");
 
     /** The table {@code history} is not connected, and gets each committed version of each row. */
-    static final String SQL = """
+    private static final String SQL = """
             CREATE TYPE mood AS ENUM ('calm', 'glad', 'sad');
             CREATE TABLE lists (id int PRIMARY KEY, name text UNIQUE, code text UNIQUE DEFERRABLE INITIALLY DEFERRED,
                                 note varchar(12), tag text);
@@ -48,17 +69,15 @@ final class ModelSchema {
                 INSERT INTO public.history (collection, id, fields) VALUES (TG_TABLE_NAME, NEW.id, to_jsonb(NEW));
                 RETURN NULL;
             END $$;
-            CREATE TRIGGER remember AFTER INSERT OR UPDATE ON lists FOR EACH ROW EXECUTE FUNCTION remember();
-            CREATE TRIGGER remember AFTER INSERT OR UPDATE ON items FOR EACH ROW EXECUTE FUNCTION remember();
-            CREATE TRIGGER remember AFTER INSERT OR UPDATE ON holds FOR EACH ROW EXECUTE FUNCTION remember();
-            CREATE TRIGGER remember AFTER INSERT OR UPDATE ON stock FOR EACH ROW EXECUTE FUNCTION remember();
+            """;
 
+    private static final String ROWS = """
             INSERT INTO lists SELECT id, 'name' || id, 'code' || id, 'first'
                 FROM (SELECT 1000 * owner + n FROM generate_series(0, 3) owner, generate_series(1, 3) n UNION SELECT 500) ids (id);
             INSERT INTO items SELECT id, id, 'first', 0, 'sad' FROM lists WHERE id <> 500;
             INSERT INTO holds VALUES (1, 1, 'first');
             INSERT INTO stock VALUES (1, 100000, 'first'), (2, 10, 'first');
-            INSERT INTO marks VALUES (0, 0)""";
+            INSERT INTO marks VALUES (0, 0);""";
 
     final ModelColumn name = new ModelColumn("name");
     final ModelColumn code = new ModelColumn("code");
@@ -68,8 +87,14 @@ final class ModelSchema {
     final ModelColumn mood = new ModelColumn("mood");
     final ModelColumn shelf = new ModelColumn("shelf");
     final ModelColumn tag = new ModelColumn("tag");
+    final ModelColumn label = new ModelColumn("label");
+    final ModelColumn sold = new ModelColumn("sold");
+    final ModelColumn parts = new ModelColumn("parts");
+    final ModelColumn source = new ModelColumn("source");
+    final ModelColumn invoice = new ModelColumn("invoice");
+    final ModelColumn customer = new ModelColumn("customer");
 
-    /** Every table but {@code marks} has it, and a migration renames it in all of them. */
+    /** Lists, items, holds and the stock have it, and a migration renames it in all of them. */
     final ModelColumn note = new ModelColumn("note");
 
     /** The columns that migrations have added to {@code items}, and not dropped. */
@@ -81,6 +106,38 @@ final class ModelSchema {
     final List<Integer> lastingLists = new ArrayList<>(List.of(LASTING_LIST));
 
     private int lastNumber = 10;
+
+    /** Returns the script that creates and fills all tables. */
+    static String script() {
+        String triggers = TABLES.stream()
+                .map(
+                        "CREATE TRIGGER remember AFTER INSERT OR UPDATE OR DELETE ON %s FOR EACH ROW EXECUTE FUNCTION remember();"
+                                ::formatted)
+                .collect(Collectors.joining());
+        return SQL
+                + ProductWorkload.SQL
+                + SalesWorkload.SQL
+                + InvoiceWorkload.SQL
+                + OfficeWorkload.SQL
+                + triggers
+                + ROWS
+                + ProductWorkload.ROWS
+                + SalesWorkload.ROWS
+                + InvoiceWorkload.ROWS
+                + OfficeWorkload.ROWS;
+    }
+
+    /** Returns the columns that devices assign. */
+    List<ModelColumn> registers() {
+        return Stream.concat(
+                        Stream.of(name, code, list, item, price, mood, tag, note, label, source, invoice, customer),
+                        added.stream())
+                .toList();
+    }
+
+    Value freshText() {
+        return Value.of("v" + fresh());
+    }
 
     /** Returns a number that no earlier call has returned, so that a value shows which write it is from. */
     int fresh() {

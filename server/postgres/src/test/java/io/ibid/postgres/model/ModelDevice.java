@@ -1,20 +1,15 @@
-package io.ibid.postgres;
+package io.ibid.postgres.model;
 
-import static io.ibid.postgres.ModelSchema.IDS_PER_OWNER;
-import static io.ibid.postgres.ModelSchema.LASTING_LIST;
-import static io.ibid.postgres.WriteOracle.Validity.DEPENDS;
-import static io.ibid.postgres.WriteOracle.Validity.INVALID;
-import static io.ibid.postgres.WriteOracle.Validity.VALID;
+import static io.ibid.postgres.model.ModelSchema.IDS_PER_OWNER;
+import static io.ibid.postgres.model.ModelSchema.LASTING_LIST;
+import static io.ibid.postgres.model.WriteOracle.Validity.DEPENDS;
+import static io.ibid.postgres.model.WriteOracle.Validity.INVALID;
+import static io.ibid.postgres.model.WriteOracle.Validity.VALID;
 
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
-import io.ibid.peer.runtime.OpenDatabase;
-import io.ibid.peer.runtime.folder.DatabaseOptions;
-import io.ibid.postgres.WriteOracle.Row;
-import io.ibid.postgres.WriteOracle.Validity;
-import io.ibid.runtime.statement.ExecuteOptions;
-import io.ibid.runtime.statement.Execution;
-import io.ibid.testkit.Wait;
+import io.ibid.postgres.model.WriteOracle.Row;
+import io.ibid.postgres.model.WriteOracle.Validity;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -31,43 +26,68 @@ final class ModelDevice implements AutoCloseable {
     private final Random random;
     private final ModelSchema schema;
     private final WriteOracle oracle;
-    private final OpenDatabase server;
-    private final OpenDatabase store = OpenDatabase.open(DatabaseOptions.peer(null, "demo"));
+    private final ModelStore server;
+    private final ModelStore store;
+    private boolean isOnline;
 
-    ModelDevice(int number, Random random, ModelSchema schema, WriteOracle oracle, OpenDatabase server) {
+    ModelDevice(int number, ModelWorld world, ModelStore store, ModelStore server) {
         this.number = number;
-        this.random = random;
-        this.schema = schema;
-        this.oracle = oracle;
+        this.random = world.random();
+        this.schema = world.schema();
+        this.oracle = world.oracle();
+        this.store = store;
         this.server = server;
-        ModelSchema.TABLES.forEach(table -> store.subscribe("SELECT * FROM " + table, Value.Struct.EMPTY));
-        store.subscribe("SELECT * FROM greetings", Value.Struct.EMPTY);
+    }
+
+    int number() {
+        return number;
+    }
+
+    ModelStore store() {
+        return store;
     }
 
     /** Goes online until the device and the server have each other's writes, and maybe stays online. */
     void sync(boolean staysOnline) {
         oracle.onStep("device " + number + (staysOnline ? " goes online" : " syncs, and goes offline"));
-        store.sync().start(List.of(), server.sync().listening());
-        greet(store, server);
-        greet(server, store);
-        if (!staysOnline) {
-            store.sync().stop();
+        isOnline = true;
+        if (random.nextBoolean()) {
+            server.sendTo(store);
+        }
+        exchangeIfOnline();
+        isOnline = staysOnline;
+    }
+
+    void exchangeIfOnline() {
+        for (boolean isDue = isOnline; isDue; isDue = server.sendTo(store)) {
+            store.sendTo(server);
         }
     }
 
-    private void greet(OpenDatabase from, OpenDatabase to) {
-        String id = "'" + schema.fresh() + "'";
-        query(from, "INSERT INTO greetings DOCUMENTS ({'_id': " + id + "})");
-        Wait.explained(oracle::steps)
-                .everyMs(2)
-                .untilTrue(() ->
-                        !query(to, "SELECT * FROM greetings WHERE _id = " + id).isEmpty());
+    /** Its later writes have another actor. */
+    void restart() {
+        oracle.onStep("device " + number + " restarts");
+        store.restart();
     }
 
-    List<Value.Struct> documents(String table) {
-        return query(store, "SELECT * FROM " + table + " ORDER BY _id");
+    /** Evicts a collection whose writes are delivered, and receives it again. */
+    void evict(String collection) {
+        sync(false);
+        execute("EVICT FROM " + collection + " WHERE true");
+        server.offerAllTo(store);
+        sync(false);
     }
 
+    /** Asks for the retry of a rejection that the device shows, as an app does. */
+    void requestRetry() {
+        List<Value.Struct> rejections = store.query(RejectionOracle.REJECTED);
+        if (!rejections.isEmpty()) {
+            execute("INSERT INTO connector_retries DOCUMENTS ({'_id': %s}) ON ID CONFLICT DO NOTHING"
+                    .formatted(literal(pick(rejections).get("_id"))));
+        }
+    }
+
+    /** Writes to the lists, the items, the holds or the stock. */
     void write() {
         boolean isOwn = random.nextBoolean();
         switch (random.nextInt(16)) {
@@ -215,7 +235,7 @@ final class ModelDevice implements AutoCloseable {
         oracle.onIncrement(row, amount);
     }
 
-    private void insert(Row row, Validity validity, Map<ModelColumn, Value> values) {
+    void insert(Row row, Validity validity, Map<ModelColumn, Value> values) {
         Map<String, Value> fields = new LinkedHashMap<>(Map.of("_id", Value.of(row.id())));
         values.forEach((column, value) -> fields.put(column.nameIn(Value.Struct.EMPTY), value));
         Value.Struct.Builder document = Value.Struct.builder();
@@ -224,7 +244,7 @@ final class ModelDevice implements AutoCloseable {
         values.forEach((column, value) -> oracle.onWrite(row, column, value, validity));
     }
 
-    private void assign(Row row, ModelColumn column, Value value, Validity validity) {
+    void assign(Row row, ModelColumn column, Value value, Validity validity) {
         Value.Struct document = document(row);
         String field = column.nameIn(document);
         // Assigning the present value is no write.
@@ -241,15 +261,14 @@ final class ModelDevice implements AutoCloseable {
         }
     }
 
-    /** Returns whether the statement has changed a document, which sync may have removed meanwhile. */
-    private boolean execute(String statement) {
-        oracle.onStep("device " + number + ": " + statement.replace("long".repeat(100), "long..."));
-        // The order of the steps must be that of the devices' clocks.
-        long nowMs = System.currentTimeMillis();
-        Wait.explained(oracle::steps).everyMs(1).untilTrue(() -> System.currentTimeMillis() > nowMs);
-        try (Execution execution = store.execute(statement, Value.Struct.EMPTY, ExecuteOptions.STANDARD)) {
-            return !execution.mutatedIds().isEmpty();
+    /** Returns whether the statement has changed a document. */
+    boolean execute(String statement) {
+        oracle.onStep("device " + number + ": " + statement);
+        boolean hasChanged = !store.execute(statement).isEmpty();
+        if (isOnline && random.nextBoolean()) {
+            store.sendTo(server);
         }
+        return hasChanged;
     }
 
     private void withOne(String table, boolean isOwn, Consumer<Row> action) {
@@ -260,15 +279,15 @@ final class ModelDevice implements AutoCloseable {
     }
 
     private List<Row> rows(String table, boolean isOwn) {
-        return documents(table).stream()
-                .map(document -> new Row(table, (int) ((Value.Int) document.get("_id")).value()))
+        return store.documents(table).stream()
+                .map(document -> Row.of(table, document))
                 .filter(row ->
                         isOwn ? row.id() / IDS_PER_OWNER == number && !oracle.isRemoved(row) : row.id() < LASTING_LIST)
                 .toList();
     }
 
-    private Value.Struct document(Row row) {
-        return query(store, "SELECT * FROM " + row.table() + " WHERE _id = " + row.id()).stream()
+    Value.Struct document(Row row) {
+        return store.query("SELECT * FROM " + row.table() + " WHERE _id = " + row.id()).stream()
                 .findFirst()
                 .orElse(Value.Struct.EMPTY);
     }
@@ -290,7 +309,7 @@ final class ModelDevice implements AutoCloseable {
     }
 
     private Value text() {
-        return Value.of("v" + schema.fresh());
+        return schema.freshText();
     }
 
     private <T> T pick(List<T> choices) {
@@ -299,12 +318,6 @@ final class ModelDevice implements AutoCloseable {
 
     private static String literal(Value value) {
         return Json.write(value).replace('"', '\'');
-    }
-
-    static List<Value.Struct> query(OpenDatabase database, String statement) {
-        try (Execution execution = database.execute(statement, Value.Struct.EMPTY, ExecuteOptions.STANDARD)) {
-            return execution.rest().stream().map(row -> row.value()).toList();
-        }
     }
 
     @Override

@@ -1,25 +1,24 @@
-package io.ibid.postgres;
+package io.ibid.postgres.model;
 
-import static io.ibid.postgres.ModelSchema.LASTING_LIST;
+import static io.ibid.postgres.model.ModelSchema.LASTING_LIST;
 
-import io.ibid.postgres.WriteOracle.Row;
+import io.ibid.postgres.model.WriteOracle.Row;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Random;
-import java.util.function.Consumer;
 
 /** The application of {@link ConnectorModelTest} that writes to PostgreSQL's shared rows, and migrates the tables. */
 final class ModelBackend {
-    private final ConnectorFixture fixture;
+    private final ModelWorld world;
     private final Random random;
     private final ModelSchema schema;
     private final WriteOracle oracle;
 
-    ModelBackend(ConnectorFixture fixture, Random random, ModelSchema schema, WriteOracle oracle) {
-        this.fixture = fixture;
-        this.random = random;
-        this.schema = schema;
-        this.oracle = oracle;
+    ModelBackend(ModelWorld world) {
+        this.world = world;
+        this.random = world.random();
+        this.schema = world.schema();
+        this.oracle = world.oracle();
     }
 
     void write() throws SQLException {
@@ -29,15 +28,17 @@ final class ModelBackend {
             case 2 -> update("items", schema.price, String.valueOf(fresh));
             case 3 -> update("items", schema.list, "(" + anyShared("lists") + ")");
             case 4 ->
-                run("INSERT INTO items (id, list) VALUES (%d, (%s))".formatted(fresh, anyShared("lists")), ids -> {});
+                world.transact(
+                        "INSERT INTO items (id, list) VALUES (%d, (%s))".formatted(fresh, anyShared("lists")),
+                        ids -> {});
             case 5 -> {
                 String table = pick(List.of("items", "lists", "holds"));
-                run("DELETE FROM %s WHERE id = (%s)".formatted(table, anyShared(table)), ids -> {});
+                world.transact("DELETE FROM %s WHERE id = (%s)".formatted(table, anyShared(table)), ids -> {});
             }
             default -> {
                 Row row = new Row("stock", 1 + random.nextInt(2));
                 int amount = random.nextInt(-4, 8);
-                run(
+                world.transact(
                         "UPDATE stock SET %1$s = %1$s + %2$d WHERE id = %3$d"
                                 .formatted(schema.shelf.name(), amount, row.id()),
                         ids -> oracle.onIncrement(row, amount));
@@ -46,7 +47,7 @@ final class ModelBackend {
     }
 
     private void update(String table, ModelColumn column, String value) throws SQLException {
-        run(
+        world.transact(
                 "UPDATE %s SET %s = %s WHERE id = (%s) RETURNING id"
                         .formatted(table, column.name(), value, anyShared(table)),
                 ids -> rows(table, ids).forEach(row -> oracle.onBackendWrite(row, column)));
@@ -61,24 +62,24 @@ final class ModelBackend {
         int fresh = schema.fresh();
         switch (random.nextInt(9)) {
             case 0 ->
-                run(
+                world.transact(
                         "ALTER TABLE items ALTER %s TYPE varchar(%d)".formatted(schema.note.name(), 12 + fresh / 2),
                         ids -> {});
             case 1 ->
-                run(
+                world.transact(
                         pick(List.of(
                                 "ALTER TABLE items ALTER price TYPE bigint",
                                 "ALTER TABLE stock ALTER " + schema.shelf.name() + " TYPE bigint")),
                         ids -> {});
             case 2 ->
-                run(
+                world.transact(
                         "ALTER TABLE items ALTER price TYPE bigint USING price + 1000; SELECT id FROM items",
                         ids -> rows("items", ids).forEach(row -> oracle.onRewrite(row, schema.price)));
             case 3 -> rename(schema.note, "note" + fresh, List.of("lists", "items", "holds", "stock"));
             case 4 -> rename(schema.shelf, "shelf" + fresh, List.of("stock"));
             case 5 ->
-                run(
-                        "DO $$ BEGIN LOCK items; END $$; SELECT id FROM items WHERE mood = '%1$s'; ALTER TYPE mood RENAME VALUE '%1$s' TO 'sad%2$d'"
+                world.transact(
+                        "SELECT id FROM items WHERE mood = '%1$s'; ALTER TYPE mood RENAME VALUE '%1$s' TO 'sad%2$d'"
                                 .formatted(schema.moods.getLast(), fresh),
                         ids -> {
                             schema.moods.set(schema.moods.size() - 1, "sad" + fresh);
@@ -89,17 +90,17 @@ final class ModelBackend {
                 if (schema.added.isEmpty()) {
                     addColumn(new ModelColumn("added" + fresh));
                 } else {
-                    run(
+                    world.transact(
                             "ALTER TABLE items DROP " + schema.added.getFirst(),
                             ids -> oracle.onDropped(schema.added.removeFirst()));
                 }
             }
             default -> {
                 if (random.nextBoolean()) {
-                    run("TRUNCATE holds", ids -> {});
+                    world.transact("TRUNCATE holds", ids -> {});
                 } else {
-                    run(
-                            "DO $$ BEGIN LOCK items; END $$; SELECT id FROM items; TRUNCATE items CASCADE",
+                    world.transact(
+                            "SELECT id FROM items; TRUNCATE items CASCADE",
                             ids -> rows("items", ids).forEach(oracle::onRemoved));
                 }
             }
@@ -111,7 +112,7 @@ final class ModelBackend {
         String filling = random.nextBoolean()
                 ? ""
                 : " DEFAULT 'filled'; ALTER TABLE items ALTER " + column + " DROP DEFAULT; SELECT id FROM items";
-        run("ALTER TABLE items ADD " + column + " text" + filling, ids -> {
+        world.transact("ALTER TABLE items ADD " + column + " text" + filling, ids -> {
             schema.added.add(column);
             rows("items", ids).forEach(row -> oracle.onBackendWrite(row, column));
         });
@@ -121,21 +122,7 @@ final class ModelBackend {
         List<String> statements = tables.stream()
                 .map(table -> "ALTER TABLE " + table + " RENAME " + column.name() + " TO " + name)
                 .toList();
-        run(String.join("; ", statements), ids -> column.rename(name));
-    }
-
-    /** Runs one transaction, which may meet a constraint or a deadlock. */
-    private void run(String script, Consumer<List<String>> onCommit) throws SQLException {
-        try {
-            List<String> ids = fixture.sql(script);
-            oracle.onStep("backend: " + script + (ids.isEmpty() ? "" : " -> " + ids));
-            onCommit.accept(ids);
-        } catch (SQLException e) {
-            if (!e.getSQLState().startsWith("23") && !e.getSQLState().equals("40P01")) {
-                throw e;
-            }
-            oracle.onStep("backend fails with " + e.getSQLState() + ": " + script);
-        }
+        world.transact(String.join("; ", statements), ids -> column.rename(name));
     }
 
     private static List<Row> rows(String table, List<String> ids) {
