@@ -13,11 +13,13 @@ import io.ibid.postgres.wal.Slots;
 import io.ibid.runtime.statement.ExecuteOptions;
 import io.ibid.runtime.statement.Execution;
 import io.ibid.server.feed.Connector;
+import io.ibid.server.feed.ConnectorUndo;
 import io.ibid.server.feed.Connectors;
 import io.ibid.server.http.Fields;
 import io.ibid.server.routing.Role;
 import io.ibid.testbed.LocalPostgres;
 import io.ibid.testkit.Wait;
+import java.lang.reflect.Proxy;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -92,9 +94,36 @@ class ConnectedUndoTest extends ConnectorFixture {
             assertThat(connectors.unapplied("shop").retry(null).skipped()).isZero();
             awaitConfirmation();
             assertThat(rows("stock")).containsExactly("(1,86,early)", "(2,94,b)");
+            assertThat(dql("SELECT * FROM connector_rejections")).isEmpty();
             sync(late, ofLate);
             assertThat(rows("stock")).containsExactly("(1,76,early)", "(2,84,late)");
             awaitDocuments("SELECT shelf FROM stock ORDER BY _id", "{'shelf':76}", "{'shelf':84}");
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void an_edit_counts_that_arrives_during_the_undo_of_a_devices_deletion() throws Exception {
+        connectTables(STOCKED, COUNTER);
+        try (OpenDatabase careless = till();
+                OpenDatabase offline = till()) {
+            long sale = write(offline, COUNTED + "INCREMENT BY -7 WHERE _id = 1");
+            long first = database.publishedCommit() + 1;
+            sync(careless, write(careless, "DELETE FROM stock WHERE true"));
+            span = "'from':" + first + ",'to':" + database.publishedCommit();
+            ConnectorUndo real = connectors.beginUndo().getFirst();
+            Object overtaken = Proxy.newProxyInstance(
+                    getClass().getClassLoader(), new Class<?>[] {ConnectorUndo.class}, (proxy, method, arguments) -> {
+                        if (method.getName().equals("rehearse")) {
+                            sync(offline, sale);
+                        }
+                        return method.invoke(real, arguments);
+                    });
+
+            undo(List.of((ConnectorUndo) overtaken), ",'apply':true");
+            connectors.unapplied("shop").retry(null);
+            awaitConfirmation();
+            assertThat(rows("stock")).containsExactly("(1,93,a)", "(2,100,b)");
         }
     }
 
@@ -293,7 +322,11 @@ class ConnectedUndoTest extends ConnectorFixture {
     }
 
     private Value.Struct undo(String options) {
-        return archive.undo(database, connectors.beginUndo(), "{" + span + options + "}", idleRounds -> {
+        return undo(connectors.beginUndo(), options);
+    }
+
+    private Value.Struct undo(List<ConnectorUndo> parts, String options) {
+        return archive.undo(database, parts, "{" + span + options + "}", idleRounds -> {
             LockSupport.parkNanos(5_000_000);
             return idleRounds * 5L < Wait.LIMIT.toMillis();
         });

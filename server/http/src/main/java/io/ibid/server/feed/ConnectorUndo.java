@@ -71,6 +71,9 @@ public interface ConnectorUndo extends ConnectorTrail.ConnectorState {
 
     List<ConnectorEvent> waitingWrites(DocumentKey document);
 
+    /** Removes the rejections of the offline edits that the undo has brought back. */
+    void removeRestoredRejections();
+
     /** @param forced the collections whose forceable objections do not count */
     Rehearsal rehearse(Set<String> forced);
 }

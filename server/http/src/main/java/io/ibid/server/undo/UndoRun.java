@@ -322,6 +322,9 @@ public final class UndoRun {
                     .forEach(collection -> forEachBatch(collection, batch -> write(batch, effects)));
             hasWrittenAll = true;
             requireAccepted(rejections);
+            if (!tables.selected().isEmpty()) {
+                connectors.forEach(ConnectorUndo::removeRestoredRejections);
+            }
             return report(effects, null, null);
         }
 

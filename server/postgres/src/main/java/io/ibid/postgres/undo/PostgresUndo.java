@@ -14,6 +14,7 @@ import io.ibid.core.store.undo.ConnectorTrail;
 import io.ibid.core.store.undo.ParentLink;
 import io.ibid.core.value.Value;
 import io.ibid.postgres.change.WaitingWrite;
+import io.ibid.postgres.retry.Retries;
 import io.ibid.postgres.session.ConnectorSession;
 import io.ibid.postgres.session.PublicationOutage;
 import io.ibid.postgres.session.SqlErrors;
@@ -231,6 +232,15 @@ public final class PostgresUndo implements ConnectorUndo {
     private static Stream<ConnectorEvent> eventsOf(WaitingWrites waiting, List<Long> sequences) {
         return sequences.stream()
                 .map(sequence -> Objects.requireNonNull(waiting.find(sequence)).event());
+    }
+
+    @Override
+    public void removeRestoredRejections() {
+        try {
+            new Retries(session()).removeRestored();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt(); // a retry of such a rejection removes it too
+        }
     }
 
     @Override
