@@ -51,6 +51,7 @@ final class ModelDevice implements AutoCloseable {
     void sync(boolean staysOnline) {
         oracle.onStep("device " + number + (staysOnline ? " goes online" : " syncs, and goes offline"));
         isOnline = true;
+        server.greet(store);
         if (random.nextBoolean()) {
             server.sendTo(store);
         }
@@ -59,6 +60,9 @@ final class ModelDevice implements AutoCloseable {
     }
 
     void exchangeIfOnline() {
+        if (isOnline && !server.hasGreeted(store)) {
+            server.greet(store);
+        }
         for (boolean isDue = isOnline; isDue; isDue = server.sendTo(store)) {
             store.sendTo(server);
         }
@@ -75,7 +79,7 @@ final class ModelDevice implements AutoCloseable {
         sync(false);
         execute("EVICT FROM " + collection + " WHERE true");
         server.offerAllTo(store);
-        sync(false);
+        server.sendTo(store);
     }
 
     /** Asks for the retry of a rejection that the device shows, as an app does. */

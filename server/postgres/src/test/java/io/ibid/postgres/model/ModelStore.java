@@ -1,6 +1,7 @@
 package io.ibid.postgres.model;
 
 import io.ibid.core.crdt.Known;
+import io.ibid.core.env.PeerKey;
 import io.ibid.core.env.Randomness;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.MemoryStorage;
@@ -11,6 +12,7 @@ import io.ibid.core.store.image.ChangeScan;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.store.record.StoreId;
+import io.ibid.core.sync.progress.ReceivedCommits;
 import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
@@ -50,6 +52,9 @@ final class ModelStore implements AutoCloseable {
     /** By the ids of the sender and the receiver, the last commit that was sent. A restored store has a new id. */
     private final Map<List<StoreId>, Long> sent = new HashMap<>();
 
+    /** What the sessions of this opening have shown of each remote peer. */
+    private final Map<ModelStore, ReceivedCommits> received = new HashMap<>();
+
     /** Takes the place of the folder's store, so that a backup costs nothing. */
     private MemoryStorage storage = new MemoryStorage();
 
@@ -81,6 +86,7 @@ final class ModelStore implements AutoCloseable {
     }
 
     private void open() {
+        received.clear();
         world.clock().advance(RESTART_MS);
         Random numbers = new Random(world.random().nextLong());
         database = OpenDatabase.open(options, world.clock(), new Randomness() {
@@ -145,13 +151,18 @@ final class ModelStore implements AutoCloseable {
     /** Merges the documents that have changed since the last call into the receiver, and returns whether there were any. */
     boolean sendTo(ModelStore receiver) {
         try (Published state = database.published()) {
-            List<StoreId> link = List.of(state.storeId(), receiver.database.read(Published::storeId));
+            List<StoreId> link = linkTo(receiver);
             List<IncomingUnit.Staged> changed = changedAfter(state, sent.getOrDefault(link, 0L));
             sent.put(link, state.commitId());
             if (changed.isEmpty()) {
                 return false;
             }
-            ModelUnit unit = new ModelUnit(state.storeId(), changed, receiver.options.server());
+            ModelUnit unit = new ModelUnit(
+                    PeerKey.parse(database.peerKey()),
+                    state.storeId(),
+                    receiver.receivedBy(this),
+                    changed,
+                    receiver.options.server());
             world.clock().advance(1);
             receiver.database.write("A unit", head -> head.unit(unit));
             return true;
@@ -160,7 +171,24 @@ final class ModelStore implements AutoCloseable {
 
     /** Makes the next {@link #sendTo} offer all documents, as for a receiver that has evicted some. */
     void offerAllTo(ModelStore receiver) {
-        sent.remove(List.of(database.read(Published::storeId), receiver.database.read(Published::storeId)));
+        sent.remove(linkTo(receiver));
+    }
+
+    /** Notes what a remote peer has at the start of a session. */
+    void greet(ModelStore remote) {
+        received.put(remote, receivedBy(remote).startingAt(world.clock().wallMs()));
+    }
+
+    private ReceivedCommits receivedBy(ModelStore remote) {
+        return received.getOrDefault(remote, ReceivedCommits.NONE).upTo(sent.getOrDefault(linkTo(remote), 0L));
+    }
+
+    boolean hasGreeted(ModelStore remote) {
+        return received.containsKey(remote);
+    }
+
+    private List<StoreId> linkTo(ModelStore receiver) {
+        return List.of(database.read(Published::storeId), receiver.database.read(Published::storeId));
     }
 
     /** Returns the version vectors of all documents, which show the actors and the times. */

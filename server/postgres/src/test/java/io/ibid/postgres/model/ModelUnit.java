@@ -1,18 +1,24 @@
 package io.ibid.postgres.model;
 
+import io.ibid.core.crdt.HybridClock;
+import io.ibid.core.env.PeerKey;
 import io.ibid.core.query.data.Row;
 import io.ibid.core.store.change.IncomingUnit;
 import io.ibid.core.store.change.Reception;
+import io.ibid.core.store.image.SenderReceipt;
 import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.StoreId;
+import io.ibid.core.sync.progress.ReceivedCommits;
 import io.ibid.core.value.Value;
 import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The documents that one store sends to another, under the rules of a receiver that subscribes to everything. */
-record ModelUnit(StoreId sender, List<Staged> documents, boolean isForServer) implements IncomingUnit, Reception {
+record ModelUnit(
+        PeerKey senderKey, StoreId sender, ReceivedCommits received, List<Staged> documents, boolean isForServer)
+        implements IncomingUnit, Reception {
     @Override
     public Deltas open() {
         Iterator<Staged> rest = documents.iterator();
@@ -30,6 +36,11 @@ record ModelUnit(StoreId sender, List<Staged> documents, boolean isForServer) im
             @Override
             public void close() {}
         };
+    }
+
+    @Override
+    public SenderReceipt receiptAt(long hlc) {
+        return new SenderReceipt(senderKey, sender, received.at(HybridClock.milliseconds(hlc)));
     }
 
     @Override

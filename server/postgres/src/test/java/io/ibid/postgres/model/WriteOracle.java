@@ -279,7 +279,7 @@ final class WriteOracle {
                     ? "is valid, but was rejected"
                     : null;
         }
-        if (hasLaterWrite(write)) {
+        if (hasLaterWrite(write) || hasComeWithDeletion(write, outcome)) {
             return null;
         }
         if (!hasArrived) {
@@ -325,6 +325,13 @@ final class WriteOracle {
                                 && write.column()
                                         .valuesIn(rejection.get("values"))
                                         .contains(write.value()));
+    }
+
+    /** A resync may find an update merged with another device's deletion. The row ends as if the update had come first. */
+    private boolean hasComeWithDeletion(Write write, ModelOutcome outcome) {
+        return write.step() < resyncedStep
+                && !outcome.rows().containsKey(write.row())
+                && writesTo(write.row()).anyMatch(other -> other.column() == null);
     }
 
     /** Only a fresh text shows which write it is from. An undo and the choice of Ibid bring values back on purpose. */

@@ -11,19 +11,19 @@ import java.util.List;
  * @param newest the newest commit that the peer has now
  */
 public record ReceivedCommits(List<Start> starts, long newest) {
-    static final ReceivedCommits NONE = new ReceivedCommits(List.of(), 0);
+    public static final ReceivedCommits NONE = new ReceivedCommits(List.of(), 0);
 
     private static final int STARTS_MAX = 8;
 
     /** The peer had no later commit until this time of its own clock. */
     public record Start(long remoteMs, long commit) {}
 
-    ReceivedCommits upTo(long commit) {
+    public ReceivedCommits upTo(long commit) {
         return commit > newest ? new ReceivedCommits(starts, commit) : this;
     }
 
     /** Adds a session that begins with the newest commit. */
-    ReceivedCommits startingAt(long remoteMs) {
+    public ReceivedCommits startingAt(long remoteMs) {
         List<Start> kept = new ArrayList<>(starts);
         // A later time is that of a clock which has been set back since.
         kept.removeIf(start -> start.commit == newest || start.remoteMs > remoteMs);
