@@ -2,6 +2,7 @@ package io.ibid.postgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.Json;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
@@ -9,9 +10,11 @@ import io.ibid.postgres.retry.SetAsideWrites;
 import io.ibid.postgres.session.ConnectorSession;
 import io.ibid.postgres.session.ConnectorTask;
 import io.ibid.postgres.session.TaskScheduler;
+import io.ibid.postgres.store.ConnectorThreshold;
 import io.ibid.postgres.wal.Slots;
 import io.ibid.server.feed.Connector;
 import io.ibid.server.feed.Connectors;
+import io.ibid.server.feed.FeedHosts;
 import io.ibid.server.routing.Role;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,6 +39,9 @@ class RollbackTest extends BacklogFixture {
     private Path backup;
 
     private ConnectorSession running;
+
+    /** 0 for no limit. */
+    private int copiedRowsMax;
 
     @BeforeEach
     void connectStock() throws Exception {
@@ -331,6 +337,87 @@ class RollbackTest extends BacklogFixture {
         }
     }
 
+    @ParameterizedTest
+    @Tag("long")
+    @ValueSource(ints = {1, 1 << 20})
+    void writes_that_the_lost_server_has_rejected_are_listed_again_when_they_return(int pushBytes) throws Exception {
+        try (Tuning.Scope scope = Tuning.production()
+                .with(ConnectorThreshold.CONNECTOR_PUSH_BYTES, pushBytes)
+                .install()) {
+            backUp(true);
+            sell(1, 1);
+            settle();
+            write(
+                    "UPDATE stock APPLY shelf INCREMENT BY -200 WHERE _id = 1",
+                    "UPDATE stock SET note = 'far too long' WHERE _id = 2",
+                    "INSERT INTO stock DOCUMENTS ({'_id': 4, 'shelf': -1})");
+            settle();
+            reopen(backup);
+            sell(1, 2);
+            resync(Connector.Keep.POSTGRES);
+
+            assertStock("(1,97,old)", "(2,100,old)", "(3,100,old)");
+            assertListed("{'id':1,'n':-200}", "{'id':2,'note':'far too long'}", "{'id':4}");
+        }
+    }
+
+    @ParameterizedTest
+    @Tag("long")
+    @EnumSource
+    void the_entries_of_a_log_that_postgres_has_lost_return_in_their_order(Connector.Keep keep) throws Exception {
+        postgres.snapshot();
+        for (String id : List.of("c", "a", "b")) {
+            write("INSERT INTO sales DOCUMENTS ({'_id': '" + id + "'})");
+        }
+        settle();
+        rollBackPostgres();
+        resync(keep);
+        retryAll();
+
+        assertThat(sql("SELECT id FROM sales ORDER BY place")).containsExactly("c", "a", "b");
+    }
+
+    @Test
+    @Tag("long")
+    void keeping_ibid_loses_no_pending_write_to_a_deleted_or_evicted_document() throws Exception {
+        sql("DELETE FROM stock WHERE id = 1");
+        settle();
+        sell(1, 7);
+        sell(2, 3);
+        dql("EVICT FROM stock WHERE _id = 2");
+        resync(Connector.Keep.IBID);
+
+        assertStock("(2,97,old)", "(3,100,old)");
+        assertListed("{'id':1,'n':-7}");
+    }
+
+    @Test
+    @Tag("long")
+    void a_resumed_copy_starts_over_if_postgres_has_lost_its_later_snapshot() throws Exception {
+        sql("INSERT INTO stock SELECT n, 1, 'old' FROM generate_series(4, 4100) n; TRUNCATE ibid.positions");
+        connectors.resync("shop", Connector.Keep.POSTGRES);
+        copyUpTo(2_000);
+        postgres.snapshot();
+        sql("UPDATE stock SET note = 'lost' WHERE id = 3000");
+        copyUpTo(4_000);
+        assertThat(dql("SELECT _id FROM stock WHERE note = 'lost'")).hasSize(1);
+        rollBackPostgres();
+        settle();
+
+        assertThat(dql("SELECT _id FROM stock WHERE note = 'old'")).hasSize(4_100);
+    }
+
+    /** The copy checks the host before each batch, and fails if that is barred. */
+    private void copyUpTo(int rows) throws InterruptedException {
+        copiedRowsMax = rows;
+        step(ConnectorTask.Kind.PULL);
+        copiedRowsMax = 0;
+    }
+
+    private FeedHosts hosts() {
+        return copiedRowsMax > 0 && progress().copiedRows() >= copiedRowsMax ? new FeedHosts(List.of()) : allowed;
+    }
+
     private void sell(int id, int count) {
         write("UPDATE stock APPLY shelf INCREMENT BY -%d WHERE _id = %d".formatted(count, id));
     }
@@ -389,7 +476,7 @@ class RollbackTest extends BacklogFixture {
                 return THREADS.nowMs();
             }
         };
-        connectors = new Connectors(database, () -> allowed, () -> new PostgresConnectorType(stepped));
+        connectors = new Connectors(database, this::hosts, () -> new PostgresConnectorType(stepped));
     }
 
     private void step(ConnectorTask.Kind kind) throws InterruptedException {

@@ -29,6 +29,12 @@ public final class ConnectorEvents {
         return write == null ? 0 : write.dot().hlc();
     }
 
+    /** As the other {@code timeOf}, but the entries of a log keep the order of their writing in a copy too. */
+    public static long timeOf(RowChange change) {
+        FieldWrite entry = change.table().isLog() && change.isInsert() ? decisiveWrite(change.event()) : null;
+        return entry == null ? timeOf(change.event()) : entry.dot().hlc();
+    }
+
     /** Returns what all actors of the writing device have in common. */
     public static Actor deviceOf(ConnectorEvent event) {
         FieldWrite write = decisiveWrite(event);

@@ -41,10 +41,6 @@ enum CopyRevision {
         return history == Continuity.CONTINUOUS ? RESUME : RESTART;
     }
 
-    boolean inheritsEvents() {
-        return this == INHERIT_EVENTS || this == INHERIT_AND_LIST;
-    }
-
     /** Returns the revised checkpoint, given an unused generation and the end of the feed. */
     ConnectorCheckpoint applyTo(ConnectorCheckpoint stored, String generation, Outbox.Position end) {
         CopyPlan plan = Objects.requireNonNull(stored.copy()).withoutProgress();

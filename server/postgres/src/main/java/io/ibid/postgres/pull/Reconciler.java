@@ -82,15 +82,13 @@ final class Reconciler implements Copy.Documents {
         if (revision == CopyRevision.HALT) {
             history.haltIfBroken(session.slot());
         }
-        ConnectorCheckpoint stored =
-                revision.inheritsEvents() ? InheritedRejections.list(session, sql, planned) : planned;
         ConnectorCheckpoint revised = revision.applyTo(
-                stored, UUID.randomUUID().toString(), session.feed().end());
+                planned, UUID.randomUUID().toString(), session.feed().end());
         CopyPlan plan = Objects.requireNonNull(revised.copy());
         if (!hasLedger && plan.listsLosses()) {
             revised = revised.withCopy(plan.with(CopyPlan.Undelivered.UNKNOWN));
         }
-        return revised.equals(stored) ? stored : session.store().writer().commit(stored, revised);
+        return revised.equals(planned) ? planned : session.store().writer().commit(planned, revised);
     }
 
     private ConnectorCheckpoint replaceSlot(Connection sql, Connection replication)
@@ -109,6 +107,10 @@ final class Reconciler implements Copy.Documents {
 
     private ConnectorCheckpoint compare(Connection sql, Connection replication, List<Table> tables)
             throws SQLException, InterruptedException {
+        Outbox.Position dropped = plan().dropped();
+        if (dropped != null) {
+            DroppedEvents.requeue(store, stored, dropped);
+        }
         if (mayResume(sql, tables)) {
             replaceRereads(tables);
             Copy.beginLater(sql);

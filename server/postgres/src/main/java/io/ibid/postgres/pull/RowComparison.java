@@ -116,23 +116,33 @@ public final class RowComparison {
             RowImage row,
             @Nullable ResyncLosses losses) {
         Value.Struct expected = unconfirmed.replay(head, table, key, row.fields());
-        boolean documentWins = plan().documentWins(table, row.fields() != null) && isKnown(head, key);
+        boolean documentWins = plan().documentWins(table, row.fields() != null) && canWin(head.record(key), expected);
         Record record = losses == null ? null : head.record(key);
+        RejectionListing loss = null;
         if (losses != null && record != null) {
             RowConflict conflict = losses.conflict(head, record, expected, unconfirmed);
-            RejectionListing loss = documentWins
+            loss = documentWins
                     ? losses.listing(
                             record,
                             conflict.keepingIbid(() -> ResyncLosses.versionsBefore(dropped, head, key)),
                             List.of())
                     : settleUndelivered(head, record, conflict, losses);
-            if (loss != null) {
-                documents.list(loss);
-            }
         }
-        if (documentWins) {
-            return eventFor(head, table, key, expected);
+        ConnectorEvent event =
+                documentWins ? eventFor(head, table, key, expected) : overwrite(head, documents, table, key, expected);
+        if (loss != null) {
+            documents.list(loss); // after the write, since the copy for a retry records whether the document is gone
         }
+        return event;
+    }
+
+    /** Makes a document equal to its row. Returns the event of its {@link #earlyValues}, or null. */
+    private @Nullable ConnectorEvent overwrite(
+            Image head,
+            ConnectorDocumentWriter documents,
+            Table table,
+            DocumentKey key,
+            Value.@Nullable Struct expected) {
         if (expected != null) {
             documents.unset(key, reread.resetFields());
         }
@@ -228,8 +238,8 @@ public final class RowComparison {
         return null;
     }
 
-    /** Whether the store has the document or its deletion. One that is only absent may be evicted, so its row stays. */
-    private static boolean isKnown(Image head, DocumentKey key) {
-        return head.record(key) != null;
+    /** A document that is only absent may be evicted, so its row stays. A husk can delete a row, but cannot become one. */
+    private static boolean canWin(@Nullable Record record, Value.@Nullable Struct row) {
+        return record != null && (row != null || record.isVisible(true) || record.isTombstone());
     }
 }

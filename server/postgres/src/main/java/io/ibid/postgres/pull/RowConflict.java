@@ -83,7 +83,7 @@ record RowConflict(
 
     /** @param beforePending the document or its husk without its pending events, which have outcomes of their own */
     Outcome keepingPostgres(Value.@Nullable Struct beforePending) {
-        if (document == null && row != null && hasUndeliveredRoot()) {
+        if (isExact && document == null && row != null && hasUndeliveredRoot()) {
             return new Outcome(Reason.LOST_DELETION, row, null);
         }
         if (document == null || row == null) {
@@ -98,7 +98,20 @@ record RowConflict(
             return new Outcome(
                     Reason.LOST_INSERT, null, withoutComputed(Objects.requireNonNullElse(beforePending, document)));
         }
-        return new Outcome(isExact ? Reason.LOST_UPDATE : Reason.UNVERIFIED, row, wanted);
+        return isExact
+                ? new Outcome(Reason.LOST_UPDATE, row, wanted)
+                : new Outcome(Reason.UNVERIFIED, unknownWhereChanged(row, wanted), wanted);
+    }
+
+    /** A retry replaces only the values that its write has seen, so it refuses a write from this document. */
+    private Value.Struct unknownWhereChanged(Value.Struct before, Value.Struct after) {
+        Value.Struct unknown = before;
+        for (String column : layout.columns.values()) {
+            unknown = ColumnValues.areSame(before.get(column), after.get(column))
+                    ? unknown
+                    : unknown.with(column, ColumnValues.UNKNOWN);
+        }
+        return unknown;
     }
 
     private Outcome withoutRow(Value.Struct values) {

@@ -82,6 +82,7 @@ final class LargeCommit {
     private final Collisions collisions;
     private final Orphans orphans;
     private final StaleWrites staleWrites;
+    private final LostRejections lostRejections;
     private final Set<Table> written = new HashSet<>();
 
     /** The sequence numbers of the events that are attempted, in the order of their commits and then of their writing. */
@@ -121,6 +122,7 @@ final class LargeCommit {
         this.collisions = collisions;
         this.orphans = orphans;
         this.staleWrites = staleWrites;
+        this.lostRejections = new LostRejections(session, from);
     }
 
     /**
@@ -223,8 +225,12 @@ final class LargeCommit {
                 mustRepeat.set(true);
             } else {
                 gate.reject(sql, rejected);
+                lostRejections.mark(sql, rejected);
             }
         });
+        if (!mustRepeat.get()) {
+            lostRejections.record(sql, List.of());
+        }
         return !mustRepeat.get();
     }
 
@@ -248,6 +254,9 @@ final class LargeCommit {
         order = LongStream.rangeClosed(from.confirmed().sequence() + 1, end).toArray();
         forEachPart(sequence -> true, part -> {
             pushed.putAll(session.ledger().findPushed(sql, part));
+            lostRejections
+                    .find(sql, part, pushed)
+                    .forEach((change, refusal) -> refusals.put(change.sequence(), refusal));
             session.ledger().record(sql, part);
             KeySequences.warnOfReachableKeys(session, sql, part);
             staleWrites.find(sql, DuplicateWrites.remove(part, pushed)).forEach((change, refusal) -> {
@@ -261,8 +270,7 @@ final class LargeCommit {
                 written.add(change.change().table());
                 boolean startsCommit = commit.getAndSet(change.commit()) != change.commit();
                 long commitStart = startsCommit ? change.sequence() : places.getLast().commitStart;
-                places.add(new Place(
-                        commitStart, ConnectorEvents.timeOf(change.change().event()), change.sequence()));
+                places.add(new Place(commitStart, ConnectorEvents.timeOf(change.change()), change.sequence()));
                 if (!change.change().isLoss() && KeptRows.moves(change.change(), constraints)) {
                     moves.put(change.sequence(), change.key());
                 }

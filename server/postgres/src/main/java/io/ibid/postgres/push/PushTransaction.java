@@ -4,6 +4,7 @@ import io.ibid.core.store.image.ConnectorEvent;
 import io.ibid.postgres.change.PendingChange;
 import io.ibid.postgres.change.Refusal;
 import io.ibid.postgres.session.ConnectorSession;
+import io.ibid.postgres.session.PushLedger;
 import io.ibid.postgres.store.ConnectorCheckpoint;
 import io.ibid.postgres.store.ConnectorFeed;
 import io.ibid.postgres.table.Table;
@@ -61,11 +62,14 @@ final class PushTransaction {
             return pushWhole(ordered);
         }
         List<PendingChange> changes = changes(session.tables());
-        changes = DuplicateWrites.remove(changes, session.ledger().findPushed(sql, changes));
+        Map<Long, List<PushLedger.@Nullable Entry>> pushed = session.ledger().findPushed(sql, changes);
+        LostRejections lostRejections = new LostRejections(session, from);
+        Map<PendingChange, Refusal> rejectedBefore = lostRejections.find(sql, changes, pushed);
+        changes = DuplicateWrites.remove(changes, pushed);
         KeySequences.warnOfReachableKeys(session, sql, changes);
         changes = collisions.mark(sql, changes, feed.lastSequence());
         // The events are converted before the transaction, which must not be idle for long.
-        List<PendingChange> attempted = new ArrayList<>(gate.combine(changes));
+        List<PendingChange> attempted = new ArrayList<>(gate.combine(LostRejections.without(changes, rejectedBefore)));
         Map<PendingChange, Refusal> stale = staleWrites.removeStale(sql, attempted);
         Map<String, Table> tables = session.tables();
         PushBatch batch = new PushBatch(
@@ -77,6 +81,7 @@ final class PushTransaction {
         if (session.positions().advance(sql, from, end)) {
             Map<PendingChange, Refusal> refusals = batch.apply(queue);
             refusals.putAll(stale);
+            refusals.putAll(rejectedBefore);
             boolean mayNeedLaterRows = refusals.values().stream().anyMatch(Refusal::mayDependOnOtherRows)
                     || (refusals.containsValue(Refusal.NO_ROW)
                             && from.confirmed().sequence() < from.copyEnd());
@@ -97,6 +102,8 @@ final class PushTransaction {
                     && gate.holdBack(refusals, changes, () -> changes(tables))) {
                 refusals.keySet().removeIf(gate::isHeld);
                 gate.reject(sql, refusals);
+                lostRejections.mark(sql, refusals);
+                lostRejections.record(sql, changes.stream().filter(gate::isHeld).toList());
                 session.ledger().record(sql, gate.withoutHeld(changes));
                 commit(events.size());
             } else {

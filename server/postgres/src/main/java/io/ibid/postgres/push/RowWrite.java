@@ -59,13 +59,7 @@ final class RowWrite {
 
     /** @param upserts see {@link RowStatement#of} */
     RowWrite(PendingChange whole, long commitStart, Map<List<Column>, String> upserts) {
-        this(
-                whole,
-                commitStart,
-                whole.change(),
-                ConnectorEvents.timeOf(whole.change().event()),
-                null,
-                upserts);
+        this(whole, commitStart, whole.change(), ConnectorEvents.timeOf(whole.change()), null, upserts);
     }
 
     private RowWrite(

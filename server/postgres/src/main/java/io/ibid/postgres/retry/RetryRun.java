@@ -17,6 +17,7 @@ import io.ibid.postgres.reference.ReferenceCheck;
 import io.ibid.postgres.retry.RetryDecision.Fact;
 import io.ibid.postgres.session.ConnectorSession;
 import io.ibid.postgres.session.PushLedger;
+import io.ibid.postgres.session.RejectionMarks;
 import io.ibid.postgres.store.ConnectedDocuments;
 import io.ibid.postgres.store.ConnectorCheckpoint;
 import io.ibid.postgres.store.ConnectorDocumentWriter;
@@ -250,6 +251,7 @@ final class RetryRun {
             RowChange change = changeOf(Objects.requireNonNull(RejectedWrite.find(keys, head, id)));
             if (documents.tryWrite(change.table(), change.event().key(), decision.wanted()) == null) {
                 documents.noteRetried(RejectionListing.sequenceOf(id), change.event());
+                marks.add(RejectionMarks.ofRetry(change.event()));
                 marks.add(RetryLedger.markOf(RejectionListing.sequenceOf(id), change));
             } else {
                 outcome = RetryOutcome.UNFIT;

@@ -1,6 +1,5 @@
 package io.ibid.postgres.session;
 
-import io.ibid.core.store.image.ConnectorEvent;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.value.Json;
 import io.ibid.postgres.change.Refusal;
@@ -17,7 +16,6 @@ import java.util.Collection;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -162,29 +160,30 @@ public record Positions(String slot) {
                 stored.confirmed().sequence());
     }
 
-    /** Returns the final rejections among consecutive events, if PostgreSQL has had the same documents under their numbers. */
-    public List<Outcome> findRejections(Connection sql, String generation, long after, List<ConnectorEvent> events)
+    /** Returns why a document's event was last rejected under a sequence number, or null if that was in this generation. */
+    public @Nullable Refusal formerRefusal(Connection sql, String generation, DocumentKey key, long sequence)
             throws SQLException {
-        return Sql.query(
+        record Stored(String generation, String id, Refusal refusal) {}
+        String id = toAscii(Json.write(key.id().value()));
+        Stored last = Sql.query(
                         sql,
-                        "SELECT sequence, sql_state, constraint_name, message, collection, id FROM ibid.rejections WHERE connector = ?"
-                                + " AND generation = ? AND sequence > ? AND sequence <= ? ORDER BY sequence",
-                        row -> {
-                            Outcome outcome = Outcome.of(new WalMessage.Rejected(
-                                    slot, row.getLong(1), row.getString(2), row.getString(3), row.getString(4)));
-                            DocumentKey key = events.get((int) (outcome.sequence() - after - 1))
-                                    .key();
-                            boolean isSame = key.collection().equals(row.getString(5))
-                                    && toAscii(Json.write(key.id().value())).equals(toAscii(row.getString(6)));
-                            return isSame && !outcome.waits() ? Optional.of(outcome) : Optional.<Outcome>empty();
-                        },
+                        "SELECT generation, id, sql_state, constraint_name, message FROM ibid.rejections WHERE connector = ?"
+                                + " AND sequence = ? AND collection = ? AND sql_state NOT LIKE '" + WAITS
+                                + "%' ORDER BY rejected_at DESC",
+                        row -> new Stored(
+                                row.getString(1),
+                                toAscii(row.getString(2)),
+                                Refusal.stored(row.getString(3), row.getString(4), row.getString(5))),
                         slot,
-                        generation,
-                        after,
-                        after + events.size())
+                        sequence,
+                        key.collection())
                 .stream()
-                .flatMap(Optional::stream)
-                .toList();
+                .filter(row -> row.id.equals(id))
+                .findFirst()
+                .orElse(null);
+        return last == null || last.generation.equals(generation)
+                ? null
+                : new Refusal(last.refusal.sqlState(), last.refusal.constraint(), last.refusal.message());
     }
 
     /** Removes the rows of waiting events after a sequence number that the pull has stored. */

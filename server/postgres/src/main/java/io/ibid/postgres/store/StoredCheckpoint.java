@@ -66,7 +66,8 @@ public final class StoredCheckpoint {
         } else if (keepsPostgres) {
             return old.withCopy(events.isRestored(image) ? plan.with(CopyPlan.FeedState.RESTORED) : plan);
         } else if (plan.kind() == CopyPlan.Kind.KEEP_IBID) {
-            plan = plan.droppingFrom(old.confirmed());
+            Outbox.Position dropped = unfinished == null ? null : unfinished.dropped();
+            plan = plan.droppingFrom(Objects.requireNonNullElse(dropped, old.confirmed()));
         }
         Outbox.Position start = plan.kind() == CopyPlan.Kind.FIRST
                 ? outbox.first()

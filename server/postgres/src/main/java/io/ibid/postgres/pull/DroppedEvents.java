@@ -1,0 +1,69 @@
+package io.ibid.postgres.pull;
+
+import io.ibid.core.store.image.ConnectorEvent;
+import io.ibid.core.store.image.Outbox;
+import io.ibid.postgres.change.ConnectorEvents;
+import io.ibid.postgres.change.WaitingWrite;
+import io.ibid.postgres.store.ConnectorCheckpoint;
+import io.ibid.postgres.store.ConnectorStore;
+import io.ibid.postgres.waiting.RetryMarker;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * A resync that keeps Ibid drops the pending events, because the documents include them. This adds those to the feed again
+ * that no document includes. Stateless.
+ */
+final class DroppedEvents {
+    private DroppedEvents() {}
+
+    /** Must precede the comparison. The next attempt of an interrupted copy adds only the rest. */
+    static void requeue(ConnectorStore store, ConnectorCheckpoint stored, Outbox.Position start)
+            throws InterruptedException {
+        Unconfirmed pending = new Unconfirmed(store.feed(), stored.confirmed());
+        for (Outbox.Position at = start; stored.confirmed().isAfter(at); ) {
+            List<ConnectorEvent> batch = new ArrayList<>();
+            long last = Math.min(
+                    stored.confirmed().sequence(),
+                    at.sequence() + store.feed().events(at).size());
+            at = store.feed().readUpTo(at, last, event -> batch.add(ConnectorEvent.decode(event)));
+            List<ConnectorEvent> missing = store.feed().read(image -> {
+                pending.catchUp(image);
+                return batch.stream()
+                        .filter(event -> isOutsideDocument(event, image.record(event.key()) == null))
+                        .map(DroppedEvents::checkedByLedger)
+                        .distinct()
+                        .filter(event -> pending.eventsOf(image, event.key()).noneMatch(event::equals))
+                        .toList();
+            });
+            if (!missing.isEmpty()) {
+                store.configuration()
+                        .extendRetention(
+                                missing.stream().mapToLong(WaitingWrite::sizeOf).sum());
+                store.writer().append(stored, head -> missing);
+            }
+        }
+    }
+
+    private static boolean isOutsideDocument(ConnectorEvent event, boolean isEvicted) {
+        boolean isLosingInsert =
+                event.concurrentInsert() != null && event.writes().isEmpty();
+        boolean isWrite = RetryMarker.of(event) == null && event.commit() != ConnectorEvents.COPY_COMMIT;
+        return isWrite
+                && (isEvicted || isLosingInsert || event.isHusk() || event.origin() == ConnectorEvent.Origin.LOSS);
+    }
+
+    /** An unconfirmed push may have applied the event, and the push looks for duplicates only among merges. */
+    private static ConnectorEvent checkedByLedger(ConnectorEvent event) {
+        return event.origin() == ConnectorEvent.Origin.STORE
+                ? new ConnectorEvent(
+                        event.commit(),
+                        event.key(),
+                        event.before(),
+                        event.after(),
+                        event.isHusk(),
+                        ConnectorEvent.Origin.MERGE,
+                        event.writes())
+                : event;
+    }
+}
