@@ -148,6 +148,40 @@ class OrphansTest extends BacklogFixture {
         assertThat(rows("extras")).containsExactly("(x,a)");
     }
 
+    @Test
+    @Tag("long")
+    void a_key_that_the_device_uses_again_gets_only_the_later_children() throws Exception {
+        connectInvoices();
+        sql("ALTER TABLE invoices ADD CONSTRAINT known CHECK (name <> 'Ann')");
+        offline(BAD, item("first"));
+        sync();
+        offline(ANN, item("second"));
+        sync();
+        sql("ALTER TABLE invoices DROP CONSTRAINT known");
+        dql("DELETE FROM connector_rejections WHERE `constraint` = 'named'");
+
+        assertThat(retryAll()).isEqualTo(2);
+        offline(item("third"));
+        sync();
+        assertThat(rows("items")).containsExactly(OLD, "(second,2,)", "(third,2,)");
+    }
+
+    @Test
+    @Tag("long")
+    void a_relay_that_has_the_rejection_does_not_vouch_for_the_inserter() throws Exception {
+        connectInvoices();
+        offline(ANN);
+        deliverBlindly(BOB);
+        try (OpenDatabase relay = openOther()) {
+            relay.subscribe("SELECT * FROM items", Value.Struct.EMPTY);
+            relay.sync().start(List.of("127.0.0.1:0"), database.sync().listening());
+            awaitOn(relay, "SELECT * FROM items");
+            offline(item("a"));
+            device.sync().start(List.of(), relay.sync().listening());
+            awaitRejected("invoices 23505", "items IB007");
+        }
+    }
+
     private void retry(String collection) throws Exception {
         Value listed = dql("SELECT _id FROM connector_rejections WHERE _id.collection = '" + collection + "'")
                 .getFirst();

@@ -152,6 +152,22 @@ class SafeRetryTest extends BacklogFixture {
         assertThat(sql("SELECT id FROM t WHERE id > 3")).containsExactly("5");
     }
 
+    @Test
+    @Tag("long")
+    void an_increment_does_not_reach_the_next_row_of_its_sequence_key() throws Exception {
+        sql("CREATE TABLE t (id serial PRIMARY KEY, n int CHECK (n > 0)); INSERT INTO t (n) VALUES (5), (5)");
+        connectTables("{'t':{'counters':['n']}}");
+        offline("UPDATE t APPLY n INCREMENT BY -7");
+        sync();
+        sql("DELETE FROM t WHERE id = 1; UPDATE t SET n = 50; ALTER SEQUENCE t_id_seq RESTART");
+        awaitDocuments("SELECT n FROM t", "{'n':50}");
+        sql("INSERT INTO t (n) VALUES (50)");
+        awaitDocuments("SELECT n FROM t", "{'n':50}", "{'n':50}");
+
+        assertThat(retryAll()).isOne();
+        assertThat(rows("t")).containsExactly("(1,50)", "(2,43)");
+    }
+
     private void start(Path data) {
         database = OpenDatabase.open(DatabaseOptions.server(data, "demo"));
         connectors = new Connectors(database, () -> allowed);

@@ -105,7 +105,7 @@ public final class Pusher implements ConnectorTask {
             onConfirmed(push, from);
         }
         long acknowledgementMs = acknowledgeIfDue(from);
-        requests.serveIfDue();
+        requests.serveIfDue(sql);
         long roundMs = rounds.advance(from);
         List<ConnectorEvent> events = nextBatch(from.confirmed());
         if (events.isEmpty()) {

@@ -192,7 +192,9 @@ public final class ReferenceCheck {
                         && !isOwnRow
                         && insert.document().equals(change.event().key());
                 UnappliedInsert last = lastRetryOf(insert, rivals);
-                if (isItself || (isOwnRow && !row.mayExist())) {
+                if (isItself
+                        || (isOwnRow && !row.mayExist())
+                        || isSuperseded(insert, rivals, reference.key.dotsIn(change))) {
                     continue;
                 }
                 boolean isSame = isSameRow(image, last, row);
@@ -222,6 +224,16 @@ public final class ReferenceCheck {
             senders.clear();
         }
         return senders.computeIfAbsent(receipt.store(), store -> RemotePeer.deriveActors(receipt.sender(), store));
+    }
+
+    /** Whether the writer of a reference had inserted the document anew, so that the later insert decides alone. */
+    private static boolean isSuperseded(UnappliedInsert insert, List<UnappliedInsert> rivals, List<Dot> reference) {
+        return rivals.stream()
+                .anyMatch(later -> later.document().equals(insert.document())
+                        && later.hlc() > insert.hlc()
+                        && reference.stream()
+                                .allMatch(dot -> dot.hlc() >= later.hlc()
+                                        && Author.prefixOf(dot.actor()).equals(later.author())));
     }
 
     /** Follows an insert through those of its retries that are unapplied too. */

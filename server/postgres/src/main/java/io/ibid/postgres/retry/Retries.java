@@ -20,7 +20,6 @@ import io.ibid.postgres.store.ConnectorDocumentWriter;
 import io.ibid.postgres.store.ConnectorEntries;
 import io.ibid.postgres.store.RejectedWrite;
 import io.ibid.postgres.store.UnappliedInsert;
-import io.ibid.postgres.table.Sql;
 import io.ibid.postgres.waiting.WaitingWrites;
 import io.ibid.server.feed.Connector;
 import java.sql.Connection;
@@ -39,9 +38,6 @@ public final class Retries {
     static final int REQUEST_MAX = 100_000;
 
     private static final int PAGE = 1_000;
-
-    /** A locked table must not hold up the push, whose thread serves the requests of apps. */
-    private static final String TIMEOUT = "SET lock_timeout = 250";
 
     private final ConnectorSession session;
     private final ConnectorEntries keys;
@@ -115,14 +111,8 @@ public final class Retries {
     }
 
     /** Retries rejections in the order of their writes, removes the app's requests for them, and returns the results. */
-    List<RetryOutcome> retry(List<DocumentId> rejections) throws SQLException, InterruptedException {
-        if (rejections.isEmpty()) {
-            return List.of();
-        }
-        try (Connection sql = session.connect()) {
-            Sql.execute(sql, TIMEOUT);
-            return new RetryRun(session, sql).run(rejections);
-        }
+    List<RetryOutcome> retry(Connection sql, List<DocumentId> rejections) throws SQLException, InterruptedException {
+        return rejections.isEmpty() ? List.of() : new RetryRun(session, sql).run(rejections);
     }
 
     void write(BiConsumer<Image, ConnectorDocumentWriter> writing) throws InterruptedException {

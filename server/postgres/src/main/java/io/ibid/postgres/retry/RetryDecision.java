@@ -33,6 +33,9 @@ record RetryDecision(RetryOutcome outcome, Value.@Nullable Struct wanted) {
         UNDONE,
         EVICTED,
 
+        /** Its row was deleted, and a new one has its sequence key. */
+        KEY_REUSED,
+
         /** It means the row of an insert that PostgreSQL lacks. */
         ORPHANED,
 
@@ -100,6 +103,8 @@ record RetryDecision(RetryOutcome outcome, Value.@Nullable Struct wanted) {
             return RetryOutcome.RESYNCED;
         } else if (increments && facts.contains(Fact.INCLUDED)) {
             return RetryOutcome.INCLUDED;
+        } else if (facts.contains(Fact.KEY_REUSED)) {
+            return RetryOutcome.EXISTS;
         } else if (facts.contains(Fact.ORPHANED)) {
             return RetryOutcome.ORPHANED;
         }

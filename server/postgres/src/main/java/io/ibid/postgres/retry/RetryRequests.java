@@ -8,6 +8,7 @@ import io.ibid.postgres.session.ConnectorSession;
 import io.ibid.postgres.store.ConnectedDocuments;
 import io.ibid.postgres.store.RejectedWrite;
 import io.ibid.server.feed.Connector;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +40,7 @@ public final class RetryRequests {
         this.sweptAtMs = lookedAtMs;
     }
 
-    public void serveIfDue() throws SQLException, InterruptedException {
+    public void serveIfDue(Connection sql) throws SQLException, InterruptedException {
         long nowMs = session.scheduler().monotonicMs();
         if (nowMs - lookedAtMs < LOOK_MS) {
             return;
@@ -55,7 +56,8 @@ public final class RetryRequests {
         List<Value> requests =
                 ConnectedDocuments.ids(session.feed().database(), Connector.RETRIES, lastRequest, Retries.REQUEST_MAX);
         lastRequest = requests.size() < Retries.REQUEST_MAX ? null : requests.getLast();
-        retries.retry(requests.stream().filter(this::isDue).map(DocumentId::of).toList());
+        retries.retry(
+                sql, requests.stream().filter(this::isDue).map(DocumentId::of).toList());
         if (!dismissed.isEmpty()) {
             retries.removeDismissed(dismissed);
         }

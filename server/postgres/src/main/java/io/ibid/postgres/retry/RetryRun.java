@@ -1,5 +1,6 @@
 package io.ibid.postgres.retry;
 
+import io.ibid.core.crdt.Arrivals;
 import io.ibid.core.crdt.UndoActors;
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.store.image.ConnectorEvent;
@@ -37,6 +38,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.IntStream;
 
 /**
  * Serves one request for retries. It first reads what PostgreSQL knows of them, and then decides and writes them in
@@ -209,6 +211,10 @@ final class RetryRun {
         Record record = head.record(key);
         long sequence = RejectionListing.sequenceOf(id);
         Set<Fact> facts = new HashSet<>(known);
+        note(
+                facts,
+                Fact.KEY_REUSED,
+                record != null && changeOf(write).table().hasSequenceKey() && isNewRow(head, record, write));
         note(facts, Fact.HAD_NO_ROW, write.hadNoRow());
         note(facts, Fact.RESTORED, Retries.isRestored(head, write));
         note(
@@ -228,6 +234,17 @@ final class RetryRun {
                         && sequence < RetryNote.find(keys, head, key).restoredSequence());
         note(facts, Fact.ORPHANED, !arePassing(parentsOf(head, id, write), passing));
         return RetryDecision.of(changeOf(write), write.replaced(), ConnectedDocuments.document(head, key), facts);
+    }
+
+    /** Whether a document was inserted after a rejection, and neither by an undo nor by a retry. */
+    private boolean isNewRow(Image head, Record record, RejectedWrite write) {
+        List<Long> retries = RetryNote.find(keys, head, record.key()).retryHlcs();
+        Arrivals events = record.document().arrivals();
+        return record.isVisible(true)
+                && IntStream.range(0, events.size())
+                        .allMatch(i -> events.commit(i) > write.commit()
+                                && !UndoActors.contains(events.dot(i).actor())
+                                && !retries.contains(events.dot(i).hlc()));
     }
 
     private static boolean arePassing(List<ReferenceCheck.Parent> parents, Set<DocumentId> passing) {

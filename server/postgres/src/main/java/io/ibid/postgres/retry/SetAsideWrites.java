@@ -12,11 +12,13 @@ import io.ibid.postgres.change.WaitingWrite;
 import io.ibid.postgres.session.ConnectorSession;
 import io.ibid.postgres.session.SqlErrors;
 import io.ibid.postgres.store.RejectedWrite;
+import io.ibid.postgres.table.Sql;
 import io.ibid.postgres.waiting.WaitingWrites;
 import io.ibid.server.feed.Connector;
 import io.ibid.server.feed.UnappliedWrites;
 import io.ibid.server.http.Failure;
 import io.ibid.server.http.Fields;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -77,8 +79,9 @@ public record SetAsideWrites(ConnectorSession session) implements UnappliedWrite
     }
 
     private List<RetryOutcome> retryAll(List<DocumentId> rejections) throws InterruptedException {
-        try {
-            return new Retries(session).retry(rejections);
+        try (Connection sql = session.connect()) {
+            Sql.execute(sql, "SET lock_timeout = '2s'");
+            return new Retries(session).retry(sql, rejections);
         } catch (SQLException e) {
             throw Fields.invalid(
                     "cannot retry: " + SqlErrors.describe(e) + "; repeat the request when PostgreSQL responds");

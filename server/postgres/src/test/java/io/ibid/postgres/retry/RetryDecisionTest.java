@@ -55,6 +55,7 @@ class RetryDecisionTest {
             husk   |             | n:-7        | n:93        | RESTORED       | ARRIVED        |
             husk   |             | n:-7        | n:100       |                | RETRIED        | n:93
             husk   |             | n:-7        |             | HAD_NO_ROW     | GONE           |
+            husk   |             | n:-7        | n:5         | KEY_REUSED     | EXISTS         |
             husk   |             | v:2         | v:1         |                | CHANGED        |
             again  |             | n:-7        | n:97        |                | UNKNOWN_AMOUNT |
             loss   | v:3         | v:2         | v:3         |                | CHANGED        |
