@@ -182,6 +182,23 @@ class OrphansTest extends BacklogFixture {
         }
     }
 
+    @Test
+    @Tag("long")
+    void a_writer_that_has_both_inserts_means_the_one_that_the_document_shows() throws Exception {
+        connectInvoices();
+        pullBob();
+        connectors.close();
+        dql(item("bob"));
+        offline(ANN);
+        deliver();
+        disconnect();
+        awaitDocuments("SELECT name FROM invoices WHERE _id = 2", "{'name':'Ann'}");
+        dql(item("a"));
+        deliverBlindly("SELECT 1");
+        awaitRejected("invoices 23505", "items IB007");
+        assertThat(rows("items")).containsExactly("(bob,2,)", OLD);
+    }
+
     private void retry(String collection) throws Exception {
         Value listed = dql("SELECT _id FROM connector_rejections WHERE _id.collection = '" + collection + "'")
                 .getFirst();

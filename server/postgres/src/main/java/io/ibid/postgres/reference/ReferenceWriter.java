@@ -81,6 +81,14 @@ record ReferenceWriter(long hlc, Predicate<Actor> ownActors, long knownCommit, b
                     && (!hasMade(insert) || dot.hlc() > insert.hlc())) {
                 return Holder.OWN;
             }
+            // Until the rejection, a document with both inserts shows the later one.
+            if (undone.isPresent()
+                    && i == inserts.size() - 1
+                    && dot.hlc() <= hlc
+                    && arrived <= knownCommit
+                    && knownCommit < undone.getAsLong()) {
+                return Holder.UNSEEN;
+            }
             hasRival |= undone.isPresent();
             shownSince = Math.min(shownSince, undone.isPresent() && dot.hlc() <= hlc ? undone.getAsLong() : arrived);
         }
