@@ -107,6 +107,12 @@ final class RejectionOracle {
             // It has a counter or a list, whose retry the workload checks.
             return !isOfResync || oracle.mayPostgresHaveLost();
         }
+        if (!isOfResync
+                && Stream.of(world.schema().sold, world.schema().parts)
+                        .anyMatch(column ->
+                                !column.valuesIn(rejection.get("values")).contains(Value.MISSING))) {
+            return true;
+        }
         // A retry would write each value over the row's.
         return isOfResync && outcome.rows().containsKey(row) ? !losses.contains(false) : losses.contains(true);
     }

@@ -327,11 +327,18 @@ final class WriteOracle {
                                         .contains(write.value()));
     }
 
-    /** A resync may find an update merged with another device's deletion. The row ends as if the update had come first. */
+    /**
+     * An update may reach PostgreSQL together with the deletion of its row, if it has waited or if a resync finds both.
+     * The row then ends as if the update had come first.
+     */
     private boolean hasComeWithDeletion(Write write, ModelOutcome outcome) {
-        return write.step() < resyncedStep
-                && !outcome.rows().containsKey(write.row())
-                && writesTo(write.row()).anyMatch(other -> other.column() == null);
+        Row row = write.row();
+        boolean mayHaveWaited = writesTo(row).anyMatch(other -> other.validity() == Validity.INVALID)
+                && writesTo(row).anyMatch(other -> other.column() == null);
+        boolean mayBeResynced = write.step() < resyncedStep
+                && (!isOwned(row) || isRemoved(row))
+                && !outcome.versionsOf(row).isEmpty();
+        return (mayHaveWaited || mayBeResynced) && !outcome.rows().containsKey(row);
     }
 
     /** Only a fresh text shows which write it is from. An undo and the choice of Ibid bring values back on purpose. */
