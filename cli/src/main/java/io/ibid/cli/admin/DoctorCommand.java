@@ -147,7 +147,7 @@ public final class DoctorCommand implements Callable<Integer> {
         }
     }
 
-    /** Returns null for a peer, a cluster and an earlier release. */
+    /** Returns null for a peer, a cluster without an archive, and an earlier release. */
     private static Value.@Nullable Struct backupStatus(ApiClient api) {
         Value.Struct status = api.getIfAvailable("backup-status");
         return status != null && Value.of(true).equals(status.get("monitored")) ? status : null;
@@ -175,7 +175,8 @@ public final class DoctorCommand implements Callable<Integer> {
         if (backups != null) {
             String archive = backups.get("archiveLagMs") instanceof Value.Int(long ms) ? span(ms) + " behind" : "none";
             String backup = backups.get("backupAgeMs") instanceof Value.Int(long ms) ? span(ms) + " ago" : "none";
-            out.println("Archive: " + archive + "." + verification(backups) + " Last backup: " + backup + ".");
+            out.println("Archive: " + archive + "." + verification(backups)
+                    + (Value.of(false).equals(backups.get("recordsBackups")) ? "" : " Last backup: " + backup + "."));
         }
     }
 

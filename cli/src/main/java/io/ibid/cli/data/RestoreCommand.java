@@ -6,11 +6,14 @@ import io.ibid.cli.options.S3Options;
 import io.ibid.cli.terminal.Console;
 import io.ibid.cluster.archive.ArchiveRestore;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.store.Checkpoint;
+import io.ibid.runtime.encryption.DataCipher;
 import io.ibid.server.auth.RestoredCredentials;
 import io.ibid.server.backup.BackupFile;
 import io.ibid.server.backup.Manifest;
 import io.ibid.server.backup.Restore;
 import io.ibid.server.database.RestorePoint;
+import io.ibid.server.feed.RestoredConnectors;
 import io.ibid.transfer.message.CommandFailure;
 import io.ibid.transfer.message.FileErrors;
 import io.ibid.transfer.message.Printable;
@@ -22,6 +25,7 @@ import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -76,14 +80,16 @@ public final class RestoreCommand implements Callable<Integer> {
     @Option(
             names = "--database",
             paramLabel = "ID",
-            description = "The database whose commit --commit names. Default: the main database.")
+            description =
+                    "The database whose commit --commit names. Default: the main database. Of a cluster's archive, only this database is restored.")
     private @Nullable String database;
 
     @Option(
             names = {"--branch", "--timeline"},
             paramLabel = "ID",
-            description = "The branch to restore, if the archive has several. Without it, the restore lists them.")
-    private @Nullable String branch;
+            description =
+                    "The branch to restore, if the archive has several. Without it, the restore lists them. Repeatable for the databases of a cluster.")
+    private List<String> branches = new ArrayList<>();
 
     @Option(
             names = "--partial",
@@ -144,10 +150,15 @@ public final class RestoreCommand implements Callable<Integer> {
         if ((file == null) == (archive == null)) {
             throw CommandFailure.usage("give either a backup FILE or --archive DIR|URL");
         }
-        if (database != null && commit == null) {
-            throw CommandFailure.usage("--database needs --commit; a restore always has all databases");
-        }
         try {
+            if (database != null && commit == null && !isOfCluster()) {
+                throw CommandFailure.usage(
+                        "--database needs --commit; a restore always has all databases, except from a cluster's archive");
+            }
+            if (branches.size() > 1 && !isOfCluster()) {
+                throw CommandFailure.usage(
+                        "give --branch once; only the databases of a cluster have branches of their own");
+            }
             if (file != null) {
                 restoreFile(file);
             } else if (archive != null) {
@@ -161,8 +172,14 @@ public final class RestoreCommand implements Callable<Integer> {
         }
     }
 
+    private boolean isOfCluster() {
+        return archive != null
+                && ArchiveRestore.isOfCluster(
+                        s3.opener("--archive", archive, System.getenv()).get());
+    }
+
     private void restoreFile(Path source) throws IOException {
-        if (until != null || commit != null || branch != null) {
+        if (until != null || commit != null || !branches.isEmpty()) {
             throw CommandFailure.usage(
                     "--until, --commit and --branch need --archive, because a backup file holds one moment");
         }
@@ -178,7 +195,7 @@ public final class RestoreCommand implements Callable<Integer> {
         }
         try (BackupFile backup = BackupFile.open(source, encryption.key())) {
             warnIfPlain(backup.isEncrypted());
-            List<String> notes = Restore.run(backup, data, onDamage(), credentials());
+            List<String> notes = Restore.run(backup, data, onDamage(), amendment());
             Manifest manifest = backup.manifest();
             manifest.databaseIds().forEach(this::giveToOwner);
             report(notes, List.of(restored(BackupCommand.describe(manifest), manifest.createdAt())));
@@ -188,7 +205,13 @@ public final class RestoreCommand implements Callable<Integer> {
 
     private void restoreArchive(String location) throws IOException {
         ArchiveRestore.Request request = new ArchiveRestore.Request(
-                point(), database, branch, encryption.key(), onDamage(), credentials(), acceptsPartial);
+                point(),
+                database,
+                branches.isEmpty() ? null : String.join(",", branches),
+                encryption.key(),
+                onDamage(),
+                amendment(),
+                acceptsPartial);
         ArchiveRestore.Result result;
         try (RestoreProgress progress = new RestoreProgress(spec.commandLine().getErr(), Console.showsProgress())) {
             result = ArchiveRestore.run(
@@ -230,9 +253,24 @@ public final class RestoreCommand implements Callable<Integer> {
         return salvage ? Restore.OnDamage.SALVAGE : Restore.OnDamage.REFUSE;
     }
 
-    private RestoredCredentials credentials() {
-        return new RestoredCredentials(
-                voidsCredentials, holdsLogins, Instant.now().truncatedTo(ChronoUnit.MILLIS));
+    private Restore.Amendment amendment() {
+        return new WithConnectorNotes(new RestoredCredentials(
+                voidsCredentials, holdsLogins, Instant.now().truncatedTo(ChronoUnit.MILLIS)));
+    }
+
+    private record WithConnectorNotes(Restore.Amendment credentials) implements Restore.Amendment {
+        @Override
+        public List<String> apply(String databaseId, Path folder, DataCipher cipher, Checkpoint store)
+                throws IOException {
+            List<String> notes = new ArrayList<>(credentials.apply(databaseId, folder, cipher, store));
+            notes.addAll(RestoredConnectors.notes(databaseId, store));
+            return notes;
+        }
+
+        @Override
+        public String name() {
+            return credentials.name();
+        }
     }
 
     private void warnIfPlain(boolean isEncrypted) {

@@ -69,17 +69,29 @@ public final class S3Options {
                             + " or EKS Pod Identity) or instance (EC2). Without it, no such service is contacted.")
     private @Nullable String role;
 
+    private boolean hasBucket;
+
+    /** Declares a location that a command will open. If it is a bucket, the command's other locations may be folders. */
+    public void expect(@Nullable String location) {
+        hasBucket |= location != null && isUrl(location);
+    }
+
+    private static boolean isUrl(String location) {
+        return location.matches("(?s)[A-Za-z][A-Za-z0-9+.-]+:/.*");
+    }
+
     /** Rejects these options, because the named option has no bucket. */
     public void requireAbsent(String option) {
-        if (Stream.of(endpoint, region, accessKey, secretKey, credentialsFile, role)
-                .anyMatch(Objects::nonNull)) {
+        if (!hasBucket
+                && Stream.of(endpoint, region, accessKey, secretKey, credentialsFile, role)
+                        .anyMatch(Objects::nonNull)) {
             throw CommandFailure.usage("the --s3-* options need " + option + " s3://BUCKET[/PREFIX]");
         }
     }
 
     /** Checks the value of an option that names a folder or a bucket, and returns what opens that store. */
     public Supplier<ObjectStore> opener(String option, String location, Map<String, String> environment) {
-        if (!location.matches("(?s)[A-Za-z][A-Za-z0-9+.-]+:/.*")) {
+        if (!isUrl(location)) {
             requireAbsent(option);
             Path folder = path(option, location);
             return () -> new FolderStore(folder);

@@ -18,7 +18,7 @@ final class ArchiveOptions {
             names = "--archive",
             paramLabel = "DIR|URL",
             description = "Back up every write continuously, to a folder on another disk or to s3://BUCKET[/PREFIX]."
-                    + " The command restore --archive reads it. Not with --kafka.")
+                    + " The command restore --archive reads it. All servers of a cluster need the same one.")
     private @Nullable String location;
 
     @Option(
@@ -61,11 +61,7 @@ final class ArchiveOptions {
             }
             return null;
         }
-        if (isClustered) {
-            throw CommandFailure.usage(
-                    "--archive cannot be used with --kafka: a cluster survives a lost disk through its log"
-                            + " and --object-store. Keep earlier states of it with the command backup");
-        }
+        s3.expect(location);
         ArchiveSettings settings = new ArchiveSettings(
                         s3.opener("--archive", location, System.getenv()),
                         Objects.requireNonNullElse(retention, ArchiveSettings.STANDARD_RETENTION))

@@ -8,6 +8,7 @@ import io.ibid.cli.options.S3Options;
 import io.ibid.cli.terminal.Installation;
 import io.ibid.cluster.ClusterKey;
 import io.ibid.cluster.KafkaSettings;
+import io.ibid.cluster.archive.ArchiveSettings;
 import io.ibid.cluster.node.NodeOptions;
 import io.ibid.core.error.IbidException;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
@@ -95,8 +96,9 @@ final class ClusterOptions {
     }
 
     /** Reads and checks the files, without connecting. */
-    NodeOptions node(DatabaseOptions main, String name, NodeOptions.Upstream upstream) {
-        return new NodeOptions(kafka(), key(), main, name, objectStore.settings(), upstream);
+    NodeOptions node(
+            DatabaseOptions main, String name, NodeOptions.Upstream upstream, @Nullable ArchiveSettings archive) {
+        return new NodeOptions(kafka(), key(), main, name, objectStore.settings(), upstream, archive);
     }
 
     private KafkaSettings kafka() {

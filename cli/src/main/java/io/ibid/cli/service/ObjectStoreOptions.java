@@ -28,7 +28,9 @@ final class ObjectStoreOptions {
     @Mixin
     private S3Options s3 = new S3Options();
 
+    /** Returns the options that the object store shares with the archive. */
     S3Options s3() {
+        s3.expect(location);
         return s3;
     }
 

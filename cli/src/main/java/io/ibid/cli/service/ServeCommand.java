@@ -95,7 +95,10 @@ public final class ServeCommand implements Callable<Integer> {
             cluster.configure(server);
             try (ServiceLifecycle lifecycle = service.lifecycle(database, spec.commandLine())) {
                 NodeOptions node = cluster.node(
-                        lifecycle.main(), service.deviceName(), new NodeOptions.Upstream(upstream.addresses(), region));
+                        lifecycle.main(),
+                        service.deviceName(),
+                        new NodeOptions.Upstream(upstream.addresses(), region),
+                        archiving);
                 return ClusterProcess.serve(lifecycle, node, server, peerAddress);
             }
         }
@@ -134,7 +137,7 @@ public final class ServeCommand implements Callable<Integer> {
                 throws InterruptedException {
             ClusterNode node = lifecycle.own(ClusterNode.open(cluster));
             http.sinkTypes(List.of(new KafkaSinkType(cluster.kafka())));
-            Server server = Server.start(node, http.extraMeters(node.meters()));
+            Server server = Server.start(node, http.extraMeters(node.meters()).archive(node.archive()));
             lifecycle.announce(server, http);
             lifecycle.announcePeerPort(server.listenForPeers(peerPort.toString()));
             node.awaitReady(server);

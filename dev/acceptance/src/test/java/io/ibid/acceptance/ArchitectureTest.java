@@ -82,7 +82,7 @@ class ArchitectureTest {
                     "sdk app runtime radio discovery transport rocksdb engine logging encryption disk platform threshold .",
             "server",
                     ". forward admin undo feed transfer api metrics sync auth audit console filter routing admission database backup http tls threshold",
-            "cluster", "archive node feed objects replica control placement .",
+            "cluster", "node archive feed objects replica control placement .",
             "postgres", ". wal table",
             "transfer", ". date json csv file client message",
             "simulation",

@@ -347,9 +347,13 @@ final class Features {
     }
 
     private void addBackups(SinkTypes sinks, AuditHandler audits) {
-        boolean isSingleServer = databases.isServer() && cluster == null;
-        BackupMonitor monitor =
-                new BackupMonitor(databases, isSingleServer, archives, metrics.registry(), options.clock());
+
+        BackupMonitor monitor = new BackupMonitor(
+                databases,
+                cluster == null ? null : cluster.cluster()::archiveFindings,
+                archives,
+                metrics.registry(),
+                options.clock());
         BackupHandler backups = new BackupHandler(databases, audit, audits, sinks, options.tls(), monitor);
         routes.add(Route.database(GET, "/api/v5/backup", backups::send));
         routes.add(Route.database(GET, "/api/v5/backup-status", monitor::send));

@@ -45,7 +45,7 @@ public record LogPosition(
         return Keys.meta(Keys.LOG_POSITION);
     }
 
-    private static LogPosition decode(ByteReader in) {
+    public static LogPosition decode(ByteReader in) {
         LogPosition position = new LogPosition(
                 in.varint(), in.fixed64(), in.zigzag(), in.fixed64(), in.text(), in.varint(), in.zigzag());
         in.expectEnd();
@@ -61,17 +61,19 @@ public record LogPosition(
     }
 
     void putInto(Batch batch) {
-        batch.put(
-                key(),
-                new ByteWriter()
-                        .varint(offset)
-                        .fixed64(fingerprint)
-                        .zigzag(term)
-                        .fixed64(claim)
-                        .text(leader)
-                        .varint(sequence)
-                        .zigzag(version)
-                        .toByteArray());
+        batch.put(key(), encode());
+    }
+
+    public byte[] encode() {
+        return new ByteWriter()
+                .varint(offset)
+                .fixed64(fingerprint)
+                .zigzag(term)
+                .fixed64(claim)
+                .text(leader)
+                .varint(sequence)
+                .zigzag(version)
+                .toByteArray();
     }
 
     LogPosition skipping(long recordFingerprint) {

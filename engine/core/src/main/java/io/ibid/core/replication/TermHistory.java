@@ -4,6 +4,7 @@ import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.Cursor;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.store.record.Keys;
+import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +44,20 @@ public final class TermHistory {
                 }
             }
         }
+    }
+
+    /** Returns the XOR of the random ids of all terms that have changed a store. */
+    public static long digest(Snapshot store) {
+        long digest = 0;
+        try (Cursor marks = store.scan(prefix(), Keys.after(prefix()), false)) {
+            while (marks.next()) {
+                byte[] key = marks.key();
+                if (isMark(key)) {
+                    digest ^= new ByteReader(Arrays.copyOfRange(key, key.length - Long.BYTES, key.length)).fixed64();
+                }
+            }
+        }
+        return digest;
     }
 
     private static boolean covers(byte @Nullable [] sequence, byte[] other) {

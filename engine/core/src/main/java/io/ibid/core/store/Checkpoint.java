@@ -20,6 +20,7 @@ import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.Value;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -106,6 +107,11 @@ public final class Checkpoint {
                 .forEach((feed, definition) -> replacements.put(
                         FeedKeys.definition(feed),
                         Optional.of(change.apply(definition).encode())));
+    }
+
+    /** Returns the definitions of the stored feeds, without replacements. */
+    public Collection<FeedDefinition> feeds() {
+        return FeedSet.load(tables).definitions().values();
     }
 
     /** Adds the replacements to a batch, for a store that is not open. */

@@ -110,6 +110,20 @@ final class ArchiveBarrier {
         }
     }
 
+    /** Works like {@link #await}. The log already has the writes, so the end of the term must not pass for a rejection. */
+    void awaitAsLeader() {
+        try {
+            await();
+        } catch (IbidException e) {
+            throw e.code() != ErrorCode.STORE_CLOSED
+                    ? e
+                    : new IbidException(
+                            ErrorCode.CLUSTER_OUTCOME_UNKNOWN,
+                            "the leader has changed before the archive has confirmed the write",
+                            e);
+        }
+    }
+
     private boolean isFailing() {
         return archive.status().error() != null;
     }

@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -72,6 +73,7 @@ public final class ArchiveCheck {
     }
 
     private final Branches branches;
+    private final boolean isOfCluster;
     private final Path scratch;
     private final @Nullable EncryptionKey key;
     private final RestoreListener listener;
@@ -83,8 +85,14 @@ public final class ArchiveCheck {
     private final List<Suspect> suspects = new ArrayList<>();
     private final List<String> notes = new ArrayList<>();
 
-    private ArchiveCheck(Branches branches, Path scratch, @Nullable EncryptionKey key, RestoreListener listener) {
+    private ArchiveCheck(
+            Branches branches,
+            boolean isOfCluster,
+            Path scratch,
+            @Nullable EncryptionKey key,
+            RestoreListener listener) {
         this.branches = branches;
+        this.isOfCluster = isOfCluster;
         this.scratch = scratch;
         this.key = key;
         this.listener = listener;
@@ -108,8 +116,8 @@ public final class ArchiveCheck {
             SealedFiles files = new SealedFiles(store, ArchiveRestore.keyOf(marker, key));
             Survey survey = new Survey(marker.database());
             for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
-                ArchiveCheck check =
-                        new ArchiveCheck(survey.read(files, Survey.Depth.ALL_OBJECTS), scratch, key, listener);
+                ArchiveCheck check = new ArchiveCheck(
+                        survey.read(files, Survey.Depth.ALL_OBJECTS), marker.isOfCluster(), scratch, key, listener);
                 Report report = check.verify(store, files, survey);
                 if (report != null) {
                     return report;
@@ -123,7 +131,7 @@ public final class ArchiveCheck {
     /** Returns null if the retention has overtaken a build. */
     private @Nullable Report verify(ObjectStore store, SealedFiles files, Survey survey) throws IOException {
         List<Built> builds = new ArrayList<>();
-        for (ArchiveBranch tip : branches.tips()) {
+        for (ArchiveBranch tip : tips()) {
             for (var end : tip.ends().entrySet()) {
                 builds.add(
                         build(tip, end.getKey(), branches.history(end.getKey()).pathTo(end.getValue())));
@@ -144,11 +152,31 @@ public final class ArchiveCheck {
             later = survey.read(files, Survey.Depth.ALL_OBJECTS);
         }
         for (Built built : builds) {
-            if (built.failure() != null && ExpiryInFlight.hasExpired(later, baseOf(built))) {
+            if (built.failure() != null && hasExpired(later, baseOf(built))) {
                 return null;
             }
         }
         return confirm(later);
+    }
+
+    private List<ArchiveBranch> tips() {
+        return !isOfCluster
+                ? branches.tips()
+                : branches.histories().stream()
+                        .flatMap(history -> branches.ofOnly(history.files().key()).tips().stream())
+                        .toList();
+    }
+
+    private boolean hasExpired(Branches survey, DatabaseFiles.Owner owner) {
+        return ExpiryInFlight.hasExpired(isOfCluster ? survey.ofOnly(owner.database()) : survey, owner);
+    }
+
+    /** The branches of a cluster's databases are unrelated, so a list in any branch of the first one counts. */
+    private boolean isDropped(DatabaseKey database, String run) {
+        List<Set<DatabaseKey>> lists = isOfCluster
+                ? List.copyOf(catalogs.values())
+                : Stream.ofNullable(catalogs.get(run)).toList();
+        return !lists.isEmpty() && lists.stream().noneMatch(listed -> listed.contains(database));
     }
 
     private static DatabaseFiles.Owner baseOf(Built built) {
@@ -243,8 +271,7 @@ public final class ArchiveCheck {
     private void judgeNewest(History history, Built built, RestorableSpans spans) {
         DatabaseKey database = built.database();
         String run = built.tip().run();
-        Set<DatabaseKey> catalog = catalogs.get(run);
-        boolean isDropped = catalog != null && !catalog.contains(database);
+        boolean isDropped = isDropped(database, run);
         coverage.add(
                 new Coverage(run, database.id(), isDropped, spans.spans(), built.hasBase() && built.failure() == null));
         String cost = "the newest state of the branch " + run + " cannot be restored";
@@ -283,7 +310,10 @@ public final class ArchiveCheck {
         spansByTip.forEach((run, spans) -> {
             String loss = spans.lossAt(generation, fault.write());
             if (loss != null) {
-                losses.add(branches.tips().size() > 1 ? "in the branch " + run + ", " + loss : loss);
+                losses.add(
+                        (isOfCluster ? spansByTip.size() : branches.tips().size()) > 1
+                                ? "in the branch " + run + ", " + loss
+                                : loss);
             }
         });
         return losses.isEmpty() ? "no state is lost, because other objects replace it" : String.join("; ", losses);
@@ -309,7 +339,7 @@ public final class ArchiveCheck {
         Map<DatabaseFiles.Owner, Boolean> hasExpired = new LinkedHashMap<>();
         for (Suspect suspect : suspects) {
             if (!Objects.requireNonNull(
-                    hasExpired.computeIfAbsent(suspect.owner(), owner -> ExpiryInFlight.hasExpired(later, owner)))) {
+                    hasExpired.computeIfAbsent(suspect.owner(), owner -> hasExpired(later, owner)))) {
                 damages.add(suspect.damage());
             }
         }

@@ -8,13 +8,19 @@ import java.util.Arrays;
 
 /** The archive's entries in a store. Every release's check accepts them, because they lie among a replica's. */
 final class ArchiveKeys {
-    /** Each write puts its {@link Position} and a reading of the monotonic clock. Format 1 has only the write's number. */
+    /** Each write ends by putting its {@link Position}, a reading of the monotonic clock, and since release 0.6.0 its time. Format 1 has only the write's number. */
     static final byte[] POSITION = Keys.archivePosition();
 
     static final byte[] LINEAGE = below('l');
 
     /** The {@link Abandonment}s, in the main database. */
     static final byte[] ABANDONED = below('b');
+
+    /** The {@link ReplayPoints}, in a database of a cluster. */
+    static final byte[] REPLAY_POINTS = below('r');
+
+    /** What {@link DroppedArchives} has noticed, in the first database of a cluster. */
+    static final byte[] DROPPED = below('d');
 
     private ArchiveKeys() {}
 
@@ -24,11 +30,12 @@ final class ArchiveKeys {
         return key;
     }
 
-    static void putPosition(Batch batch, Position position) {
+    static void putPosition(Batch batch, Position position, long timeUs) {
         batch.put(
                 POSITION,
                 position.writeTo(new ByteWriter(32))
                         .fixed64(ArchiveClock.monotonicMs())
+                        .fixed64(timeUs)
                         .toByteArray());
     }
 
@@ -39,5 +46,13 @@ final class ArchiveKeys {
         return in.remaining() == 0
                 ? new Stamp(Position.ofFormat1(write), timeUs)
                 : new Stamp(Position.readRest(write, in), timeUs, in.fixed64());
+    }
+
+    /** Decodes a value of {@link #POSITION} that has its time, as those in a cluster's log do. */
+    static Stamp stampOf(byte[] value) {
+        ByteReader in = new ByteReader(value);
+        Position position = Position.read(in);
+        long monotonicMs = in.fixed64();
+        return new Stamp(position, in.fixed64(), monotonicMs);
     }
 }

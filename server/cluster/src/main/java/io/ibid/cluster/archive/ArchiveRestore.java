@@ -36,8 +36,8 @@ public final class ArchiveRestore {
     /**
      * What to restore.
      *
-     * @param database the database whose commit the point names; null for the main one
-     * @param branch the id of a branch or a timeline; null if the archive must leave no choice
+     * @param database the database whose commit the point names; null for the main one. Of a cluster, only that database is restored
+     * @param branch the id of a branch or a timeline; null if the archive must leave no choice. For a cluster, several ids may be joined by commas
      * @param key opens an encrypted archive, and encrypts the databases that are restored from any archive
      * @param acceptsPartial whether to restore what there is, if the archive is known to lack a database or its writes
      */
@@ -108,6 +108,14 @@ public final class ArchiveRestore {
         }
     }
 
+    /** Returns whether a cluster has written an archive, and closes the archive. */
+    public static boolean isOfCluster(ObjectStore archive) {
+        try (GuardedStore guarded = new GuardedStore(archive)) {
+            Marker marker = Marker.read(guarded.client(ObjectThreshold.OBJECT_RETRY_MS.value(), () -> false));
+            return marker != null && marker.isOfCluster();
+        }
+    }
+
     static ClusterKey keyOf(Marker marker, @Nullable EncryptionKey given) {
         if (marker.keyId().isEmpty()) {
             return Marker.sealingKey(null);
@@ -124,8 +132,10 @@ public final class ArchiveRestore {
     }
 
     private Result into(Path dataFolder, Marker marker, String location) throws IOException {
+        String only = marker.isOfCluster() ? request.database() : null;
         List<String> ids = branches.histories().stream()
                 .map(history -> history.files().id())
+                .filter(id -> only == null || id.equalsIgnoreCase(only))
                 .distinct()
                 .toList();
         String restoreId = String.join(
@@ -142,20 +152,30 @@ public final class ArchiveRestore {
                 notes.add("completed an interrupted restore into " + dataFolder);
             } else {
                 staging.begin();
-                RestorePlan plan = RestorePlan.choose(branches, request.point(), request.database(), request.branch());
+                String named = request.branch();
+                ClusterRestorePlan cluster = !marker.isOfCluster()
+                        ? null
+                        : new ClusterRestorePlan(
+                                branches, request.point(), only, named == null ? List.of() : List.of(named.split(",")));
+                RestorePlan plan = cluster != null
+                        ? cluster.leading()
+                        : RestorePlan.choose(branches, request.point(), request.database(), named);
                 branch = plan.branch().run();
-                buildAll(plan, staging);
-                new UsedLocation(staging.folderOf(marker.database()), location).save();
+                buildAll(plan, cluster, staging);
+                new UsedLocation(staging.folderOf(plan.branches().mainKey().id()), location).save();
             }
             staging.publish();
         }
         List<String> published = ids.stream()
-                .filter(id -> FormatMarker.hasDatabase(dataFolder.resolve(id)) || id.equals(marker.database()))
+                .filter(id -> FormatMarker.hasDatabase(dataFolder.resolve(id))
+                        || ids.size() == 1
+                        || id.equals(marker.database()))
                 .toList();
         return new Result(published, restored, branch, notes, !marker.keyId().isEmpty());
     }
 
-    private void buildAll(RestorePlan plan, RestoreStaging staging) throws IOException {
+    private void buildAll(RestorePlan plan, @Nullable ClusterRestorePlan cluster, RestoreStaging staging)
+            throws IOException {
         DatabaseBuild build = new DatabaseBuild(
                 ArchiveClock.newRunId(),
                 staging.folderOf(".base"),
@@ -164,23 +184,47 @@ public final class ArchiveRestore {
                 request.amendment(),
                 listener,
                 notes);
-        noteBranches(plan.branch());
-        DatabaseKey main = branches.mainKey();
+        noteBranches(plan);
+        DatabaseKey main = plan.branches().mainKey();
         ReplayPath path = Objects.requireNonNull(pathOf(plan, main));
         requireWhole(); // before the download, which may take long
         SegmentReplay replay = build.into(staging.folderOf(main.id()), path, SegmentReplay.OnDamage.FAIL);
-        for (var further : finish(main, replay, staging).entrySet()) {
-            buildFurther(plan, new DatabaseKey(further.getKey(), further.getValue()), build, staging);
+        boolean isAlone = cluster != null && request.database() != null;
+        Map<String, Integer> listed = finish(plan, main, replay, staging, isAlone ? null : cluster);
+        for (var further : listed.entrySet()) {
+            DatabaseKey database = new DatabaseKey(further.getKey(), further.getValue());
+            if (cluster == null) {
+                buildFurther(plan, database, build, staging);
+            } else if (!isAlone) {
+                buildOfCluster(cluster, database, build, staging);
+            }
         }
         requireWhole();
         shortfalls.forEach(shortfall -> notes.add("not whole: " + shortfall));
     }
 
-    private void noteBranches(ArchiveBranch chosen) {
-        if (branches.tips().size() > 1) {
-            notes.add("used the branch " + chosen.run() + " of these:" + branches.listChoices(branches.tips()));
+    private void buildOfCluster(
+            ClusterRestorePlan cluster, DatabaseKey database, DatabaseBuild build, RestoreStaging staging)
+            throws IOException {
+        RestorePlan plan = cluster.planOf(database);
+        if (plan == null) {
+            leaveOut(database, "the archive has no readable descriptor of it");
+            return;
         }
-        branches.histories().stream()
+        noteBranches(plan);
+        String doubt = cluster.doubtAbout(database);
+        if (doubt != null) {
+            shortfalls.add(database.id() + ": " + doubt);
+        }
+        buildFurther(plan, database, build, staging);
+    }
+
+    private void noteBranches(RestorePlan plan) {
+        Branches choices = plan.branches();
+        if (choices.tips().size() > 1) {
+            notes.add("used the branch " + plan.branch().run() + " of these:" + choices.listChoices(choices.tips()));
+        }
+        choices.histories().stream()
                 .flatMap(history -> history.unreadable().values().stream())
                 .forEach(damage -> notes.add("the archive is damaged: " + damage.getMessage()));
     }
@@ -220,7 +264,7 @@ public final class ArchiveRestore {
             if (replay.shortfall() != null) {
                 shortfalls.add(database.id() + ": " + replay.shortfall());
             }
-            finish(database, replay, staging);
+            finish(plan, database, replay, staging, null);
         } catch (IbidException e) {
             if (e.code() != ErrorCode.STORE_CORRUPT) {
                 throw e;
@@ -234,18 +278,31 @@ public final class ArchiveRestore {
         shortfalls.add(database.id() + ": " + cause + ", so the server lists it as unavailable until you drop it");
     }
 
-    /** Records a built database, and returns the further databases that it lists. */
-    private Map<String, Integer> finish(DatabaseKey database, SegmentReplay replay, RestoreStaging staging) {
+    /** Records a built database, and returns the further databases that it lists.
+     *
+     * @param cluster completes that list; null unless this is the first of a cluster's databases
+     */
+    private Map<String, Integer> finish(
+            RestorePlan plan,
+            DatabaseKey database,
+            SegmentReplay replay,
+            RestoreStaging staging,
+            @Nullable ClusterRestorePlan cluster) {
         DatabaseOptions options = DatabaseOptions.peer(staging.folderOf(database.id()), database.id())
                 .encryptedWith(request.key())
                 .recordedBy(replay.recorder());
         try (DatabaseDirectory directory = new DatabaseDirectory(options);
                 Snapshot store = directory.durable().snapshot()) {
-            if (database.equals(branches.mainKey())) {
-                abandonTips(directory.durable(), store);
+            if (cluster != null) {
+                directory.durable().write(cluster.completeCatalog(store));
+            }
+            if (database.equals(plan.branches().mainKey())) {
+                abandonTips(plan.branches(), directory.durable(), store);
             }
             restored.add(new Restored(database.id(), Metadata.head(store).commit(), replay.reached()));
-            return DatabaseCatalog.generationsIn(store);
+            try (Snapshot completed = directory.durable().snapshot()) {
+                return DatabaseCatalog.generationsIn(completed);
+            }
         }
     }
 
@@ -253,7 +310,7 @@ public final class ArchiveRestore {
      * Records that the operator has chosen this state over all that the archive has now, so that the restored server may
      * start. Earlier choices keep their time.
      */
-    private void abandonTips(Storage main, Snapshot store) {
+    private static void abandonTips(Branches branches, Storage main, Snapshot store) {
         List<Abandonment> earlier = Abandonment.storedIn(store);
         List<Abandonment> all = branches.tips().stream()
                 .map(tip -> Objects.requireNonNullElse(

@@ -1,12 +1,14 @@
 package io.ibid.cluster.archive;
 
 import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 
 /**
- * What the databases of one run of a server have in common.
+ * What the databases of one run of a server have in common. In a cluster, a run is one term of one database, which counts as the main one.
  *
- * @param timeline the store id of the main database
+ * @param timeline the store id of the main database, or the id of a cluster's control topic
  * @param upkeep runs the retention, the checks of chains and their verification, one at a time
+ * @param term null on a single server
  */
 record ArchiveSession(
         ArchiveSettings settings,
@@ -16,8 +18,16 @@ record ArchiveSession(
         String timeline,
         ArchiveClock clock,
         Survey survey,
-        Executor upkeep) {
+        Executor upkeep,
+        @Nullable ArchivedTerm term) {
     DatabaseKey mainKey() {
-        return new DatabaseKey(marker.database(), 0);
+        return survey.mainKey();
+    }
+
+    /** Throws {@code store/closed} if this run has a successor in its cluster. */
+    void requireLeading() {
+        if (term != null) {
+            term.confirm();
+        }
     }
 }

@@ -42,7 +42,7 @@ final class ArchiveSupervisor {
         record Waiting() implements Phase {}
 
         final class Admitted implements Phase {
-            /** The runs that the admission has seen. */
+            /** The runs that the admission has seen, and the earlier terms of a cluster. */
             final Set<String> earlierRuns;
 
             /** The runs that have begun after this one. */
@@ -57,7 +57,7 @@ final class ArchiveSupervisor {
             boolean isChangeDue;
 
             Admitted(Set<String> earlierRuns, List<Abandonment> abandoned, boolean isChangeDue) {
-                this.earlierRuns = earlierRuns;
+                this.earlierRuns = new HashSet<>(earlierRuns);
                 this.abandoned = List.copyOf(abandoned);
                 this.isChangeDue = isChangeDue;
             }
@@ -82,7 +82,7 @@ final class ArchiveSupervisor {
     /** The write after which the next announcement is due, once it is archived. */
     private volatile long announceAfterWrite = -1;
 
-    private long polledMs = ArchiveClock.monotonicMs();
+    private volatile long polledMs = ArchiveClock.monotonicMs();
 
     ArchiveSupervisor(ArchiveSession session, OwnStores stores) {
         this.session = session;
@@ -120,6 +120,7 @@ final class ArchiveSupervisor {
             found.requireSame(session.marker(), session.destination().location());
         }
         Branches branches = session.survey().read(files, Survey.Depth.EXACT);
+        session.requireLeading();
         stores.adoptFormat1(branches, session.timeline());
         List<Abandonment> stored = stores.main().read(Abandonment::storedIn);
         long uptimeUs = Math.max(
@@ -127,7 +128,10 @@ final class ArchiveSupervisor {
                 stored.stream().mapToLong(Abandonment::uptimeUs).max().orElse(0));
         List<Abandonment> abandoned = abandon(branches, stored, uptimeUs);
         List<ArchiveBranch> ahead = stores.ahead(branches);
-        refuseUnlessAbandoned(branches, ahead, abandoned);
+        // A leader serves in any case, so it archives a branch of its own, and reports the other one.
+        if (session.term() == null) {
+            refuseUnlessAbandoned(branches, ahead, abandoned);
+        }
         session.destination().claimBriefly(session.marker());
         if (!abandoned.equals(stored)) {
             stores.main().tryWriteOwn(Abandonment.storing(abandoned), false);
@@ -159,6 +163,9 @@ final class ArchiveSupervisor {
                         tip.run(),
                         branches.describe(tip, stores.shared(branches, tip)));
             }
+        }
+        if (session.term() != null) {
+            unused.removeIf(run -> branches.ofRun(run) == null); // the branch may be another database's
         }
         unused.forEach(run -> LOG.warn(
                 "--archive-abandon {} has no effect: the archive has no such branch with changes that this server lacks",
@@ -221,7 +228,10 @@ final class ArchiveSupervisor {
     void tick() {
         long nowMs = ArchiveClock.monotonicMs();
         session.clock().uptimeUs();
-        boolean isEager = !session.destination().isBilled() || failure != null || isAnnouncementDue.get();
+        boolean isEager = !session.destination().isBilled()
+                || failure != null
+                || isAnnouncementDue.get()
+                || phase instanceof Phase.Waiting;
         if (!isStopping && (isBusy.getAndSet(false) || isEager || nowMs - polledMs >= IDLE_POLL_MS)) {
             polledMs = nowMs;
             polling.lock();
@@ -295,9 +305,18 @@ final class ArchiveSupervisor {
         }
     }
 
-    private static String readAnnouncement(SealedFiles files) {
+    private String announcementName() {
+        return session.term() == null ? ANNOUNCEMENT : announcementOf(session.mainKey());
+    }
+
+    /** Returns the name of the announcement of one database of a cluster. */
+    static String announcementOf(DatabaseKey database) {
+        return "writers/" + database;
+    }
+
+    private String readAnnouncement(SealedFiles files) {
         try {
-            return new String(Objects.requireNonNullElse(files.readSmall(ANNOUNCEMENT), new byte[0]), UTF_8);
+            return new String(Objects.requireNonNullElse(files.readSmall(announcementName()), new byte[0]), UTF_8);
         } catch (IbidException e) {
             if (e.code() != ErrorCode.STORE_CORRUPT) {
                 throw e;
@@ -309,7 +328,7 @@ final class ArchiveSupervisor {
     private void announce(Phase.Admitted admitted, SealedFiles files) {
         String own = session.run() + " " + ArchiveClock.monotonicMs();
         try {
-            SealedFiles.Output out = files.create(ANNOUNCEMENT);
+            SealedFiles.Output out = files.create(announcementName());
             out.write(own.getBytes(UTF_8), 0, own.length());
             out.finish();
         } catch (RuntimeException e) {
@@ -340,6 +359,11 @@ final class ArchiveSupervisor {
     }
 
     private void review(Phase.Admitted admitted, Branches branches) {
+        // Neither a successor nor a deposed leader that still uploads is a second writer.
+        session.requireLeading();
+        if (session.term() != null) {
+            stores.main().lineage().steps().forEach(step -> admitted.earlierRuns.add(step.run()));
+        }
         List<String> found = new ArrayList<>();
         List<ArchiveBranch> lacking = stores.lacking(branches);
         for (ArchiveBranch branch : branches.all()) {

@@ -92,6 +92,9 @@ final class Archiver implements DatabaseArchive, AutoCloseable {
 
     private void run() {
         try {
+            if (session.term() != null) {
+                supervisor.tick(); // the admission must not delay a failover
+            }
             boolean hasSucceeded = true;
             long doubts = supervisor.doubts();
             while (!isCancelled) {
@@ -222,7 +225,7 @@ final class Archiver implements DatabaseArchive, AutoCloseable {
     /** Makes every fsync wait for the archive. Returns whether the archive has got the present state in time. */
     boolean synchronize(Duration timeout, Duration openingPatience) {
         ArchiveBarrier barrier = new ArchiveBarrier(this, timeout);
-        storage.afterSync(barrier::await);
+        storage.afterSync(session.term() == null ? barrier::await : barrier::awaitAsLeader);
         return barrier.guardOpening(database.open(), storage, storage.isNew() ? timeout : openingPatience);
     }
 
@@ -278,7 +281,10 @@ final class Archiver implements DatabaseArchive, AutoCloseable {
         progress.close();
         if (!progress.lag(storage.written()).isZero()) {
             LOG.warn(
-                    "The database {} closes with writes that the archive {} lacks", databaseId, destination.location());
+                    "The database {} closes with writes that the archive {} lacks{}",
+                    databaseId,
+                    destination.location(),
+                    session.term() == null ? "" : "; its next leader archives them");
         }
     }
 }

@@ -97,6 +97,14 @@ final class Branches {
         return mainKey;
     }
 
+    /** Returns the branches of one database of a cluster, which has runs of its own. */
+    Branches ofOnly(DatabaseKey database) {
+        History history = Objects.requireNonNullElseGet(
+                find(database),
+                () -> new History(new DatabaseFiles(main().files().files(), database), List.of(), Map.of()));
+        return new Branches(database, Map.of(database, history));
+    }
+
     History main() {
         return history(mainKey);
     }

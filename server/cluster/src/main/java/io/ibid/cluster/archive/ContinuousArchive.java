@@ -1,6 +1,5 @@
 package io.ibid.cluster.archive;
 
-import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.storage.Storage;
 import io.ibid.core.store.image.Metadata;
@@ -36,10 +35,10 @@ import org.slf4j.LoggerFactory;
 public final class ContinuousArchive implements Archive, StoreRecorder, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ContinuousArchive.class);
 
-    private static final long FIRST_RETENTION_US = TimeUnit.MINUTES.toMicros(1);
+    static final long FIRST_RETENTION_US = TimeUnit.MINUTES.toMicros(1);
 
     /** How long the start waits for a synchronous archive. The creation of a database waits as long as a write. */
-    private static final Duration OPENING_PATIENCE = Duration.ofSeconds(1);
+    static final Duration OPENING_PATIENCE = Duration.ofSeconds(1);
 
     /** A store that is open, and a folder for temporary copies of it. */
     private record Opened(RecordingStorage storage, Path scratch) {}
@@ -77,8 +76,7 @@ public final class ContinuousArchive implements Archive, StoreRecorder, AutoClos
     private ContinuousArchive(ArchiveSettings settings, DatabaseOptions main) {
         this.settings = settings;
         this.clock = new ArchiveClock(settings.clock());
-        this.destination = new Destination(
-                settings.opener().get(), Objects.requireNonNull(main.directory()), main.encryptionKey());
+        this.destination = Destination.open(settings, main);
     }
 
     /**
@@ -99,17 +97,7 @@ public final class ContinuousArchive implements Archive, StoreRecorder, AutoClos
     }
 
     private synchronized void checkBeforeOpening(Path folder) {
-        if (destination.liesIn(folder.resolve(".."))) {
-            LOG.warn("The archive {} lies in the data folder, and would be lost with it", destination.location());
-        }
-        try {
-            found = destination.peekMarker();
-        } catch (IbidException e) {
-            if (e.code() == ErrorCode.STORE_FORMAT) {
-                throw e;
-            }
-            LOG.warn("The server starts although its archive cannot be read: {}", e.getMessage());
-        }
+        found = destination.peekMarkerAtStart();
         if (found != null && !FormatMarker.hasDatabase(folder)) {
             throw found.belongsToAnother(destination.location());
         }
@@ -169,17 +157,18 @@ public final class ContinuousArchive implements Archive, StoreRecorder, AutoClos
                 main.id(),
                 main.open().peerKey(),
                 Marker.keyIdOf(main.open().options().encryptionKey()),
-                Marker.FORMAT);
+                Marker.FORMAT,
+                "");
         if (found != null) {
             found.requireSame(own, destination.location());
         }
         String timeline = storage.read(store ->
                 HexFormat.of().formatHex(Metadata.identity(store).storeId().bytes()));
-        ArchiveSession session =
-                new ArchiveSession(settings, destination, own, run, timeline, clock, new Survey(main.id()), upkeep);
+        ArchiveSession session = new ArchiveSession(
+                settings, destination, own, run, timeline, clock, new Survey(main.id()), upkeep, null);
         OwnStores stores = new OwnStores(session.mainKey(), storage);
         ArchiveSupervisor supervisor = new ArchiveSupervisor(session, stores);
-        Expiry expiry = new Expiry(session, stores, supervisor, upkeep::isShutdown);
+        Expiry expiry = new Expiry(session, stores, supervisor, null, upkeep::isShutdown);
         return new Started(new Archiver.Shared(session, supervisor, expiry), stores);
     }
 
@@ -196,7 +185,8 @@ public final class ContinuousArchive implements Archive, StoreRecorder, AutoClos
         Future<?> unusedUpkeep = upkeep.scheduleWithFixedDelay(
                 shared.expiry()::run, Math.min(FIRST_RETENTION_US, intervalUs), intervalUs, TimeUnit.MICROSECONDS);
         VerificationSchedule schedule = new VerificationSchedule(
-                shared.session(),
+                settings,
+                destination,
                 () -> archivers.stream().map(Archiver::verifier).toList());
         long sliceGapMs = VerificationSchedule.TICK_MS;
         Future<?> unusedVerification =

@@ -63,6 +63,11 @@ record DatabaseFiles(SealedFiles files, DatabaseKey key) {
         files.deleteIf(name(kind, generation) + "/", any -> true);
     }
 
+    /** Deletes the descriptor last, so that the next expiry completes an interrupted deletion. */
+    void deleteGeneration(String generation) {
+        List.of(BASES, SEGMENTS, DESCRIPTORS).forEach(kind -> delete(kind, generation));
+    }
+
     /** Writes or replaces a descriptor. That is atomic, because a descriptor has one part. */
     void write(Generation generation) {
         byte[] bytes = generation.encode();

@@ -8,10 +8,12 @@ import io.ibid.cluster.objects.store.SealedFiles;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.peer.disk.DurableDirectory;
+import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.runtime.encryption.EncryptionKey;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -60,6 +62,16 @@ final class Destination implements AutoCloseable {
         this.key = Marker.sealingKey(key);
     }
 
+    /** Opens the store, and warns if it lies in the data folder. */
+    static Destination open(ArchiveSettings settings, DatabaseOptions main) {
+        Path folder = Objects.requireNonNull(main.directory());
+        Destination destination = new Destination(settings.opener().get(), folder, main.encryptionKey());
+        if (destination.liesIn(folder.resolve(".."))) {
+            LOG.warn("The archive {} lies in the data folder, and would be lost with it", destination.location());
+        }
+        return destination;
+    }
+
     String location() {
         return store.location();
     }
@@ -87,9 +99,23 @@ final class Destination implements AutoCloseable {
         return Marker.read(store.client(GuardedStore.BRIEF_MS, () -> false));
     }
 
+    /** Works like {@link #peekMarker}, but also returns null if the archive cannot be reached. */
+    @Nullable
+    Marker peekMarkerAtStart() {
+        try {
+            return peekMarker();
+        } catch (IbidException e) {
+            if (e.code() == ErrorCode.STORE_FORMAT) {
+                throw e;
+            }
+            LOG.warn("The server starts although its archive cannot be read: {}", e.getMessage());
+            return null;
+        }
+    }
+
     /**
      * Marks an unused archive as this server's, and rejects another server's, and one that has vanished. An archive of
-     * format 1 gets the present format, so that earlier releases leave it alone.
+     * format 1 gets the present format, so that earlier releases leave it alone. That of a server which has joined a cluster becomes the cluster's.
      */
     void claim(Marker own, BooleanSupplier isCancelled) {
         claim(own, store.client(REQUEST_MS, isCancelled));
@@ -111,7 +137,7 @@ final class Destination implements AutoCloseable {
         if (isFolder) {
             createPrivateFolders();
         }
-        if (found == null || found.format() < own.format()) {
+        if (found == null || found.format() < own.format() || found.isOfCluster() != own.isOfCluster()) {
             own.write(client);
         }
         if (!wasUsed) {
@@ -140,7 +166,7 @@ final class Destination implements AutoCloseable {
         }
     }
 
-    boolean liesIn(Path folder) {
+    private boolean liesIn(Path folder) {
         return isFolder
                 && Path.of(location()).startsWith(folder.toAbsolutePath().normalize());
     }

@@ -21,9 +21,18 @@ final class Expiry {
     private final ArchiveSupervisor supervisor;
     private final BooleanSupplier isCancelled;
 
+    /** Null except in the first database of a cluster. */
+    private final @Nullable DroppedArchives dropped;
+
     private volatile @Nullable String failure;
 
-    Expiry(ArchiveSession session, OwnStores stores, ArchiveSupervisor supervisor, BooleanSupplier isCancelled) {
+    Expiry(
+            ArchiveSession session,
+            OwnStores stores,
+            ArchiveSupervisor supervisor,
+            @Nullable DroppedArchives dropped,
+            BooleanSupplier isCancelled) {
+        this.dropped = dropped;
         this.session = session;
         this.stores = stores;
         this.supervisor = supervisor;
@@ -67,11 +76,11 @@ final class Expiry {
                     branches.describe(tip, stores.shared(branches, tip)));
         }
         for (DatabaseFiles.Owner expired : retention.expired()) {
-            // The descriptor goes last, so that the next run completes an interrupted deletion.
-            for (String kind : List.of(DatabaseFiles.BASES, DatabaseFiles.SEGMENTS, DatabaseFiles.DESCRIPTORS)) {
-                new DatabaseFiles(files, expired.database()).delete(kind, expired.generation());
-            }
+            new DatabaseFiles(files, expired.database()).deleteGeneration(expired.generation());
             session.survey().onDeleted(expired.database(), expired.generation());
+        }
+        if (dropped != null) {
+            dropped.expire(files, !supervisor.otherBranches().isEmpty());
         }
         requireReadable(branches);
     }

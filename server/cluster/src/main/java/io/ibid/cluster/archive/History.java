@@ -4,6 +4,7 @@ import io.ibid.core.error.IbidException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -82,6 +83,32 @@ final class History {
                     : furthestUpTo(generation, generation.start().position(), visited);
         }
         return new ReplayPath(this, stretches.reversed());
+    }
+
+    /** Returns the furthest restorable state that the earlier runs of a store have archived, or null. */
+    @Nullable
+    Stretch furthestRestorableBefore(Lineage lineage) {
+        RunTree withStore = tree.with(lineage);
+        Set<String> ancestry = withStore.ancestry(lineage.run());
+        RunTree.State opened =
+                new RunTree.State(lineage.run(), lineage.steps().getLast().start());
+        List<Stretch> past = new ArrayList<>();
+        for (Stretch whole : generations.values()) {
+            Generation generation = whole.generation();
+            Position shared = ancestry.contains(generation.run()) ? withStore.common(opened, whole.state()) : null;
+            if (shared != null && shared.write() >= generation.start().write()) {
+                past.add(new Stretch(generation, new Stamp(shared, whole.end().timeUs())));
+            }
+        }
+        past.sort(Comparator.comparingLong((Stretch stretch) -> stretch.end().write())
+                .thenComparingLong(stretch -> stretch.generation().start().write())
+                .thenComparing(stretch -> stretch.generation().hasBase()));
+        return past.reversed().stream()
+                .map(this::pathTo)
+                .filter(path -> path.isRestorable(path.stretches().size() - 1))
+                .map(ReplayPath::last)
+                .findFirst()
+                .orElse(null);
     }
 
     /** Returns the stretch of an earlier generation that comes closest to a position in the past of another one. */

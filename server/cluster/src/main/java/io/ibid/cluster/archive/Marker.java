@@ -7,6 +7,7 @@ import io.ibid.cluster.objects.store.ObjectStore;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.runtime.encryption.EncryptionKey;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -18,15 +19,16 @@ import org.jspecify.annotations.Nullable;
  * @param owner that database's peer key, which a restore keeps
  * @param keyId identifies the encryption key; empty if there is none
  * @param format the newest format that the archive has objects of
+ * @param clusterMark a random id in the archive of a cluster, whose servers compare it; empty for a single server
  */
-record Marker(String database, String owner, String keyId, int format) {
+record Marker(String database, String owner, String keyId, int format, String clusterMark) {
     static final String NAME = "ibid-archive";
 
     static final int FORMAT = 2;
 
     private static final Pattern HEADER = Pattern.compile("ibid archive (\\d+)\n");
-    private static final Pattern FIELDS =
-            Pattern.compile("database ([A-Za-z0-9_-]{1,64})\nowner (\\S+)\nkey ([0-9a-f]*)\n");
+    private static final Pattern FIELDS = Pattern.compile(
+            "database ([A-Za-z0-9_-]{1,64})\nowner (\\S+)\nkey ([0-9a-f]*)\n(?:cluster ([0-9a-f]+)\n)?");
 
     /** Returns the key that seals the other objects. Without encryption it is public, and only detects damage. */
     static ClusterKey sealingKey(@Nullable EncryptionKey key) {
@@ -60,13 +62,23 @@ record Marker(String database, String owner, String keyId, int format) {
                     ErrorCode.STORE_FORMAT,
                     "the object " + NAME + " of the archive " + store.location() + " is damaged");
         }
-        return new Marker(fields.group(1), fields.group(2), fields.group(3), Integer.parseInt(header.group(1)));
+        return new Marker(
+                fields.group(1),
+                fields.group(2),
+                fields.group(3),
+                Integer.parseInt(header.group(1)),
+                Objects.requireNonNullElse(fields.group(4), ""));
+    }
+
+    boolean isOfCluster() {
+        return !clusterMark.isEmpty();
     }
 
     void write(ObjectStore store) {
         store.put(
                 NAME,
-                ("ibid archive " + format + "\ndatabase " + database + "\nowner " + owner + "\nkey " + keyId + "\n")
+                ("ibid archive " + format + "\ndatabase " + database + "\nowner " + owner + "\nkey " + keyId + "\n"
+                                + (isOfCluster() ? "cluster " + clusterMark + "\n" : ""))
                         .getBytes(UTF_8));
     }
 
@@ -74,6 +86,13 @@ record Marker(String database, String owner, String keyId, int format) {
     void requireSame(Marker own, String location) {
         if (!database.equals(own.database) || !owner.equals(own.owner)) {
             throw belongsToAnother(location);
+        }
+        if (isOfCluster() && !own.isOfCluster()) {
+            throw new IbidException(
+                    ErrorCode.IO_ALREADY_EXISTS,
+                    "the archive " + location
+                            + " belongs to a cluster, and a single server cannot continue it; start with"
+                            + " --kafka, or give --archive a new, empty location");
         }
         if (!keyId.equals(own.keyId)) {
             String how = keyId.isEmpty()
@@ -88,7 +107,8 @@ record Marker(String database, String owner, String keyId, int format) {
     IbidException belongsToAnother(String location) {
         return new IbidException(
                 ErrorCode.IO_ALREADY_EXISTS,
-                "the archive " + location + " belongs to another server, whose main database is " + database
+                "the archive " + location + " belongs to another " + (isOfCluster() ? "cluster" : "server")
+                        + ", whose main database is " + database
                         + "; to take its place, run restore --archive into an empty data folder first. Otherwise give --archive a new, empty location");
     }
 }

@@ -2,6 +2,7 @@ package io.ibid.cluster.archive;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.replication.LogPosition;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.BulkWrite;
 import io.ibid.core.storage.HeapFullException;
@@ -17,6 +18,8 @@ import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -38,6 +41,9 @@ final class RecordingStorage implements Storage {
     private final String run;
     private final Spool.@Nullable Shipped recovered;
     private final boolean isNew;
+
+    /** Null on a single server. */
+    private final @Nullable ReplayPoints replayPoints;
 
     /** Guards the spool and the fields below, and keeps them in step with the store. */
     private final ReentrantLock writes = new ReentrantLock();
@@ -64,6 +70,12 @@ final class RecordingStorage implements Storage {
 
     /** @param run the id of this process in the store's lineage */
     RecordingStorage(Storage store, Spool spool, ArchiveClock clock, String run) {
+        this(store, spool, clock, run, null);
+    }
+
+    /** @param replayPoints those of the store, if it is that of a term in a cluster */
+    RecordingStorage(Storage store, Spool spool, ArchiveClock clock, String run, @Nullable ReplayPoints replayPoints) {
+        this.replayPoints = replayPoints;
         this.store = store;
         this.spool = spool;
         this.clock = clock;
@@ -82,7 +94,7 @@ final class RecordingStorage implements Storage {
             headCommit = isNew ? 0 : Metadata.head(snapshot).commit();
         }
         this.recovered = spool.recover(written());
-        this.isRecording = recovered != null;
+        this.isRecording = recovered != null || (replayPoints != null && replayPoints.isContinuous());
         if (isRecording && position.commit() < headCommit) {
             position = new Position(position.write(), position.changes(), headCommit); // format 1 has not recorded it
         } else if (!isRecording && !isNew) {
@@ -114,7 +126,7 @@ final class RecordingStorage implements Storage {
             upcoming = new WriteEffect();
             isRecording = true;
             Batch batch = new Batch();
-            ArchiveKeys.putPosition(batch, position);
+            ArchiveKeys.putPosition(batch, position, state.timeUs());
             batch.put(
                     ArchiveKeys.LINEAGE, storedLineage.writeTo(new ByteWriter()).toByteArray());
             store.write(batch);
@@ -191,9 +203,9 @@ final class RecordingStorage implements Storage {
             numbered.add(operation);
             effect.add(operation);
         }
-        Runnable prepare = () -> {
+        LongConsumer prepare = timeUs -> {
             if (isRecording) {
-                spool.append(position, numbered);
+                spool.append(position, numbered, timeUs);
             }
         };
         record(effect, numbered, prepare, () -> store.write(numbered));
@@ -204,15 +216,19 @@ final class RecordingStorage implements Storage {
      *
      * @throws OutOfMemoryError only if the write has had no effect
      */
-    private void record(WriteEffect effect, Batch last, Runnable prepare, Runnable commit) {
+    private void record(WriteEffect effect, Batch last, LongConsumer prepare, Runnable commit) {
         WriteEffect empty = new WriteEffect();
         Position next = effect.after(position);
-        ArchiveKeys.putPosition(last, next);
         if (!lineage.equals(storedLineage)) {
             last.put(ArchiveKeys.LINEAGE, lineage.writeTo(new ByteWriter()).toByteArray());
         }
+        if (replayPoints != null) {
+            replayPoints.addTo(last);
+        }
         try {
-            prepare.run();
+            long timeUs = spool.nowUs();
+            ArchiveKeys.putPosition(last, next, timeUs);
+            prepare.accept(timeUs);
             try {
                 commit.run();
             } catch (OutOfMemoryError full) {
@@ -225,6 +241,9 @@ final class RecordingStorage implements Storage {
         position = next;
         storedLineage = lineage;
         upcoming = empty;
+        if (replayPoints != null) {
+            replayPoints.onWritten();
+        }
     }
 
     @Override
@@ -267,9 +286,9 @@ final class RecordingStorage implements Storage {
         private void commitNumbered() {
             Batch last = new Batch();
             spool.cut(position);
-            Runnable prepare = () -> {
+            LongConsumer prepare = timeUs -> {
                 if (isRecording) {
-                    copy.finish(written() + 1, last);
+                    copy.finish(written() + 1, last, timeUs);
                 }
                 bulk.add(last);
             };
@@ -322,6 +341,9 @@ final class RecordingStorage implements Storage {
     Stamp cut() {
         return get(() -> {
             spool.cut(position);
+            if (replayPoints != null) {
+                replayPoints.onCut(written(), read(LogPosition::of));
+            }
             return new Stamp(position, clock.nowUs(), ArchiveClock.monotonicMs());
         });
     }
@@ -357,7 +379,34 @@ final class RecordingStorage implements Storage {
 
     void saveShipped(Spool.Shipped shipped, boolean isDurable) {
         requireOpen();
-        spool.saveShipped(shipped, isDurable);
+        if (replayPoints == null) {
+            spool.saveShipped(shipped, isDurable);
+        } else {
+            locked(() -> replayPoints.onShipped(shipped.write()));
+        }
+    }
+
+    /** Returns the first offset of the log that a successor may need. After a gap, it needs none. */
+    long neededOffset() {
+        return get(() -> spool.isStopped()
+                ? Long.MAX_VALUE
+                : Objects.requireNonNull(replayPoints).neededOffset(written()));
+    }
+
+    /** Lets a task spool the writes of earlier terms, and queues them before this term's if it returns true. */
+    boolean inherit(Predicate<Spool> task) {
+        Spool earlier = spool.forEarlierWrites();
+        boolean isComplete = false;
+        try {
+            isComplete = task.test(earlier);
+            return isComplete;
+        } finally {
+            if (isComplete) {
+                locked(() -> spool.prepend(earlier));
+            } else {
+                earlier.abandon();
+            }
+        }
     }
 
     /** Reads a few entries, on a thread that may outlive the store. */

@@ -47,6 +47,12 @@ final class RestorePlan {
      */
     static RestorePlan choose(
             Branches branches, RestorePoint point, @Nullable String database, @Nullable String chosen) {
+        return chooseBranch(branches, point, database, chosen).requireRestorable();
+    }
+
+    /** Works like {@link #choose}, but also returns a plan that lacks the point. */
+    static RestorePlan chooseBranch(
+            Branches branches, RestorePoint point, @Nullable String database, @Nullable String chosen) {
         List<RestorePlan> plans = candidates(branches, chosen).stream()
                 .map(branch -> new RestorePlan(branches, branch, point, database))
                 .toList();
@@ -68,9 +74,17 @@ final class RestorePlan {
             }
             plan = Objects.requireNonNull(byRun.get(states.getFirst().run()));
         }
-        plan.requireRestorable(plan.leading);
-        plan.requireRestorable(branches.mainKey());
         return plan;
+    }
+
+    RestorePlan requireRestorable() {
+        requireRestorable(leading);
+        requireRestorable(branches.mainKey());
+        return this;
+    }
+
+    Branches branches() {
+        return branches;
     }
 
     private static List<ArchiveBranch> candidates(Branches branches, @Nullable String chosen) {

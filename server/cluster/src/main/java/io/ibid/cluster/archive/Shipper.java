@@ -44,8 +44,9 @@ final class Shipper {
         default boolean canBecome(Phase next) {
             return switch (next) {
                 case Starting starting -> false;
+                case Succeeding succeeding -> false;
                 case NeedsBase needsBase -> true;
-                case Resuming resuming -> this instanceof Shipping;
+                case Resuming resuming -> this instanceof Shipping || this instanceof Succeeding;
                 case Shipping shipping -> this instanceof NeedsBase || this instanceof Resuming;
             };
         }
@@ -55,6 +56,9 @@ final class Shipper {
 
         /** As {@link NeedsBase}, with a snapshot from before the database was served. */
         record Starting(RecordingStorage.State state) implements Phase {}
+
+        /** A new leader has yet to find out how far its predecessors have archived. */
+        record Succeeding(ArchivedTerm term) implements Phase {}
 
         /** A generation has ended here. The next one continues it, if the archive still has its base. */
         record Resuming(Spool.Shipped shipped) implements Phase {}
@@ -150,7 +154,9 @@ final class Shipper {
         this.supervisor = supervisor;
         this.options = database.open().options().in(database.open().directory());
         this.cipher = database.open().cipher();
-        this.blobs = FileBlobs.inDatabase(database.open().directory(), cipher);
+        ArchivedTerm term = session.term();
+        Blobs local = FileBlobs.inDatabase(database.open().directory(), cipher);
+        this.blobs = term == null ? local : term.leadership().blobs(local);
         this.storage = storage;
         this.progress = progress;
         this.log = log;
@@ -162,7 +168,11 @@ final class Shipper {
             // The next run must find this one in the lineage. Another database's first write does that soon enough.
             storage.tryWriteOwn(new Batch(), false);
         }
-        this.phase = shipped == null ? new Phase.Starting(storage.cutForBase()) : new Phase.Resuming(shipped);
+        if (term != null && term.points().isContinuous()) {
+            this.phase = new Phase.Succeeding(term);
+        } else {
+            this.phase = shipped == null ? new Phase.Starting(storage.cutForBase()) : new Phase.Resuming(shipped);
+        }
     }
 
     /**
@@ -177,6 +187,7 @@ final class Shipper {
         }
         switch (phase) {
             case Phase.Starting(RecordingStorage.State state) -> beginAfterGap(state);
+            case Phase.Succeeding(ArchivedTerm term) -> succeed(term);
             case Phase.Resuming(Spool.Shipped shipped) -> resume(shipped);
             case Phase.Shipping shipping -> collectBase(shipping);
             case Phase.NeedsBase needsBase -> {}
@@ -214,6 +225,42 @@ final class Shipper {
     private void claim() {
         supervisor.requireAdmitted();
         session.destination().claim(session.marker(), isCancelled);
+    }
+
+    private void succeed(ArchivedTerm term) {
+        claim();
+        Stretch found = session.survey()
+                .read(files.files(), Survey.Depth.EXACT)
+                .main()
+                .furthestRestorableBefore(storage.lineage());
+        // The checks of a chain accept only a base that a descriptor claims.
+        Stretch restorable = found != null && files.baseOf(found.generation().id()) != null ? found : null;
+        switch (Succession.decide(
+                restorable, term.points().termStart().write(), term.points().inherited())) {
+            case Succession.Resume(Stretch archived) -> resumeAfter(archived);
+            case Succession.Replay replay -> {
+                if (storage.inherit(spool -> term.spoolFromLog(replay, spool, isCancelled))) {
+                    resumeAfter(replay.archived());
+                } else {
+                    onGapBeforeTerm("the writes that it lacks are no longer in the log, or exceed the spool");
+                }
+            }
+            case Succession.Gap(String reason) -> onGapBeforeTerm(reason);
+        }
+    }
+
+    private void resumeAfter(Stretch archived) {
+        Spool.Shipped shipped = new Spool.Shipped(
+                archived.generation().id(),
+                archived.end().position(),
+                archived.end().timeUs());
+        transitionTo(new Phase.Resuming(shipped));
+        resume(shipped);
+    }
+
+    private void onGapBeforeTerm(String reason) {
+        LOG.warn("The archive of the database {} gets a new base: {}", files.id(), reason);
+        needBase();
     }
 
     private void resume(Spool.Shipped shipped) {
@@ -256,7 +303,7 @@ final class Shipper {
     }
 
     private Destination.BaseKind baseKind(boolean isFirst) {
-        if (isMain()) {
+        if (files.id().equals(session.marker().database())) {
             return Destination.BaseKind.MAIN;
         }
         return storage.isNew() && isFirst ? Destination.BaseKind.NEW : Destination.BaseKind.OTHER;
@@ -264,6 +311,7 @@ final class Shipper {
 
     private Phase.Shipping begin(String previous, Stamp start, @Nullable Generation base) {
         storage.makeDurable(storage.written()); // the descriptor must not get ahead of the store and its lineage
+        session.requireLeading();
         Generation.Bound bound = boundAt(start);
         long keysMs = keysModifiedMs();
         Generation generation = new Generation(
@@ -409,6 +457,8 @@ final class Shipper {
     private void writeDescriptor(Phase.Shipping shipping, Stamp end, boolean hasBase, boolean isClosed) {
         assertOpen(shipping);
         shipping.assertReached(end, "the descriptor");
+        session.requireLeading(); // the descriptor claims that the state has lasted until its time
+
         long keysMs = keysModifiedMs();
         Generation updated = shipping.generation.updated(boundAt(end), hasBase, isClosed, readKeys());
         files.write(updated);

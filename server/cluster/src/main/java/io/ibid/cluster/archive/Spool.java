@@ -178,9 +178,13 @@ final class Spool {
         }
     }
 
+    /** Returns the time for a write that is made now. */
+    long nowUs() {
+        return clock.nowUs();
+    }
+
     /** Adds a write, before the store gets it. If the store then fails, {@link #cut} must follow. */
-    void append(Position before, Batch batch) {
-        long timeUs = clock.nowUs();
+    void append(Position before, Batch batch, long timeUs) {
         // The times within a file never go back, so that a segment's name has its earliest one.
         if (open != null && (open.length >= FILE_BYTES || timeUs < open.lastUs)) {
             cut(before);
@@ -236,6 +240,23 @@ final class Spool {
         isStopped = false;
     }
 
+    boolean isStopped() {
+        return isStopped;
+    }
+
+    /** Returns an empty spool for the writes that precede this one's. Needs no lock. */
+    Spool forEarlierWrites() {
+        Path earlier = folder.resolve("earlier");
+        FileTree.delete(earlier);
+        return new Spool(earlier, cipher, limitBytes, clock);
+    }
+
+    /** Takes over the closed files of a spool {@link #forEarlierWrites}. */
+    void prepend(Spool earlier) {
+        earlier.closed.reversed().forEach(closed::addFirst);
+        bytes.addAndGet(earlier.bytes());
+    }
+
     @Nullable
     SpoolFile oldest() {
         return closed.peekFirst();
@@ -282,13 +303,12 @@ final class Spool {
         }
 
         /** Makes its file the open one, which must have been cut. As after {@link #append}, the store comes next. */
-        void finish(long write, Batch last) {
+        void finish(long write, Batch last, long timeUs) {
             try {
                 if (!isWhole || isStopped) {
                     throw new IOException("a part of a large write was not kept");
                 }
                 Output whole = output();
-                long timeUs = clock.nowUs();
                 whole.add(last, timeUs, true);
                 whole.rename(write, timeUs);
                 open = whole;

@@ -39,13 +39,31 @@ final class Survey {
     private record Seen(String version, Stretch whole) {}
 
     private final DatabaseKey mainKey;
+
+    /** What follows the kind in the names that the survey lists; empty for all databases. */
+    private final String scope;
+
     private final Map<DatabaseFiles.Owner, Seen> seen = new ConcurrentHashMap<>();
 
     /** The generations of this process, which need no request. */
     private final Map<DatabaseFiles.Owner, Stretch> own = new ConcurrentHashMap<>();
 
     Survey(String mainId) {
-        this.mainKey = new DatabaseKey(mainId, 0);
+        this(new DatabaseKey(mainId, 0), "");
+    }
+
+    private Survey(DatabaseKey mainKey, String scope) {
+        this.mainKey = mainKey;
+        this.scope = scope;
+    }
+
+    /** Returns a survey that sees only one database, as the main one. */
+    static Survey ofOnly(DatabaseKey database) {
+        return new Survey(database, database + "/");
+    }
+
+    DatabaseKey mainKey() {
+        return mainKey;
     }
 
     /** Records what this process has archived in one of its generations. */
@@ -107,8 +125,8 @@ final class Survey {
         }
     }
 
-    private static void list(SealedFiles files, String kind, Map<DatabaseFiles.Owner, String> versions) {
-        files.forEachListed(kind, "", file -> {
+    private void list(SealedFiles files, String kind, Map<DatabaseFiles.Owner, String> versions) {
+        files.forEachListed(kind + scope, "", file -> {
             DatabaseFiles.Owner owner = DatabaseFiles.ownerOf(file.name());
             if (owner != null) {
                 versions.put(owner, file.version());

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -114,6 +115,10 @@ final class VerificationLog {
                 .text(damage.problem()));
         Path next = file.resolveSibling(file.getFileName() + ".new");
         try {
+            Path folder = Objects.requireNonNull(file.getParent());
+            if (Files.notExists(folder)) {
+                Files.createDirectory(folder); // an idle leader has spooled nothing yet
+            }
             Files.write(next, out.toByteArray());
             FileOperations.rename(next, file);
         } catch (IOException e) {

@@ -23,15 +23,17 @@ final class VerificationSchedule {
 
     private static final long MS_PER_REQUEST = 30_000;
 
-    private final ArchiveSession session;
+    private final ArchiveSettings settings;
+    private final Destination destination;
     private final Supplier<List<ChainVerifier>> verifiers;
 
     private @Nullable ChainVerifier current;
     private long pausedUntilMs = ArchiveClock.monotonicMs();
 
     /** @param verifiers those of the open databases, the main one first */
-    VerificationSchedule(ArchiveSession session, Supplier<List<ChainVerifier>> verifiers) {
-        this.session = session;
+    VerificationSchedule(ArchiveSettings settings, Destination destination, Supplier<List<ChainVerifier>> verifiers) {
+        this.settings = settings;
+        this.destination = destination;
         this.verifiers = verifiers;
     }
 
@@ -49,9 +51,8 @@ final class VerificationSchedule {
             }
             verifier.work(untilMs);
             current = verifier.isReading() ? verifier : null;
-            if (current == null && session.destination().isBilled()) {
-                long intervalMs =
-                        TimeUnit.MICROSECONDS.toMillis(session.settings().baseIntervalUs());
+            if (current == null && destination.isBilled()) {
+                long intervalMs = TimeUnit.MICROSECONDS.toMillis(settings.baseIntervalUs());
                 pausedUntilMs = ArchiveClock.monotonicMs() + pauseMs(verifier.takeRequests(), all.size(), intervalMs);
             }
         }
@@ -64,7 +65,7 @@ final class VerificationSchedule {
 
     /** Every restore needs the main database. Of the others, the one that was verified longest ago is next. */
     private @Nullable ChainVerifier next(List<ChainVerifier> all) {
-        if (all.isEmpty() || session.destination().outage() != null) {
+        if (all.isEmpty() || destination.outage() != null) {
             return null;
         }
         if (all.getFirst().isDue()) {

@@ -38,6 +38,11 @@ final class Catalog implements Agreement {
         this.controlTopicId = topics.id(topics.control());
     }
 
+    /** Returns Kafka's id of the control topic, which differs even between two clusters with the same key. */
+    String controlTopicId() {
+        return controlTopicId;
+    }
+
     ControlState state() {
         return log.state();
     }

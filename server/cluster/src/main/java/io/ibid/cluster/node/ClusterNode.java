@@ -1,5 +1,6 @@
 package io.ibid.cluster.node;
 
+import io.ibid.cluster.archive.ClusterArchive;
 import io.ibid.cluster.control.ControlRecord.Create;
 import io.ibid.cluster.control.ControlState;
 import io.ibid.cluster.control.Recoveries;
@@ -17,6 +18,7 @@ import io.ibid.peer.runtime.backup.BackupSource;
 import io.ibid.peer.runtime.folder.DatabaseDirectory;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.folder.ReplicaFolder;
+import io.ibid.runtime.diagnosis.Finding;
 import io.ibid.runtime.statement.ExecuteOptions;
 import io.ibid.server.Server;
 import io.ibid.server.auth.ApiKey;
@@ -74,6 +76,10 @@ public final class ClusterNode implements Cluster, AutoCloseable {
                     "--encryption-key covers this server's folder and backups, but not the log in Kafka or the object store:"
                             + " the cluster key encrypts those, so guard it as well. Change feeds are not encrypted");
         }
+        if (options.archive() != null && options.main().encryptionKey() == null) {
+            LOG.warn(
+                    "The cluster key does not encrypt the archive, which holds all documents and private keys. Only --encryption-key does");
+        }
         DatabaseDirectory.Lock lock = ReplicaFolder.lockDataFolder(options.dataFolder());
         try {
             return new ClusterNode(options, lock, Connection.open(options));
@@ -81,6 +87,11 @@ public final class ClusterNode implements Cluster, AutoCloseable {
             lock.close();
             throw e;
         }
+    }
+
+    /** Returns the archive with which the server must be started, or null. */
+    public @Nullable ClusterArchive archive() {
+        return connection.archive();
     }
 
     /** Returns the metrics of this server's replicas. */
@@ -323,7 +334,10 @@ public final class ClusterNode implements Cluster, AutoCloseable {
         ClusterReport report = new ClusterReport(
                 joined.self.address(), joined.status.request(joined.membership.servers(), hashes), databases);
         List<Value> warnings = Stream.of(
-                        halts(databases), joined.health.warnings().stream(), connection.objects().warnings().stream())
+                        halts(databases),
+                        joined.health.warnings().stream(),
+                        connection.objects().warnings().stream(),
+                        new ArchiveReports(report.responses(), databases).warnings())
                 .flatMap(texts -> texts)
                 .<Value>map(Value::of)
                 .toList();
@@ -342,6 +356,19 @@ public final class ClusterNode implements Cluster, AutoCloseable {
                 .put("servers", report.serverRows())
                 .put("databases", report.databaseRows())
                 .build();
+    }
+
+    @Override
+    public List<Finding> archiveFindings(String databaseId) {
+        Participation joined = joined();
+        boolean isMain = databaseId.equals(options.main().databaseId());
+        List<Create> databases = catalog.state().databases().stream()
+                .filter(database -> isMain || database.id().equals(databaseId))
+                .toList();
+        return databases.isEmpty()
+                ? List.of()
+                : new ArchiveReports(joined.status.request(joined.membership.servers(), false), databases)
+                        .findings(databaseId);
     }
 
     private Participation joined() {

@@ -1,6 +1,7 @@
 package io.ibid.cluster.node;
 
 import io.ibid.cluster.KafkaErrors;
+import io.ibid.cluster.archive.ClusterArchive;
 import io.ibid.cluster.control.ControlRecord.Create;
 import io.ibid.cluster.control.ControlState;
 import io.ibid.cluster.objects.ClusterObjects;
@@ -22,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -63,6 +65,11 @@ final class LocalReplicas implements Membership.Replicas {
         this.serverVersions = serverVersions;
         this.data = new DataFolder(options);
         this.dropped = new DroppedDatabases(data, connection);
+    }
+
+    @Nullable
+    ClusterArchive archive() {
+        return connection.archive();
     }
 
     ReplicaSlot slot(Create database) {
@@ -212,10 +219,13 @@ final class LocalReplicas implements Membership.Replicas {
         String id = slot.database().id();
         String topic = slot.database().topic();
         DatabaseObjects shared = objects.forDatabase(options.database(id), topic);
+        ClusterArchive archive = connection.archive();
         Replica replica;
         try {
             replica = Replica.open(
-                    options.database(id),
+                    archive == null
+                            ? options.database(id)
+                            : archive.recording(options.database(id), () -> connection.openLog(options, topic)),
                     server.address(),
                     connection.openLog(options, topic),
                     shared,
@@ -224,7 +234,7 @@ final class LocalReplicas implements Membership.Replicas {
             shared.close();
             throw e;
         }
-        shared.start(replica);
+        shared.start(replica, () -> archive == null ? Long.MAX_VALUE : archive.neededOffset(id));
         slot.opened(replica, shared);
     }
 

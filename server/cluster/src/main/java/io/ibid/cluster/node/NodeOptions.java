@@ -2,6 +2,7 @@ package io.ibid.cluster.node;
 
 import io.ibid.cluster.ClusterKey;
 import io.ibid.cluster.KafkaSettings;
+import io.ibid.cluster.archive.ArchiveSettings;
 import io.ibid.cluster.objects.ObjectStoreSettings;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
@@ -23,7 +24,18 @@ public record NodeOptions(
         DatabaseOptions main,
         String name,
         @Nullable ObjectStoreSettings objectStore,
-        Upstream upstream) {
+        Upstream upstream,
+        @Nullable ArchiveSettings archive) {
+    /** Creates the options of a server without an archive. */
+    public NodeOptions(
+            KafkaSettings kafka,
+            ClusterKey key,
+            DatabaseOptions main,
+            String name,
+            @Nullable ObjectStoreSettings objectStore,
+            Upstream upstream) {
+        this(kafka, key, main, name, objectStore, upstream, null);
+    }
 
     /**
      * The upstream servers with which a regional server's main database syncs, through its leader.

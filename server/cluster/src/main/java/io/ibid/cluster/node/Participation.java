@@ -64,6 +64,9 @@ final class Participation implements AutoCloseable {
         health.checkTopics();
         connection.log().onChange(() -> {
             replicas.resignHalted();
+            if (connection.archive() != null) {
+                connection.archive().onCatalogChange();
+            }
             reconcileSoon();
         });
         AddressCheck addresses = new AddressCheck(servers -> status.request(servers, false));

@@ -1,5 +1,6 @@
 package io.ibid.cluster.node;
 
+import io.ibid.cluster.archive.ClusterArchive;
 import io.ibid.cluster.replica.ReplicaStatus;
 import io.ibid.cluster.replica.StoreHash;
 import io.ibid.core.error.IbidException;
@@ -23,13 +24,13 @@ final class ReplicaReport {
      *
      * @param hashes whether to read and hash each store
      */
-    static Value.Struct of(List<ReplicaSlot> slots, boolean hashes) {
+    static Value.Struct of(List<ReplicaSlot> slots, @Nullable ClusterArchive archive, boolean hashes) {
         Value.Struct.Builder replicas = Value.Struct.builder();
-        slots.forEach(slot -> replicas.put(slot.database().topic(), of(slot, hashes)));
+        slots.forEach(slot -> replicas.put(slot.database().topic(), of(slot, archive, hashes)));
         return replicas.build();
     }
 
-    private static Value.Struct of(ReplicaSlot slot, boolean hashes) {
+    private static Value.Struct of(ReplicaSlot slot, @Nullable ClusterArchive archive, boolean hashes) {
         Value.Struct.Builder replica = Value.Struct.builder();
         String error = null;
         ReplicaSlot.Open open = slot.open();
@@ -40,6 +41,9 @@ final class ReplicaReport {
             } catch (IbidException e) {
                 error = e.getMessage();
             }
+        }
+        if (archive != null) {
+            ArchiveReports.describe(archive, slot.database().id(), replica);
         }
         ReplicaStatus status = slot.status();
         return replica.put("role", role(status))

@@ -1,6 +1,8 @@
 package io.ibid.cluster.node;
 
 import io.ibid.cluster.KafkaErrors;
+import io.ibid.cluster.archive.ArchiveSettings;
+import io.ibid.cluster.archive.ClusterArchive;
 import io.ibid.cluster.control.ControlRecord.Create;
 import io.ibid.cluster.control.ControlState;
 import io.ibid.cluster.control.Topics;
@@ -88,6 +90,13 @@ final class Startup {
             throw lost("the database of the topic " + current.topic());
         }
         if (catalog.state().databases().isEmpty()) {
+            ArchiveSettings archive = options.archive();
+            if (archive != null) {
+                ClusterArchive.requireUnused(
+                        archive,
+                        options.main(),
+                        () -> !catalog.refresh().databases().isEmpty());
+            }
             catalog.create(options.main().databaseId());
         }
         ControlState state = catalog.state();

@@ -81,11 +81,11 @@ final class StatusRequests {
     /** Returns this server's own report. */
     Value.Struct report(boolean hashes) {
         if (!hashes) {
-            return ReplicaReport.of(replicas.allSlots(), false);
+            return ReplicaReport.of(replicas.allSlots(), replicas.archive(), false);
         }
         hashing.lock();
         try {
-            return ReplicaReport.of(replicas.allSlots(), true);
+            return ReplicaReport.of(replicas.allSlots(), replicas.archive(), true);
         } finally {
             hashing.unlock();
         }

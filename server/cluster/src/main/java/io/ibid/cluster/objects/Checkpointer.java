@@ -10,6 +10,7 @@ import io.ibid.core.store.image.Grace;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,6 +35,10 @@ final class Checkpointer implements Runnable {
     private final SharedAttachments attachments;
     private final Duration interval;
     private final LongConsumer trimBefore;
+    private final LongSupplier neededByArchive;
+
+    /** The offset up to which the log is trimmed as soon as the archive allows it; 0 if no trimming waits. */
+    private long deferredTrim;
 
     /** The term for which the fields below are valid. */
     private long term = -1;
@@ -48,20 +53,25 @@ final class Checkpointer implements Runnable {
     /** How many of the kept checkpoints may still hold an erased blob. */
     private int uncleanCheckpoints;
 
-    /** @param trimBefore deletes the log's records below an offset */
+    /**
+     * @param trimBefore deletes the log's records below an offset
+     * @param neededByArchive returns the first offset that a successor may need to continue the archive
+     */
     Checkpointer(
             String databaseId,
             Replica replica,
             Checkpoints checkpoints,
             SharedAttachments attachments,
             Duration interval,
-            LongConsumer trimBefore) {
+            LongConsumer trimBefore,
+            LongSupplier neededByArchive) {
         this.databaseId = databaseId;
         this.replica = replica;
         this.checkpoints = checkpoints;
         this.attachments = attachments;
         this.interval = interval;
         this.trimBefore = trimBefore;
+        this.neededByArchive = neededByArchive;
     }
 
     @Override
@@ -83,6 +93,15 @@ final class Checkpointer implements Runnable {
                 }
             }
         }
+        if (deferredTrim > 0 && neededByArchive.getAsLong() >= deferredTrim) {
+            trim(deferredTrim);
+        }
+    }
+
+    private void trim(long offset) {
+        long allowed = Math.min(offset, neededByArchive.getAsLong());
+        trimBefore.accept(allowed);
+        deferredTrim = allowed < offset ? offset : 0;
     }
 
     /**
@@ -136,7 +155,7 @@ final class Checkpointer implements Runnable {
         LOG.info("Wrote a checkpoint of the database {} at offset {}: {} bytes", databaseId, state.offset(), bytes);
         try {
             // A replica that restarts reads its last record again, to detect a log that was replaced.
-            checkpoints.prune().ifPresent(needed -> trimBefore.accept(Math.max(0, needed - 1)));
+            checkpoints.prune().ifPresent(needed -> trim(Math.max(0, needed - 1)));
             attachments.collectGarbage(state.snapshot(), state.term(), releases);
         } finally {
             long end = System.nanoTime();

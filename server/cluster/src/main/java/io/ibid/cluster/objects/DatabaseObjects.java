@@ -23,6 +23,7 @@ import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The checkpoints and attachments of one database, for its replica on this server. Thread-safe. */
@@ -57,8 +58,11 @@ public final class DatabaseObjects implements ReplicaObjects, AutoCloseable {
         this.files = new LocalFiles(FileBlobs.of(options));
     }
 
-    /** Starts to download and erase attachments, and to write checkpoints whenever the replica leads. Call it once. */
-    public void start(Replica opened) {
+    /** Starts to download and erase attachments, and to write checkpoints whenever the replica leads. Call it once.
+     *
+     * @param neededByArchive returns the offset before which the log may be trimmed
+     */
+    public void start(Replica opened, LongSupplier neededByArchive) {
         replica = opened;
         tasks.add(new PeriodicTask(
                 cluster.diskThreads(),
@@ -71,7 +75,8 @@ public final class DatabaseObjects implements ReplicaObjects, AutoCloseable {
                     checkpoints,
                     attachments,
                     cluster.checkpointInterval(),
-                    offset -> cluster.trim(topic, offset));
+                    offset -> cluster.trim(topic, offset),
+                    neededByArchive);
             tasks.add(new PeriodicTask(
                     cluster.checkpointThreads(), "complete a checkpoint of the database " + databaseId, checkpointer));
             tasks.add(new PeriodicTask(

@@ -68,6 +68,7 @@ final class SharedBlobs implements Blobs {
         try {
             return isLocal(name) || shared.download(local, name);
         } finally {
+            files.suspect(name); // the blob may have been erased meanwhile
             downloads.release();
         }
     }

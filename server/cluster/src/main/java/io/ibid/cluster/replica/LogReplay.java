@@ -1,22 +1,15 @@
 package io.ibid.cluster.replica;
 
-import static io.ibid.core.threshold.StoreThreshold.LOG_TIMEOUT_MS;
-
 import io.ibid.core.env.Logs;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.replication.DivergenceException;
-import io.ibid.core.replication.Replication;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.storage.Storage;
 import io.ibid.peer.runtime.folder.DatabaseDirectory;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.folder.FileTree;
-import io.ibid.peer.runtime.thread.SecureRandomness;
-import io.ibid.peer.runtime.thread.SystemClock;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -87,31 +80,9 @@ public final class LogReplay {
     }
 
     private void readToEnd(Storage store) {
-        SystemClock clock = new SystemClock();
-        Replication protocol = new Replication("", log, clock, new SecureRandomness());
-        long next = protocol.attach(store, bounds.start(), bounds.end());
-        log.seek(next);
-        long progressAtMs = clock.monotonicMs();
-        while (next < bounds.end()) {
-            for (ReplicationLog.Entry entry : poll()) {
-                protocol.read(entry.offset(), entry.bytes());
-                next = entry.offset() + 1;
-                progressAtMs = clock.monotonicMs();
-            }
-            if (next < bounds.end() && LOG_TIMEOUT_MS.isReachedBy(clock.monotonicMs() - progressAtMs)) {
-                throw new IbidException(
-                        ErrorCode.CLUSTER_UNAVAILABLE, "the log " + log.name() + " does not deliver offset " + next);
-            }
-            store.write(protocol.takeWrites());
-        }
-    }
-
-    private List<ReplicationLog.Entry> poll() {
-        try {
-            return log.poll(Duration.ofMillis(Monitor.TICK_MS));
-        } catch (ReplicationLog.OutOfRangeException e) {
-            throw new IbidException(
-                    ErrorCode.CLUSTER_UNAVAILABLE, "cannot read " + log.name() + ": " + e.getMessage(), e);
+        LogRange rest = new LogRange(log, store, bounds);
+        while (rest.hasNext()) {
+            store.write(rest.next());
         }
     }
 }

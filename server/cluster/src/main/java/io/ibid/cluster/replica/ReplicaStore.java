@@ -15,9 +15,11 @@ import io.ibid.peer.runtime.folder.DatabaseDirectory;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.folder.FileTree;
 import io.ibid.runtime.encryption.DataCipher;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,6 +54,7 @@ final class ReplicaStore implements AutoCloseable {
             cipher = DatabaseDirectory.cipherOf(options);
             storage = engine.open(storeFolder(), profile);
             requireReplica(storage);
+            discardStaging();
         } catch (RuntimeException | Error e) {
             close();
             throw e;
@@ -60,6 +63,14 @@ final class ReplicaStore implements AutoCloseable {
 
     DataCipher cipher() {
         return cipher;
+    }
+
+    /** A killed leader leaves folders with copies of data, which no erasure would reach while this server follows. */
+    private void discardStaging() {
+        File[] left = folder.resolve(STAGING).toFile().listFiles(File::isDirectory);
+        if (left != null) {
+            Stream.of(left).map(File::toPath).forEach(FileTree::discard);
+        }
     }
 
     private void requireReplica(Storage opened) {

@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ibid.cluster.archive.ArchiveScenario.Folder;
 import io.ibid.cluster.archive.ArchiveScenario.Node;
 import io.ibid.testkit.Wait;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -36,7 +37,11 @@ final class ArchiveModelTest {
     private Path root;
 
     static LongStream seeds() {
-        String chosen = System.getProperty("ibid.archive.seeds", Boolean.getBoolean("ibid.long") ? "1..40" : "2..3");
+        return seeds("2..3");
+    }
+
+    private static LongStream seeds(String standard) {
+        String chosen = System.getProperty("ibid.archive.seeds", Boolean.getBoolean("ibid.long") ? "1..40" : standard);
         String[] ends = chosen.split("\\.\\.", -1);
         return LongStream.rangeClosed(Long.parseLong(ends[0]), Long.parseLong(ends[ends.length - 1]));
     }
@@ -45,6 +50,49 @@ final class ArchiveModelTest {
     @MethodSource("seeds")
     void a_restore_gives_an_acknowledged_state_or_refuses(long seed) {
         RandomScript.run(seed, root);
+    }
+
+    static LongStream failoverSeeds() {
+        return seeds("2");
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("failoverSeeds")
+    void failovers_continue_the_branch(long seed) {
+        FailoverScenario.run(seed, root);
+    }
+
+    @Test
+    void a_successor_archives_what_two_leaders_have_left_in_a_trimmed_log_during_an_outage() throws IOException {
+        try (FailoverScenario cluster = new FailoverScenario(root, null)) {
+            cluster.flush();
+            cluster.trimAll();
+            cluster.beginOutage();
+            for (int term = 0; term < 2; term++) {
+                cluster.failOver(FailoverScenario.Ending.KILL);
+                cluster.write();
+                cluster.trim();
+            }
+            cluster.failOver(FailoverScenario.Ending.KILL);
+            cluster.flush();
+            cluster.checkNewest();
+            assertThat(cluster.checkState(1, true)).isTrue();
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void a_term_without_the_archive_stays_a_gap_if_the_next_leader_dies_before_its_base() throws IOException {
+        try (FailoverScenario cluster = new FailoverScenario(root, null)) {
+            cluster.flush();
+            cluster.beginOutage();
+            cluster.leadWithoutArchive(false);
+            cluster.write();
+            cluster.failOver(FailoverScenario.Ending.KILL);
+            cluster.flush();
+            cluster.checkNewest();
+            assertThat(cluster.checkState(1, true)).isFalse();
+        }
     }
 
     private void run(ArchiveScenario.Script script) {

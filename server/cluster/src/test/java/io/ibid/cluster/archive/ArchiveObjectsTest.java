@@ -192,7 +192,7 @@ final class ArchiveObjectsTest {
         for (long write = first; write <= last; write++) {
             Batch batch = new Batch();
             batch.put(new byte[] {1}, new byte[bytes]);
-            spool.append(Position.ofFormat1(write - 1), batch);
+            spool.append(Position.ofFormat1(write - 1), batch, spool.nowUs());
         }
         spool.cut(Position.ofFormat1(last));
         return Objects.requireNonNull(spool.oldest());

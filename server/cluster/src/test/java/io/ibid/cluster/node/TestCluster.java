@@ -60,7 +60,10 @@ final class TestCluster implements AutoCloseable {
         try {
             server = Server.start(
                     node,
-                    new ServerOptions("127.0.0.1", 0).operatorKey(operatorKey).extraMeters(node.meters()));
+                    new ServerOptions("127.0.0.1", 0)
+                            .operatorKey(operatorKey)
+                            .extraMeters(node.meters())
+                            .archive(node.archive()));
         } catch (RuntimeException e) {
             node.close();
             throw e;

@@ -155,7 +155,7 @@ final class Replicas implements Join.Cluster, AutoCloseable {
             this.options = options;
             this.objects = cluster.forDatabase(options, topic);
             this.replica = Replica.open(options, name, new KafkaLog(kafka, key, topic), objects, this);
-            objects.start(replica);
+            objects.start(replica, () -> Long.MAX_VALUE);
         }
 
         OpenDatabase lead() {

@@ -14,24 +14,24 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 
 /** A log in memory, whose clients a test can cut off. */
-final class MemoryLog {
+public final class MemoryLog {
     private final List<byte @Nullable []> records = new ArrayList<>();
     private long start;
 
-    Client client() {
+    public Client client() {
         return new Client();
     }
 
-    synchronized long end() {
+    public synchronized long end() {
         return records.size();
     }
 
-    synchronized void trimBefore(long offset) {
-        start = offset;
+    public synchronized void trimBefore(long offset) {
+        start = Math.max(start, offset);
     }
 
     /** Loses the records from an offset on. */
-    synchronized void truncate(long offset) {
+    public synchronized void truncate(long offset) {
         records.subList((int) offset, records.size()).clear();
     }
 
@@ -40,9 +40,9 @@ final class MemoryLog {
         notifyAll();
     }
 
-    final class Client implements ReplicationLog {
-        volatile boolean appends = true;
-        volatile boolean reads = true;
+    public final class Client implements ReplicationLog {
+        public volatile boolean appends = true;
+        public volatile boolean reads = true;
         /** The end offset that a deposed broker reports. */
         volatile long staleEnd = Long.MAX_VALUE;
         /** The records that this client has tried to append, as text. */

@@ -17,47 +17,55 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Reports what a lost disk would lose: the lag and the faults of each database's archive, and the age of its last backup, as metrics
- * and at {@code GET /api/v5/backup-status}. A peer and a server of a cluster report nothing, because their disk is not
+ * and at {@code GET /api/v5/backup-status}. A peer and a cluster without an archive report nothing, because their disk is not
  * the only home of their data. Thread-safe.
  */
 public final class BackupMonitor {
     private final Databases databases;
     private final boolean isSingleServer;
+    private final Function<HostedDatabase, Stream<Finding>> findingsElsewhere;
     private final @Nullable PerDatabase<DatabaseArchive> archives;
     private final InstantSource clock;
     private final PerDatabase<LastBackup> lastBackups;
 
-    /** @param archives null if the server has no archive */
+    /**
+     * @param ofCluster returns the findings of all servers for the id of a database; null outside a cluster
+     * @param archives null if the server has no archive
+     */
     public BackupMonitor(
             Databases databases,
-            boolean isSingleServer,
+            @Nullable Function<String, List<Finding>> ofCluster,
             @Nullable PerDatabase<DatabaseArchive> archives,
             MeterRegistry registry,
             InstantSource clock) {
         this.databases = databases;
-        this.isSingleServer = isSingleServer;
+        this.isSingleServer = databases.isServer() && ofCluster == null;
+        this.findingsElsewhere =
+                ofCluster == null ? this::damageOfOthers : database -> ofCluster.apply(database.id()).stream();
         this.archives = archives;
         this.clock = clock;
         this.lastBackups = databases.attach(database -> {
             LastBackup last = new LastBackup(database.open());
-            if (isSingleServer) {
-                addMeters(registry, database, last);
-            }
+            addMeters(registry, database, last);
             return last;
         });
     }
 
     private void addMeters(MeterRegistry registry, HostedDatabase database, LastBackup last) {
-        gauge(registry, database, "backup.age.seconds", "Age of the last backup; +Inf if there is none.", () -> {
-            LastBackup.Entry backup = last.get();
-            return backup == null ? Double.POSITIVE_INFINITY : ageMs(backup.time()) / 1e3;
-        });
+        if (isSingleServer) {
+            gauge(registry, database, "backup.age.seconds", "Age of the last backup; +Inf if there is none.", () -> {
+                LastBackup.Entry backup = last.get();
+                return backup == null ? Double.POSITIVE_INFINITY : ageMs(backup.time()) / 1e3;
+            });
+        }
         if (archives != null) {
             DatabaseArchive archive = archives.of(database);
             gauge(
@@ -139,16 +147,17 @@ public final class BackupMonitor {
         LastBackup.Entry backup = lastBackups.of(database).get();
         DatabaseArchive.Status archive =
                 archives == null ? null : archives.of(database).status();
-        Stream<Finding> findings = !isSingleServer
-                ? Stream.empty()
-                : archive == null
-                        ? Stream.ofNullable(unprotected(database, backup))
-                        : Stream.concat(findingsOf(archive), damageOfOthers(database));
+        Stream<Finding> own = archive != null
+                ? findingsOf(archive)
+                : Stream.ofNullable(isSingleServer ? unprotected(database, backup) : null);
+        List<Finding> findings =
+                Stream.concat(own, findingsElsewhere.apply(database)).toList();
         Instant verified = archive == null ? null : archive.verification().time();
         exchange.sendJson(
                 200,
-                Value.Struct.builder(5)
-                        .put("monitored", Value.of(isSingleServer))
+                Value.Struct.builder(6)
+                        .put("monitored", Value.of(isSingleServer || archive != null || !findings.isEmpty()))
+                        .put("recordsBackups", Value.of(isSingleServer))
                         .put("backupAgeMs", backup == null ? Value.NULL : Value.of(ageMs(backup.time())))
                         .put(
                                 "archiveLagMs",
@@ -158,8 +167,9 @@ public final class BackupMonitor {
                         .put("archiveVerificationAgeMs", verified == null ? Value.NULL : Value.of(ageMs(verified)))
                         .put(
                                 "findings",
-                                new Value.Array(
-                                        findings.<Value>map(Finding::row).toList()))
+                                new Value.Array(findings.stream()
+                                        .<Value>map(Finding::row)
+                                        .toList()))
                         .build());
     }
 
@@ -174,7 +184,8 @@ public final class BackupMonitor {
         return new Finding(Cause.NO_ARCHIVE, "This server has no archive, so a lost disk can lose " + exposed + ".");
     }
 
-    private static Stream<Finding> findingsOf(DatabaseArchive.Status archive) {
+    /** Returns the faults of one archive, the most urgent one first. */
+    public static Stream<Finding> findingsOf(DatabaseArchive.Status archive) {
         Stream.Builder<Finding> findings = Stream.builder();
         Stream.ofNullable(behind(archive)).forEach(findings);
         DatabaseArchive.Verification verification = archive.verification();

@@ -2,7 +2,9 @@ package io.ibid.server.database;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.Snapshot;
+import io.ibid.core.store.Checkpoint;
 import io.ibid.core.store.LocalState;
 import io.ibid.core.store.image.LocalStateTable;
 import io.ibid.core.value.Value;
@@ -15,6 +17,7 @@ import io.ibid.server.http.Failure;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -73,22 +76,46 @@ public final class DatabaseCatalog {
     }
 
     /**
-     * Makes a backup's main database list its other databases. A cluster keeps no list in a store, and a restored
+     * Makes a backup's main database list its other databases. A cluster has its list in the control topic, and a restored
      * server needs one.
      */
     public static void listInBackup(BackupSource main, List<BackupSource> all) {
+        list(
+                main.checkpoint(),
+                all.stream()
+                        .map(BackupSource::databaseId)
+                        .filter(id -> !id.equals(main.databaseId()))
+                        .toList());
+    }
+
+    private static void list(Checkpoint main, Collection<String> ids) {
         Map<String, Value> listed = new TreeMap<>();
-        all.forEach(source -> listed.put(source.databaseId(), CREATED));
-        listed.remove(main.databaseId());
-        main.checkpoint().replaceLocalState(LISTED, listed);
-        main.checkpoint().replaceLocalState(DROPPED, Map.of());
+        ids.forEach(id -> listed.put(id, CREATED));
+        main.replaceLocalState(LISTED, listed);
+        main.replaceLocalState(DROPPED, Map.of());
+    }
+
+    /** Returns the batch that gives a main database's store these further databases and drops; empty if it has them. */
+    public static Batch replacing(Snapshot main, Set<String> ids, Map<String, Integer> drops) {
+        Batch batch = new Batch();
+        if (!listedIn(main).equals(ids) || !dropsIn(main).equals(drops)) {
+            Checkpoint store = new Checkpoint(main, main);
+            list(store, ids);
+            keepDrops(store, drops);
+            store.writeReplacements(batch);
+        }
+        return batch;
     }
 
     /** Gives a backup's main database a cluster's counts of drops. */
     public static void keepDropsInBackup(BackupSource main, Map<String, Integer> drops) {
+        keepDrops(main.checkpoint(), drops);
+    }
+
+    private static void keepDrops(Checkpoint main, Map<String, Integer> drops) {
         Map<String, Value> counts = new TreeMap<>();
         drops.forEach((id, count) -> counts.put(id, Value.of(count.longValue())));
-        main.checkpoint().replaceLocalState(DROPS, counts);
+        main.replaceLocalState(DROPS, counts);
     }
 
     Set<String> listed() {

@@ -28,7 +28,7 @@ public final class Connectors implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Connectors.class);
 
     /** No other feed has a colon in its name. */
-    private static final String PREFIX = "connector:";
+    static final String PREFIX = "connector:";
 
     /** A connector keeps 8 bytes of memory for each pending event, which limits its retention. */
     private static final long RETENTION_BYTES_MAX = 16L << 30;

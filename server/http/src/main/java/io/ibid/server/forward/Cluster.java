@@ -4,6 +4,7 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.backup.BackupSource;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
+import io.ibid.runtime.diagnosis.Finding;
 import io.ibid.server.auth.ApiKey;
 import java.util.Collection;
 import java.util.List;
@@ -131,6 +132,9 @@ public interface Cluster {
 
     /** Describes the replicas on this server, in a form that only {@link #describe} reads. */
     Value describeReplicas(boolean hashes);
+
+    /** Asks all servers whether they share one archive, and for the main database also about the archives of the others. */
+    List<Finding> archiveFindings(String databaseId);
 
     /** Returns the operator key of all servers, or null until one is set. */
     @Nullable

@@ -54,7 +54,8 @@ public final class UndoHandler {
         this.workers = databases.attach(database -> new UndoWorker());
         this.audit = audit;
         if (isCluster) {
-            this.whyNoArchive = "a cluster has none. Restore a backup into another folder, and import from there";
+            this.whyNoArchive =
+                    "the leader of this database runs without --archive. If another server has archived the mistake, restart this one with --archive. Otherwise restore a backup into another folder, and import from there";
         } else if (databases.isServer()) {
             this.whyNoArchive = "this server runs without --archive. Restore a backup into another folder, and import"
                     + " from there";

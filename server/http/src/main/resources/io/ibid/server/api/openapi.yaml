@@ -2144,7 +2144,8 @@ components:
       type: object
       required: [monitored, backupAgeMs, archiveLagMs, findings]
       properties:
-        monitored: {type: boolean, description: 'False on a peer and in a cluster, which report nothing.'}
+        monitored: {type: boolean, description: 'False on a peer and in a cluster without an archive, which report nothing.'}
+        recordsBackups: {type: boolean, description: 'False on a peer and in a cluster, where `backupAgeMs` means nothing.'}
         archiveVerificationAgeMs: {type: integer, format: int64, nullable: true, description: The time since the archive was last read back intact.}
         backupAgeMs: {type: integer, format: int64, nullable: true, description: The time since the server last sent a complete backup; null if it never has.}
         archiveLagMs: {type: integer, format: int64, nullable: true, description: The age of the oldest write that is not archived; null without an archive.}

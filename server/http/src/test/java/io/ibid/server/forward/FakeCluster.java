@@ -15,6 +15,7 @@ import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.backup.BackupSource;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.transport.tls.SharedKey;
+import io.ibid.runtime.diagnosis.Finding;
 import io.ibid.runtime.statement.ExecuteOptions;
 import io.ibid.runtime.statement.Execution;
 import io.ibid.runtime.version.Release;
@@ -219,6 +220,11 @@ final class FakeCluster implements AutoCloseable {
         @Override
         public Value describe(boolean allDatabases, boolean hashes) {
             throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public List<Finding> archiveFindings(String databaseId) {
+            return List.of();
         }
 
         @Override

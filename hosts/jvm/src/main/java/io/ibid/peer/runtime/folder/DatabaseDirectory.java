@@ -110,7 +110,7 @@ public final class DatabaseDirectory implements AutoCloseable {
                     ? DeviceStore.open(path, engine, options.profile(), identity, local)
                     : null;
             if (leadership != null) {
-                this.durable = Store.cached(leadership.storage(), memory);
+                this.durable = recorded(leadership.storage(), options);
             } else if (replica != null) {
                 this.durable = new ReadOnlyStorage(store(engine, options), () -> ReplicaFolder.refusal(path, replica));
             } else if (salvaging != null) {
@@ -207,7 +207,10 @@ public final class DatabaseDirectory implements AutoCloseable {
     }
 
     private Storage store(StoreEngine engine, DatabaseOptions options) {
-        Storage store = openStore(path, engine, options.profile());
+        return recorded(openStore(path, engine, options.profile()), options);
+    }
+
+    private Storage recorded(Storage store, DatabaseOptions options) {
         StoreRecorder recorder = options.recorder();
         try {
             return Store.cached(

@@ -101,6 +101,13 @@ public final class ReplicaFolder {
                 .build();
     }
 
+    /** Returns the peer key of a {@linkplain #prepare prepared} replica. */
+    public static String peerKey(DatabaseOptions options) {
+        Path auth = Objects.requireNonNull(options.directory()).resolve(AUTH);
+        return DeviceKey.open(auth, DatabaseDirectory.cipherOf(options), DeviceKey.IfLost.REFUSE)
+                .peerKey();
+    }
+
     /** Returns the device key and the CA of an existing database, by file name. Creates those that it lacks. */
     public static Value.Struct keyFiles(Path folder, String databaseId, DataCipher cipher) {
         DeviceKey.open(folder.resolve(AUTH), cipher, DeviceKey.IfLost.REFUSE);
