@@ -407,6 +407,50 @@ class RollbackTest extends BacklogFixture {
         assertThat(dql("SELECT _id FROM stock WHERE note = 'old'")).hasSize(4_100);
     }
 
+    @Test
+    @Tag("long")
+    void the_rejection_of_a_returning_write_leaves_out_what_postgres_has_applied() throws Exception {
+        backUp(true);
+        sell(1, 3);
+        sell(2, 3);
+        settle();
+        reopen(backup);
+        sql("DELETE FROM stock WHERE id = 2");
+        resync(Connector.Keep.POSTGRES);
+        write("UPDATE stock APPLY shelf INCREMENT BY -200 WHERE _id < 3");
+        settle();
+
+        assertListed("{'id':1,'n':-200}", "{'id':2,'n':-200}");
+    }
+
+    @Test
+    @Tag("long")
+    void keeping_ibid_after_a_rollback_lets_no_retry_bring_the_old_rows_back() throws Exception {
+        postgres.snapshot();
+        sql("UPDATE stock SET note = 'office', shelf = 5 WHERE id = 1; DELETE FROM stock WHERE id = 3");
+        write("UPDATE stock SET note = 'till' WHERE _id = 2");
+        settle();
+        rollBackPostgres();
+        sell(2, 1);
+        resync(Connector.Keep.IBID);
+        retryAll();
+
+        assertStock("(1,5,office)", "(2,99,till)");
+        assertListed("{'id':1,'note':'old'}", "{'id':3,'note':'old'}");
+    }
+
+    @Test
+    @Tag("long")
+    void keeping_ibid_follows_a_migration_that_the_documents_lack() throws Exception {
+        write("UPDATE stock SET note = 'till' WHERE _id = 2");
+        sql("ALTER TABLE stock RENAME note TO remark; ALTER TABLE stock ADD size int DEFAULT 7");
+        resync(Connector.Keep.IBID);
+
+        assertThat(rows("stock")).containsExactly("(1,100,old,7)", "(2,100,till,7)", "(3,100,old,7)");
+        assertThat(dql("SELECT * FROM stock WHERE remark = note AND size = 7")).hasSize(3);
+        assertListed();
+    }
+
     /** The copy checks the host before each batch, and fails if that is barred. */
     private void copyUpTo(int rows) throws InterruptedException {
         copiedRowsMax = rows;

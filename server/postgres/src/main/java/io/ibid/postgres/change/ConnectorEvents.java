@@ -78,7 +78,7 @@ public final class ConnectorEvents {
                 .filter(write ->
                         write.path().depth() > 0 && part.indexOf(write.path().key(0)) >= 0)
                 .toList();
-        return new ConnectorEvent(event.commit(), event.key(), before, after, false, event.origin(), writes)
+        return new ConnectorEvent(event.commit(), event.key(), before, after, event.isHusk(), event.origin(), writes)
                 .withReceipt(event.receipt());
     }
 }

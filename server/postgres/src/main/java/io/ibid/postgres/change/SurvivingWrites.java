@@ -12,6 +12,16 @@ import java.util.List;
 public final class SurvivingWrites {
     private SurvivingWrites() {}
 
+    /** Whether the document was deleted and inserted again after a time, so that its counters have begun anew. */
+    public static boolean isReinsertedAfter(Document document, long hlc) {
+        return document.exists()
+                && document.reap().size() > 0
+                && document.reap().greatest().hlc() > hlc
+                && of(document).stream()
+                        .anyMatch(write ->
+                                write.path().depth() == 0 && write.dot().hlc() > hlc);
+    }
+
     /** Returns the winning write of each field, the shares and the RESTART of each counter, and the insert or the deletion. */
     public static List<FieldWrite> of(Document document) {
         List<FieldWrite> writes = new ArrayList<>(FieldWrite.between(new Document(), document));

@@ -84,7 +84,8 @@ public final class Puller implements ConnectorTask {
         }
         Connection sql = worker.own(session.connect());
         session.reloadTables(sql);
-        session.positions().takeOver(sql, stored, session.ledger());
+        require(session, session.positions().checkHistory(sql, stored, session.ledger()));
+        session.positions().takeOver(sql);
         Connection replication = worker.own(session.settings().connectForReplication());
         // The worker aborts the connection, which ends the stream without waiting for PostgreSQL.
         ChangeStream stream = ChangeStream.open(
@@ -92,8 +93,9 @@ public final class Puller implements ConnectorTask {
         session.positions().heartbeat(sql);
         WalMessage.Begin anchor = stored.pull().anchor();
         if (anchor != null) {
-            HistoryCheck.ofAnchor(anchor, stream.skipFirstBefore(stored.lsn())).haltIfBroken(session.slot());
+            require(session, HistoryCheck.ofAnchor(anchor, stream.skipFirstBefore(stored.lsn())));
         }
+        session.store().configuration().storeRolledBack(false);
         session.onStreaming(stored);
         return new Puller(session, worker, sql, stream, stored);
     }
@@ -104,6 +106,15 @@ public final class Puller implements ConnectorTask {
         pullBatch();
         advanceBackfill();
         worker.onSuccess();
+    }
+
+    /** Halts unless the history is continuous. A rollback is stored, since the resync that follows discards the anchor. */
+    private static void require(ConnectorSession session, HistoryCheck.Continuity history) throws InterruptedException {
+        if (history == HistoryCheck.Continuity.POSTGRES_LACKS_PUSHES
+                || history == HistoryCheck.Continuity.POSTGRES_LACKS_TRANSACTIONS) {
+            session.store().configuration().storeRolledBack(true);
+        }
+        history.haltIfBroken(session.slot());
     }
 
     /** Plans a new slot if the publication has had an outage. The old one lacks changes, or fails there for ever. */
@@ -118,7 +129,8 @@ public final class Puller implements ConnectorTask {
         session.suspendPush();
         CopyPlan due = stored.copy();
         if (due == null) {
-            session.positions().takeOver(sql, stored, session.ledger()); // any other loss needs an operator's choice
+            // Any other loss needs an operator's choice.
+            require(session, session.positions().checkHistory(sql, stored, session.ledger()));
             due = CopyPlan.of(CopyPlan.Kind.FIRST, List.of()).with(CopyPlan.Undelivered.NONE);
         }
         ConnectorCheckpoint planned = session.store().writer().commit(stored, stored.withCopy(due.withoutProgress()));

@@ -85,6 +85,10 @@ final class Reconciler implements Copy.Documents {
         ConnectorCheckpoint revised = revision.applyTo(
                 planned, UUID.randomUUID().toString(), session.feed().end());
         CopyPlan plan = Objects.requireNonNull(revised.copy());
+        Outbox.Position dropped = plan.dropped();
+        if (dropped != null && session.positions().isBehind(sql, dropped.sequence())) {
+            session.store().configuration().storeRolledBack(true);
+        }
         if (!hasLedger && plan.listsLosses()) {
             revised = revised.withCopy(plan.with(CopyPlan.Undelivered.UNKNOWN));
         }

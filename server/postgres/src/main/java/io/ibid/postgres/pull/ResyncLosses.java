@@ -9,9 +9,9 @@ import io.ibid.core.store.record.Record;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
 import io.ibid.postgres.change.RejectionListing;
+import io.ibid.postgres.change.SurvivingWrites;
 import io.ibid.postgres.session.ConnectorSession;
 import io.ibid.postgres.session.PushLedger;
-import io.ibid.postgres.store.ConnectedDocuments;
 import io.ibid.postgres.store.CopyPlan;
 import io.ibid.postgres.store.WriteNotes;
 import io.ibid.postgres.table.RowImage;
@@ -33,17 +33,23 @@ final class ResyncLosses {
     private final RowConflict.Layout layout;
     private final PushLedger.Entries ledger;
     private final long expiredBeforeMs;
+    private final boolean isAfterRollback;
 
     /** Reads the ledger before the write lock is taken. A write that arrives meanwhile is pending, and needs no entry. */
     ResyncLosses(ConnectorSession session, Connection sql, CopyPlan plan, Table table, List<RowImage> rows)
             throws SQLException {
         this.session = session;
         this.plan = plan;
+        this.isAfterRollback = session.store().configuration().isRolledBack();
         this.table = table;
         this.layout = RowConflict.Layout.of(table);
         this.expiredBeforeMs =
                 isExact() ? session.ledger().expiredBeforeMs(session.scheduler().nowMs()) : 0;
         this.ledger = session.ledger().lookUp(sql, session.feed().read(image -> writesOf(image, rows)));
+    }
+
+    boolean isAfterRollback() {
+        return isAfterRollback;
     }
 
     private boolean isExact() {
@@ -70,7 +76,12 @@ final class ResyncLosses {
     }
 
     /** @param row with the pending events replayed on it */
-    RowConflict conflict(Image head, Record record, Value.@Nullable Struct row, Unconfirmed unconfirmed) {
+    RowConflict conflict(
+            Image head,
+            Record record,
+            Value.@Nullable Struct row,
+            Value.@Nullable Struct document,
+            Unconfirmed unconfirmed) {
         DocumentKey key = record.key();
         List<FieldWrite> surviving = session.ledger().survivingWrites(record);
         List<FieldWrite> notes =
@@ -79,12 +90,15 @@ final class ResyncLosses {
         Stream.concat(surviving.stream(), notes.stream()).forEach(write -> {
             PushLedger.Entry entry = ledger.of(key, write);
             if (entry != null) {
-                entries.put(write, entry);
+                boolean isOfEarlierLife = entry.total() != 0
+                        && !entry.covers(write)
+                        && SurvivingWrites.isReinsertedAfter(record.document(), entry.hlc());
+                entries.put(write, isOfEarlierLife ? new PushLedger.Entry(entry.hlc(), entry.epochHlc(), 0) : entry);
             }
         });
         List<FieldWrite> lost =
                 LostWrites.find(surviving, notes, unconfirmed.writes(head, key), entries, expiredBeforeMs);
-        return new RowConflict(layout, row, ConnectedDocuments.document(head, key), lost, isExact());
+        return new RowConflict(layout, row, document, lost, isExact());
     }
 
     /** Returns the versions of a document before each of these events. */

@@ -10,6 +10,7 @@ import io.ibid.postgres.change.ColumnValues;
 import io.ibid.postgres.change.ConnectorEvents;
 import io.ibid.postgres.change.RejectionListing;
 import io.ibid.postgres.change.RowChange;
+import io.ibid.postgres.change.SurvivingWrites;
 import io.ibid.postgres.session.ConnectorSession;
 import io.ibid.postgres.session.PushLedger;
 import io.ibid.postgres.store.ConnectedDocuments;
@@ -25,9 +26,11 @@ import io.ibid.postgres.table.Table;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -120,13 +123,24 @@ public final class RowComparison {
         Record record = losses == null ? null : head.record(key);
         RejectionListing loss = null;
         if (losses != null && record != null) {
-            RowConflict conflict = losses.conflict(head, record, expected, unconfirmed);
+            RowConflict conflict = losses.conflict(
+                    head,
+                    record,
+                    expected,
+                    documentWins ? migrated(record, table, expected) : ConnectedDocuments.document(head, key),
+                    unconfirmed);
             loss = documentWins
                     ? losses.listing(
                             record,
-                            conflict.keepingIbid(() -> ResyncLosses.versionsBefore(dropped, head, key)),
+                            losses.isAfterRollback()
+                                    ? conflict.keepingIbidAfterRollback()
+                                    : conflict.keepingIbid(() -> ResyncLosses.versionsBefore(dropped, head, key)),
                             List.of())
                     : settleUndelivered(head, record, conflict, losses);
+        }
+        Value.Struct winner = documentWins ? migrated(Objects.requireNonNull(head.record(key)), table, expected) : null;
+        if (winner != null && !winner.equals(ConnectedDocuments.document(head, key))) {
+            documents.write(table, key, winner);
         }
         ConnectorEvent event =
                 documentWins ? eventFor(head, table, key, expected) : overwrite(head, documents, table, key, expected);
@@ -225,7 +239,7 @@ public final class RowComparison {
         if (record == null) {
             return null;
         }
-        Value.Struct document = ConnectedDocuments.document(head, key);
+        Value.Struct document = migrated(record, table, expected);
         List<FieldWrite> writes = session.ledger().writesOf(record);
         ConnectorEvent event = new ConnectorEvent(
                 ConnectorEvents.COPY_COMMIT, key, expected, document, false, ConnectorEvent.Origin.STORE, writes);
@@ -236,6 +250,35 @@ public final class RowComparison {
             matched.add(new PushLedger.Matched(key, writes, unconfirmed.writes(head, key)));
         }
         return null;
+    }
+
+    /**
+     * Returns a winning document under its table's present columns, or null if it is deleted. A column gets the value that
+     * was written last under any of its names. It keeps the row's value if the document has never had it.
+     */
+    private static Value.@Nullable Struct migrated(Record record, Table table, Value.@Nullable Struct row) {
+        Value.Struct document = record.isVisible(true) ? record.row().document() : null;
+        if (document == null || row == null) {
+            return document;
+        }
+        Value.Struct result = document;
+        for (Column column : table.columns()) {
+            List<String> names = new ArrayList<>(table.formerNames(column));
+            if (!names.isEmpty()
+                    || (document.indexOf(column.name()) < 0 && !ColumnValues.isNull(row.get(column.name())))) {
+                names.removeIf(former -> document.indexOf(former) < 0);
+                names.add(column.name());
+                result = result.with(
+                        column.name(),
+                        SurvivingWrites.of(record.document()).stream()
+                                .filter(write -> write.path().depth() > 0
+                                        && names.contains(write.path().key(0)))
+                                .max(Comparator.comparing(FieldWrite::dot))
+                                .map(write -> document.get(write.path().key(0)))
+                                .orElse(row.get(column.name())));
+            }
+        }
+        return result;
     }
 
     /** A document that is only absent may be evicted, so its row stays. A husk can delete a row, but cannot become one. */

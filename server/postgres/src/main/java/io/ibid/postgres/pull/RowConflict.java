@@ -67,6 +67,8 @@ record RowConflict(
         LOST_DELETION("a resync has kept the values of PostgreSQL, which lacks this deletion"),
         LOST_WITHOUT_ROW("a resync has kept the values of PostgreSQL, which lacks this update and its row"),
         UNVERIFIED("a resync has kept the values of PostgreSQL, and no ledger tells whether these are newer"),
+        MAYBE_ROLLED_BACK(
+                "a resync has kept the values of Ibid; PostgreSQL had these after its rollback, and they may be outdated"),
         OVERWRITTEN_ROW("a resync has kept the values of Ibid, and has overwritten these in PostgreSQL");
 
         final String message;
@@ -157,6 +159,17 @@ record RowConflict(
             wanted = ColumnValues.isNull(pushed.get(column)) ? wanted : wanted.with(column, pushed.get(column));
         }
         return differs(document, wanted) ? new Outcome(Reason.OVERWRITTEN_ROW, document, wanted) : Outcome.NONE;
+    }
+
+    /** A row may be older than any version of its document, or newer. So its values are listed, but no retry writes them. */
+    Outcome keepingIbidAfterRollback() {
+        Value.Struct overwritten = keepingIbid(Stream::empty).after();
+        return overwritten == null
+                ? Outcome.NONE
+                : new Outcome(
+                        Reason.MAYBE_ROLLED_BACK,
+                        unknownWhereChanged(Objects.requireNonNullElse(document, Value.Struct.EMPTY), overwritten),
+                        overwritten);
     }
 
     /** Returns a row as the undelivered increments, and the chosen undelivered assignments, would have left it. */

@@ -64,7 +64,7 @@ final class DuplicateWrites {
         for (int i = 0; i < entries.size(); i++) {
             duplicates.add(event.writes().get(i), entries.get(i));
         }
-        return duplicates.repeated.isEmpty() || event.isHusk() ? event : duplicates.rest();
+        return duplicates.repeated.isEmpty() ? event : duplicates.rest();
     }
 
     /** Whether PostgreSQL has all writes. An event of a copy that has none only repeats PostgreSQL's own earlier values. */
@@ -87,6 +87,8 @@ final class DuplicateWrites {
         } else if (pushed != null && pushed.hlc() > share.knownHlc() && pushed.epochHlc() == share.epochHlc()) {
             repeated.add(write.path());
             increments.merge(write.path(), share.after() - pushed.total(), Long::sum);
+        } else if (event.isHusk() && share.knownHlc() != 0) {
+            assigned.add(write.path()); // the deletion has removed the share's earlier total
         } else {
             increments.merge(write.path(), share.after() - share.before(), Long::sum);
             if (share.epochHlc() != 0) {
@@ -100,6 +102,9 @@ final class DuplicateWrites {
         Value.Struct after = event.after();
         if (before != null && after != null) {
             return event.between(before, withoutDuplicates(before, after));
+        }
+        if (after != null && event.isHusk()) {
+            return event.between(withoutNewWrites(after), after);
         }
         if (!repeated.contains(Path.ROOT) || assigned.contains(Path.ROOT)) {
             return event;

@@ -224,8 +224,7 @@ final class LargeCommit {
             if (gate.mustRepeat(rejected, List.of())) {
                 mustRepeat.set(true);
             } else {
-                gate.reject(sql, rejected);
-                lostRejections.mark(sql, rejected);
+                gate.reject(sql, lostRejections.mark(sql, rejected));
             }
         });
         if (!mustRepeat.get()) {

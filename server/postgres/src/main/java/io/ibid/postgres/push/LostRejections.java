@@ -16,6 +16,7 @@ import io.ibid.postgres.session.Positions;
 import io.ibid.postgres.session.PushLedger;
 import io.ibid.postgres.session.RejectionMarks;
 import io.ibid.postgres.store.ConnectorCheckpoint;
+import io.ibid.postgres.table.Column;
 import io.ibid.server.feed.Connector;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -25,6 +26,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -32,8 +34,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Repeats the rejections that a restore has lost. Such a write returns as a duplicate, so the push drops it, and its
- * author would never learn that it was rejected. Used for one SQL transaction.
+ * Makes the rejections of events with duplicates exact. A write whose rejection a restore has lost returns as a duplicate,
+ * and is listed again. A duplicate that PostgreSQL has applied is never listed. Used for one SQL transaction.
  */
 final class LostRejections {
     /** A field or the root, and the dot under which PostgreSQL has last had it from one actor. */
@@ -42,6 +44,9 @@ final class LostRejections {
     private final ConnectorSession session;
     private final ConnectorCheckpoint from;
     private final SortedMap<Long, Positions.Unapplied> found = new TreeMap<>();
+
+    /** By sequence number, the {@link Refusal#part} that is left of each update with duplicates. */
+    private final Map<Long, Value.Struct> newParts = new HashMap<>();
 
     LostRejections(ConnectorSession session, ConnectorCheckpoint from) {
         this.session = session;
@@ -61,6 +66,13 @@ final class LostRejections {
         for (PendingChange change : changes) {
             Set<Duplicate> duplicates =
                     duplicatesOf(change.change(), pushed.getOrDefault(change.sequence(), List.of()));
+            if (pushed.containsKey(change.sequence())) {
+                noteNewPart(
+                        change,
+                        DuplicateWrites.remove(List.of(change), pushed)
+                                .getFirst()
+                                .change());
+            }
             if (!duplicates.isEmpty()) {
                 suspects.put(change, duplicates);
                 List<FieldWrite> marks = wanted.computeIfAbsent(change.key(), any -> new ArrayList<>());
@@ -75,6 +87,7 @@ final class LostRejections {
             Refusal refusal = refusalOf(sql, change, suspect.getValue(), marks);
             if (refusal != null && refusal.part() == null) {
                 whole.put(change, refusal);
+                newParts.remove(change.sequence());
             } else if (refusal != null) {
                 found.put(
                         change.sequence(),
@@ -83,6 +96,20 @@ final class LostRejections {
             }
         }
         return whole;
+    }
+
+    private void noteNewPart(PendingChange whole, RowChange rest) {
+        if (rest.event().equals(whole.change().event()) || rest.event().before() == null || whole.isDeletion()) {
+            return;
+        }
+        Value.Struct part = Value.Struct.EMPTY;
+        for (Column column : rest.writtenColumns()) {
+            Long increment = rest.increment(column);
+            part = part.with(rest.field(column), increment == null ? Value.NULL : Value.of((long) increment));
+        }
+        if (!part.isEmpty()) {
+            newParts.put(whole.sequence(), part);
+        }
     }
 
     static List<PendingChange> without(List<PendingChange> changes, Map<PendingChange, Refusal> refused) {
@@ -143,12 +170,11 @@ final class LostRejections {
             if (former == null || hasListing(change, mark.epochHlc(), former)) {
                 continue;
             }
-            if (duplicate.field.depth() == 0 || change.change().event().isHusk()) {
+            if (duplicate.field.depth() == 0
+                    || (change.change().event().isHusk() && !newParts.containsKey(change.sequence()))) {
                 return former;
             }
-            String field = duplicate.field.key(0);
-            part = part.with(
-                    field, mark.total() == 0 ? Value.NULL : ColumnValues.minus(part.get(field), -mark.total()));
+            part = with(part, duplicate.field.key(0), mark.total());
             refusal = former.ofPart(part);
         }
         return refusal;
@@ -161,17 +187,46 @@ final class LostRejections {
         return session.feed().read(image -> image.record(new DocumentKey(Connector.REJECTIONS, listing)) != null);
     }
 
-    /** Marks final refusals in the open transaction, for the case of a restore. */
-    void mark(Connection sql, Map<PendingChange, Refusal> refusals) throws SQLException {
+    /** Marks final refusals in the open transaction, for the case of a restore. Returns them as they must be listed. */
+    Map<PendingChange, Refusal> mark(Connection sql, Map<PendingChange, Refusal> refusals) throws SQLException {
         List<PushLedger.Matched> marks = new ArrayList<>();
+        Map<PendingChange, Refusal> listed = new LinkedHashMap<>();
         refusals.forEach((change, refusal) -> {
+            Refusal exact = change.change().isCollision() ? refusal : withExactPart(change.sequence(), refusal);
             found.remove(change.sequence()); // an event has one outcome
+            listed.put(change, exact);
             if (!change.change().isLoss()) {
                 marks.add(RejectionMarks.ofRejection(
-                        change, refusal, session.scheduler().nowMs()));
+                        change, exact, session.scheduler().nowMs()));
             }
         });
         session.ledger().recordMatched(sql, marks);
+        return listed;
+    }
+
+    /** Leaves out the applied duplicates, which a retry would apply again, and adds the rejected ones. */
+    private Refusal withExactPart(long sequence, Refusal refusal) {
+        Value.Struct part = refusal.part() == null ? newParts.get(sequence) : refusal.part();
+        if (part == null) {
+            return refusal;
+        }
+        Positions.Unapplied lost = found.get(sequence);
+        Value.Struct former = lost == null
+                ? Value.Struct.EMPTY
+                : Objects.requireNonNull(lost.outcome().refusal().part());
+        for (String field : ColumnValues.names(former)) {
+            part = with(part, field, former.get(field) instanceof Value.Int(long increment) ? increment : 0);
+        }
+        return refusal.ofPart(part);
+    }
+
+    /** @param increment 0 if the field is assigned */
+    private static Value.Struct with(Value.Struct part, String field, long increment) {
+        return part.with(
+                field,
+                increment == 0 || part.get(field) instanceof Value.Null
+                        ? Value.NULL
+                        : ColumnValues.minus(part.get(field), -increment));
     }
 
     /** Records the partial rejections that were found, after the last {@link #mark}. A held event is examined again later. */

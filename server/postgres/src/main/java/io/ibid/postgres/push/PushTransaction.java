@@ -101,8 +101,7 @@ final class PushTransaction {
                     && !reviewReferences(attempted, refusals, end)
                     && gate.holdBack(refusals, changes, () -> changes(tables))) {
                 refusals.keySet().removeIf(gate::isHeld);
-                gate.reject(sql, refusals);
-                lostRejections.mark(sql, refusals);
+                gate.reject(sql, lostRejections.mark(sql, refusals));
                 lostRejections.record(sql, changes.stream().filter(gate::isHeld).toList());
                 session.ledger().record(sql, gate.withoutHeld(changes));
                 commit(events.size());

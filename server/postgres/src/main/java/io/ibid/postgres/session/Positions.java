@@ -88,9 +88,14 @@ public record Positions(String slot) {
                         Slots.state(sql, slot)));
     }
 
-    /** Checks the history, and ends the stream of a former leader, which may be frozen or cut off. */
-    public void takeOver(Connection sql, ConnectorCheckpoint stored, PushLedger ledger) throws SQLException {
-        checkHistory(sql, stored, ledger).haltIfBroken(slot);
+    /** Whether PostgreSQL lacks an event up to a sequence number. The numbers continue from one generation to the next. */
+    public boolean isBehind(Connection sql, long sequence) throws SQLException {
+        WalMessage.Position position = select(sql, "");
+        return position != null && position.sequence() < sequence;
+    }
+
+    /** Ends the stream of a former leader, which may be frozen or cut off. */
+    public void takeOver(Connection sql) throws SQLException {
         number(
                 sql,
                 "SELECT count(pg_terminate_backend(active_pid)) FROM pg_replication_slots WHERE slot_name = ?",

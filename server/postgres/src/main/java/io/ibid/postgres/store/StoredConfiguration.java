@@ -15,6 +15,7 @@ public final class StoredConfiguration {
     public static final String SLOT = "slot";
 
     private static final String HAS_LEDGER = "hasLedger";
+    private static final String IS_ROLLED_BACK = "isRolledBack";
     private static final String PUBLICATION_OID = "publicationOid";
     private static final String RESYNCED_MS = "resyncedMs";
     private static final long RESYNCED_PRECISION_MS = 1_000;
@@ -60,6 +61,17 @@ public final class StoredConfiguration {
     public void storeHasLedger(boolean hasLedger) throws InterruptedException {
         if (hasLedger != hasLedger()) {
             store(HAS_LEDGER, Value.of(hasLedger));
+        }
+    }
+
+    /** Whether the pull has found a rollback of PostgreSQL since it last opened its stream. */
+    public boolean isRolledBack() {
+        return fields().get(IS_ROLLED_BACK).equals(Value.TRUE);
+    }
+
+    public void storeRolledBack(boolean isRolledBack) throws InterruptedException {
+        if (isRolledBack != isRolledBack()) {
+            store(IS_ROLLED_BACK, Value.of(isRolledBack));
         }
     }
 
