@@ -2,6 +2,8 @@ package io.ibid.postgres.push;
 
 import io.ibid.core.crdt.HybridClock;
 import io.ibid.core.store.image.ConnectorEvent;
+import io.ibid.core.store.image.EvictedVersion;
+import io.ibid.core.store.image.Image;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.value.Value;
 import io.ibid.postgres.change.ColumnValues;
@@ -33,6 +35,7 @@ import java.util.Map;
 import java.util.SequencedSet;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -83,6 +86,10 @@ public final class StaleWrites {
     Map<PendingChange, Refusal> find(Connection sql, List<PendingChange> changes) throws SQLException {
         // A retry has compared its write with the document, which may be behind the row.
         Set<Long> retries = RetryNote.retriesAmong(feed, changes);
+        Set<Long> outdated = feed.read(image -> changes.stream()
+                .filter(pending -> precedesEvicted(pending.change().event(), image))
+                .map(PendingChange::sequence)
+                .collect(Collectors.toSet()));
         TableRecords records = configuration.tables();
         Map<String, Reread> rereads = records.rereads();
         Map<Table, Map<Value, List<PendingChange>>> suspects = new HashMap<>();
@@ -94,6 +101,7 @@ public final class StaleWrites {
             boolean isSuspect = suspects.getOrDefault(table, Map.of()).containsKey(id)
                     || tainted.contains(event.key())
                     || retries.contains(pending.sequence())
+                    || outdated.contains(pending.sequence())
                     || (reread != null && reread.isStale())
                     || precedes(event, records.repair(table.collection()));
             if (isSuspect && event.commit() != ConnectorEvents.COPY_COMMIT) {
@@ -127,6 +135,18 @@ public final class StaleWrites {
                 check(row, byId.getOrDefault(ids.get(from++), List.of()), stale);
             }
         }
+    }
+
+    /** Whether an update has a new assignment that a later write may have beaten, had the server not evicted that one. */
+    private static boolean precedesEvicted(ConnectorEvent event, Image image) {
+        boolean isMergedUpdate =
+                event.origin() == ConnectorEvent.Origin.MERGE && event.before() != null && event.after() != null;
+        EvictedVersion evicted = isMergedUpdate ? EvictedVersion.find(image, event.key()) : null;
+        return evicted != null
+                && event.writes().stream()
+                        .anyMatch(write -> write.share() == null
+                                && !evicted.version().covers(write.dot())
+                                && write.dot().hlc() < evicted.version().maxHlc());
     }
 
     private static boolean precedes(ConnectorEvent event, TableRecords.@Nullable Repair repair) {
