@@ -451,6 +451,27 @@ class RollbackTest extends BacklogFixture {
         assertListed();
     }
 
+    @ParameterizedTest
+    @Tag("long")
+    @ValueSource(booleans = {false, true})
+    void the_deletion_of_a_document_that_the_backup_lacks_is_listed(boolean returnsBeforeResync) throws Exception {
+        backUp(true);
+        write("INSERT INTO stock DOCUMENTS ({'_id': 4}), ({'_id': 5})");
+        write("DELETE FROM stock WHERE _id = 5");
+        settle();
+        sql("INSERT INTO stock VALUES (5)");
+        reopen(backup);
+        offline("DELETE FROM stock WHERE _id = 4");
+        if (returnsBeforeResync) {
+            write();
+        }
+        resync(Connector.Keep.POSTGRES);
+        write();
+        settle();
+
+        assertListed("{'id':4}");
+    }
+
     /** The copy checks the host before each batch, and fails if that is barred. */
     private void copyUpTo(int rows) throws InterruptedException {
         copiedRowsMax = rows;

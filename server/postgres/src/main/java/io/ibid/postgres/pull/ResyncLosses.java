@@ -1,5 +1,6 @@
 package io.ibid.postgres.pull;
 
+import io.ibid.core.crdt.CounterStarts;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.store.image.ConnectorEvent;
 import io.ibid.core.store.image.FieldWrite;
@@ -53,7 +54,11 @@ final class ResyncLosses {
     }
 
     private boolean isExact() {
-        return plan.undelivered() == CopyPlan.Undelivered.BY_LEDGER;
+        return plan.undelivered() != CopyPlan.Undelivered.UNKNOWN;
+    }
+
+    boolean mayHaveLost(Record record) {
+        return plan.listsLosses() || record.isTombstone();
     }
 
     private Map<DocumentKey, List<FieldWrite>> writesOf(Image image, List<RowImage> rows) {
@@ -66,7 +71,7 @@ final class ResyncLosses {
                 continue; // the commit lists the row
             }
             Record record = image.record(key);
-            if (record != null) {
+            if (record != null && mayHaveLost(record)) {
                 List<FieldWrite> all = new ArrayList<>(session.ledger().survivingWrites(record));
                 all.addAll(WriteNotes.read(session.feed().entries(), image, key));
                 writes.put(key, all);
@@ -96,8 +101,13 @@ final class ResyncLosses {
                 entries.put(write, isOfEarlierLife ? new PushLedger.Entry(entry.hlc(), entry.epochHlc(), 0) : entry);
             }
         });
-        List<FieldWrite> lost =
-                LostWrites.find(surviving, notes, unconfirmed.writes(head, key), entries, expiredBeforeMs);
+        // An insert and its deletion cancel out if PostgreSQL has neither. A row with that key is somebody else's.
+        boolean isCancelled = record.isTombstone()
+                && entries.isEmpty()
+                && CounterStarts.withoutShared(record.vv()).size() == 1;
+        List<FieldWrite> lost = isCancelled
+                ? List.of()
+                : LostWrites.find(surviving, notes, unconfirmed.writes(head, key), entries, expiredBeforeMs);
         return new RowConflict(layout, row, document, lost, isExact());
     }
 

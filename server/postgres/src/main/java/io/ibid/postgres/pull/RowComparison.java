@@ -82,7 +82,9 @@ public final class RowComparison {
         }
         Reread due = store.configuration().tables().rereads().get(table.collection());
         CopyPlan listing = due == null ? plan() : plan().withAtLeast(due.undelivered());
-        ResyncLosses losses = listing.listsLosses() ? new ResyncLosses(session, ledgerSql, listing, table, rows) : null;
+        ResyncLosses losses = listing.listsLosses() || listing.listsDeletions()
+                ? new ResyncLosses(session, ledgerSql, listing, table, rows)
+                : null;
         Map<DocumentKey, RowImage> losingRows = new LinkedHashMap<>();
         AtomicLong eventBytes = new AtomicLong();
         ConnectorCheckpoint written = store.writer().commit(stored, next, (head, documents) -> {
@@ -122,7 +124,7 @@ public final class RowComparison {
         boolean documentWins = plan().documentWins(table, row.fields() != null) && canWin(head.record(key), expected);
         Record record = losses == null ? null : head.record(key);
         RejectionListing loss = null;
-        if (losses != null && record != null) {
+        if (losses != null && record != null && losses.mayHaveLost(record)) {
             RowConflict conflict = losses.conflict(
                     head,
                     record,

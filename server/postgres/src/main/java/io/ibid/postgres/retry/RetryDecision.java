@@ -68,10 +68,11 @@ record RetryDecision(RetryOutcome outcome, Value.@Nullable Struct wanted) {
             return ofAbsent(change, facts);
         }
         if (event.after() == null) {
-            boolean isUnchanged = change.table().columns().stream()
-                    .allMatch(column -> column.isGenerated()
-                            || change.oldValue(column) instanceof Value.Missing
-                            || isSeen(change, replaced, column, present.get(column.name()), Value.MISSING));
+            boolean isUnchanged = !change.isLoss()
+                    && change.table().columns().stream()
+                            .allMatch(column -> column.isGenerated()
+                                    || change.oldValue(column) instanceof Value.Missing
+                                    || isSeen(change, replaced, column, present.get(column.name()), Value.MISSING));
             return without(isUnchanged ? RetryOutcome.RETRIED : RetryOutcome.CHANGED);
         }
         return UnappliedInsert.isInsert(event) && !hasOnlyValues(event)

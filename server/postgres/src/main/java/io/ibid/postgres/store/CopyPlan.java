@@ -101,6 +101,11 @@ public record CopyPlan(
         return kind != Kind.FIRST && undelivered != Undelivered.NONE;
     }
 
+    /** Whether a device may have deleted a document that the restored store has never had, which makes no event. */
+    public boolean listsDeletions() {
+        return kind == Kind.KEEP_POSTGRES && feed != FeedState.INTACT;
+    }
+
     public List<String> lastKey(Table table) {
         return new Fields(lastKeys).texts(table.collection());
     }

@@ -207,7 +207,30 @@ public record ConnectorEvent(
             Value.Struct after = Path.setAll(Value.Struct.EMPTY, losers);
             losses.add(new ConnectorEvent(commit, now.key(), before, after, false, Origin.LOSS, writes));
         });
+        Dot deletion = old == null ? null : losingDeletion(old, now);
+        if (deletion != null) {
+            // Each write of a loss names a field, as release 0.5.0 expects.
+            losses.add(new ConnectorEvent(
+                    commit,
+                    now.key(),
+                    shown,
+                    null,
+                    false,
+                    Origin.LOSS,
+                    List.of(new FieldWrite(Path.of("_id"), deletion, null))));
+        }
         return losses;
+    }
+
+    /** Returns a merged removal that has changed nothing, as a deletion does that has not seen the document's insert. */
+    private static @Nullable Dot losingDeletion(Record old, Record now) {
+        VersionVector removals =
+                now.document().reap().filter(dot -> !old.vv().covers(dot) && !UndoActors.contains(dot.actor()));
+        return removals.size() > 0
+                        && FieldWrite.between(old.document(), now.document()).isEmpty()
+                        && old.row().document().equals(now.row().document())
+                ? removals.greatest()
+                : null;
     }
 
     /** Returns null for a cell that cannot lose, such as a share, or the removal of a type that another replaces. */
