@@ -472,6 +472,19 @@ class RollbackTest extends BacklogFixture {
         assertListed("{'id':4}");
     }
 
+    @Test
+    @Tag("long")
+    void the_deletion_of_an_evicted_document_arrives_or_is_listed() throws Exception {
+        sql("UPDATE stock SET note = 'office' WHERE id = 2");
+        settle();
+        dql("EVICT FROM stock WHERE _id < 3");
+        write("DELETE FROM stock WHERE _id < 3");
+        settle();
+
+        assertStock("(2,100,office)", "(3,100,old)");
+        assertListed("{'id':2}");
+    }
+
     /** The copy checks the host before each batch, and fails if that is barred. */
     private void copyUpTo(int rows) throws InterruptedException {
         copiedRowsMax = rows;

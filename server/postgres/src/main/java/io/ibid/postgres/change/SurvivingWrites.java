@@ -26,9 +26,9 @@ public final class SurvivingWrites {
     public static List<FieldWrite> of(Document document) {
         List<FieldWrite> writes = new ArrayList<>(FieldWrite.between(new Document(), document));
         if (!document.exists()) {
-            // The older removals are those of fields, or of the document's earlier lives.
+            // A removal after which its actor has written again is that of a field, or of an earlier life.
             writes.removeIf(write -> write.path().depth() == 0
-                    && !write.dot().equals(document.reap().greatest()));
+                    && write.dot().hlc() < document.vv().get(write.dot().actor()));
         }
         Slots slots = document.slots();
         for (int i = 0; i < slots.size(); i++) {

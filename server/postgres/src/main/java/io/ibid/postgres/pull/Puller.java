@@ -24,10 +24,12 @@ import io.ibid.postgres.wal.WalMessage;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -52,6 +54,9 @@ public final class Puller implements ConnectorTask {
 
     /** Whether a query has supplied values, which may be newer than the stream. */
     private boolean hasReadAhead;
+
+    /** The rows that others have changed before a push of the same commit, so that their values are no mere echo. */
+    private final Set<Map.Entry<String, Value>> foreignRows = new HashSet<>();
 
     /** By collection, why its table must be read again. */
     private final Map<String, String> gaps = new HashMap<>();
@@ -238,6 +243,8 @@ public final class Puller implements ConnectorTask {
         }
         if (confirmation != null) {
             confirmation.onRow(table, row);
+        } else if (!rows.isFull()) {
+            foreignRows.add(Map.entry(table.collection(), row.id()));
         }
     }
 
@@ -299,7 +306,9 @@ public final class Puller implements ConnectorTask {
                             Value.Struct wanted =
                                     withoutUnsent(table, row, unconfirmed.replay(head, table, key, row.fields()));
                             documents.write(table, key, wanted);
-                            if (hasEchoes && wanted != null) {
+                            if (hasEchoes
+                                    && wanted != null
+                                    && !foreignRows.contains(Map.entry(table.collection(), row.id()))) {
                                 documents.notes().onEchoed(key, wanted, session.ledger()::survivingWrites);
                             }
                         }
@@ -318,6 +327,7 @@ public final class Puller implements ConnectorTask {
         settlement = new PushSettlement();
         hasOwnPosition = false;
         hasReadAhead = false;
+        foreignRows.clear();
     }
 
     /** Leaves out the columns that the row lacks, so that their fields keep their values, whatever patches are pending. */

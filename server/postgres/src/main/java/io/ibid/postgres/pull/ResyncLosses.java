@@ -105,7 +105,10 @@ final class ResyncLosses {
         boolean isCancelled = record.isTombstone()
                 && entries.isEmpty()
                 && CounterStarts.withoutShared(record.vv()).size() == 1;
-        List<FieldWrite> lost = isCancelled
+        // The second deletion of a document makes no event, and so has no entry.
+        boolean isDeletedBefore = !plan.listsLosses()
+                && entries.entrySet().stream().anyMatch(each -> each.getValue().covers(each.getKey()));
+        List<FieldWrite> lost = isCancelled || isDeletedBefore
                 ? List.of()
                 : LostWrites.find(surviving, notes, unconfirmed.writes(head, key), entries, expiredBeforeMs);
         return new RowConflict(layout, row, document, lost, isExact());

@@ -7,6 +7,7 @@ import io.ibid.core.storage.Cursor;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.store.change.DocumentEvents.Stored;
 import io.ibid.core.store.image.ConnectorEvent;
+import io.ibid.core.store.image.EvictedVersion;
 import io.ibid.core.store.image.FeedDefinition;
 import io.ibid.core.store.image.FeedEvent;
 import io.ibid.core.store.image.FeedSet;
@@ -42,6 +43,7 @@ import org.jspecify.annotations.Nullable;
  * its commit.
  */
 final class FeedWriter {
+    private final Image base;
     private final FeedSet before;
     private final Snapshot snapshot;
     private final Batch batch;
@@ -60,6 +62,7 @@ final class FeedWriter {
     private final TreeSet<Integer> silenced = new TreeSet<>();
 
     FeedWriter(Image base, Batch batch, long commit, Change change) {
+        this.base = base;
         this.before = base.feeds();
         this.snapshot = base.snapshot();
         this.batch = batch;
@@ -101,6 +104,11 @@ final class FeedWriter {
                     for (ConnectorEvent loss : ConnectorEvent.ofLosses(commit, old, now)) {
                         record(feed, entry.getValue(), loss);
                     }
+                }
+                EvictedVersion evicted =
+                        old == null && !isLocal && now.isTombstone() ? EvictedVersion.find(base, key) : null;
+                if (evicted != null) {
+                    record(feed, entry.getValue(), ConnectorEvent.ofEvicted(commit, evicted.version(), now));
                 }
                 ConnectorEvent event = ConnectorEvent.of(commit, old, now, isLocal);
                 record(feed, entry.getValue(), event);

@@ -209,17 +209,38 @@ public record ConnectorEvent(
         });
         Dot deletion = old == null ? null : losingDeletion(old, now);
         if (deletion != null) {
-            // Each write of a loss names a field, as release 0.5.0 expects.
-            losses.add(new ConnectorEvent(
-                    commit,
-                    now.key(),
-                    shown,
-                    null,
-                    false,
-                    Origin.LOSS,
-                    List.of(new FieldWrite(Path.of("_id"), deletion, null))));
+            losses.add(ofLostDeletion(commit, now.key(), shown, deletion));
         }
         return losses;
+    }
+
+    /**
+     * Returns the event of a tombstone whose document the store has evicted, or null if the evicted version had its removals.
+     * A deletion that has not seen all of that version may mean an earlier insert, and so counts as a loss.
+     */
+    public static @Nullable ConnectorEvent ofEvicted(long commit, VersionVector evicted, Record tombstone) {
+        VersionVector removals = tombstone.document().reap().filter(dot -> !evicted.covers(dot));
+        if (removals.size() == 0) {
+            return null;
+        }
+        Value.Struct before =
+                Value.Struct.EMPTY.with("_id", tombstone.key().id().value());
+        return evicted.isAtMost(tombstone.vv())
+                ? new ConnectorEvent(
+                        commit,
+                        tombstone.key(),
+                        before,
+                        null,
+                        false,
+                        Origin.MERGE,
+                        List.of(new FieldWrite(Path.ROOT, removals.greatest(), null)))
+                : ofLostDeletion(commit, tombstone.key(), before, removals.greatest());
+    }
+
+    /** Each write of a loss names a field, as release 0.5.0 expects. */
+    private static ConnectorEvent ofLostDeletion(long commit, DocumentKey key, Value.Struct before, Dot deletion) {
+        return new ConnectorEvent(
+                commit, key, before, null, false, Origin.LOSS, List.of(new FieldWrite(Path.of("_id"), deletion, null)));
     }
 
     /** Returns a merged removal that has changed nothing, as a deletion does that has not seen the document's insert. */
