@@ -10,6 +10,7 @@ import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.postgres.store.ConnectorThreshold;
 import io.ibid.runtime.statement.ExecuteOptions;
 import io.ibid.runtime.statement.Execution;
+import io.ibid.server.feed.Connector;
 import io.ibid.server.feed.Connectors;
 import io.ibid.testkit.Wait;
 import java.nio.file.Files;
@@ -19,8 +20,10 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -107,9 +110,7 @@ class OrphansTest extends BacklogFixture {
         awaitConfirmation();
         connectors.close();
         database.close();
-        database = OpenDatabase.open(DatabaseOptions.server(folder, "demo"));
-        database.sync().start(List.of("127.0.0.1:0"), List.of());
-        connectors = new Connectors(database, () -> allowed);
+        start(folder);
 
         offline(item("a"), EXTRA, "UPDATE invoices APPLY n INCREMENT BY 1 WHERE _id = 2");
         sync();
@@ -197,6 +198,45 @@ class OrphansTest extends BacklogFixture {
         deliverBlindly("SELECT 1");
         awaitRejected("invoices 23505", "items IB007");
         assertThat(rows("items")).containsExactly("(bob,2,)", OLD);
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @ValueSource(ints = {1, 1 << 20})
+    void a_child_is_rejected_although_a_restore_has_lost_the_rejection_of_its_parent(
+            int pushBytes, @TempDir Path backup) throws Exception {
+        try (Tuning.Scope scope = Tuning.production()
+                .with(ConnectorThreshold.CONNECTOR_PUSH_BYTES, pushBytes)
+                .install()) {
+            connectInvoices();
+            connectors.close();
+            database.close();
+            try (Stream<Path> files = Files.walk(folder)) {
+                for (Path file : files.skip(1).toList()) {
+                    Files.copy(file, backup.resolve(folder.relativize(file)));
+                }
+            }
+            start(folder);
+            offline(ANN);
+            deliverBlindly(BOB);
+            connectors.close();
+            database.close();
+            start(backup);
+            awaitState(Connector.State.HALTED);
+            connectors.resync("shop", Connector.Keep.POSTGRES);
+            awaitDocuments("SELECT name FROM invoices WHERE _id = 2", "{'name':'Bob'}");
+
+            offline(item("a"));
+            sync();
+            assertThat(rows("items")).containsExactly(OLD);
+            awaitDocuments("SELECT sqlState FROM connector_rejections WHERE _id.id = 'a'", "{'sqlState':'IB007'}");
+        }
+    }
+
+    private void start(Path data) {
+        database = OpenDatabase.open(DatabaseOptions.server(data, "demo"));
+        database.sync().start(List.of("127.0.0.1:0"), List.of());
+        connectors = new Connectors(database, () -> allowed);
     }
 
     private void retry(String collection) throws Exception {

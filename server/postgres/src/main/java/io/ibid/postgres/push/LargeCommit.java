@@ -239,8 +239,9 @@ final class LargeCommit {
 
     private @Nullable PendingChange changeAt(long sequence) {
         PendingChange change = gate.admit(sequence, eventAt(sequence), tables);
-        return change == null
-                ? null
+        // A duplicate that a lost server has rejected is still the parent of its children.
+        return change == null || refusals.containsKey(sequence)
+                ? change
                 : DuplicateWrites.remove(List.of(change), pushed).getFirst();
     }
 
