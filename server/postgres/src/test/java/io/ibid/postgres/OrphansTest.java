@@ -239,6 +239,19 @@ class OrphansTest extends BacklogFixture {
         connectors = new Connectors(database, () -> allowed);
     }
 
+    @Test
+    @Tag("long")
+    void an_insert_collides_with_a_document_that_was_inserted_anew() throws Exception {
+        connectInvoices();
+        dql(BAD);
+        awaitRejected("invoices 23514");
+        pullBob();
+        offline(ANN, item("a"));
+        sync();
+        awaitRejected("invoices 23505", "invoices 23514", "items IB007");
+        assertThat(rows("invoices")).contains("(2,Bob,5)");
+    }
+
     private void retry(String collection) throws Exception {
         Value listed = dql("SELECT _id FROM connector_rejections WHERE _id.collection = '" + collection + "'")
                 .getFirst();

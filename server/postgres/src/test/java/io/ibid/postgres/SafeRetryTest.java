@@ -168,6 +168,20 @@ class SafeRetryTest extends BacklogFixture {
         assertThat(rows("t")).containsExactly("(1,50)", "(2,43)");
     }
 
+    @Test
+    @Tag("long")
+    void a_counter_with_two_names_is_incremented_once() throws Exception {
+        connectTable();
+        sql("ALTER TABLE t RENAME n TO m; ALTER TABLE t ADD CONSTRAINT ample CHECK (m > 99)");
+        awaitDocuments("SELECT m, n FROM t WHERE _id = 1", "{'m':100,'n':100}");
+        offline("UPDATE t APPLY n INCREMENT BY -7 WHERE _id = 1");
+        sync();
+        sql("ALTER TABLE t DROP CONSTRAINT ample");
+
+        assertThat(retryAll()).isOne();
+        awaitDocuments("SELECT m, n FROM t WHERE _id = 1", "{'m':93,'n':93}");
+    }
+
     private void start(Path data) {
         database = OpenDatabase.open(DatabaseOptions.server(data, "demo"));
         connectors = new Connectors(database, () -> allowed);

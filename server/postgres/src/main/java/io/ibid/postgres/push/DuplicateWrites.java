@@ -101,7 +101,9 @@ final class DuplicateWrites {
         Value.Struct before = event.before();
         Value.Struct after = event.after();
         if (before != null && after != null) {
-            return event.between(before, withoutDuplicates(before, after));
+            ConnectorEvent rest = event.between(before, withoutDuplicates(before, after));
+            Value.Struct insert = repeated.contains(Path.ROOT) ? null : event.concurrentInsert();
+            return insert == null ? rest : rest.withConcurrentInsert(insert);
         }
         if (after != null && event.isHusk()) {
             return event.between(withoutNewWrites(after), after);

@@ -27,15 +27,14 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.SequencedMap;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
@@ -252,7 +251,8 @@ final class LargeCommit {
         Constraints constraints = new Constraints(sql);
         AtomicLong commit = new AtomicLong(-1);
         order = LongStream.rangeClosed(from.confirmed().sequence() + 1, end).toArray();
-        forEachPart(sequence -> true, part -> {
+        // The ledger must be asked for a losing insert before it records the event of its merge.
+        forEachPart(sequence -> true, ConnectorEvent::isLosingInsert, part -> {
             pushed.putAll(session.ledger().findPushed(sql, part));
             lostRejections
                     .find(sql, part, pushed)
@@ -400,7 +400,14 @@ final class LargeCommit {
      * that deletes shares no part with earlier commits, because it must know whether one of their events is refused.
      */
     private void forEachPart(LongPredicate isIncluded, PartAction action) throws SQLException, InterruptedException {
-        SequencedMap<DocumentKey, PendingChange> part = new LinkedHashMap<>();
+        forEachPart(isIncluded, event -> false, action);
+    }
+
+    /** @param joinsPrevious selects the events that never begin a part */
+    private void forEachPart(LongPredicate isIncluded, Predicate<ConnectorEvent> joinsPrevious, PartAction action)
+            throws SQLException, InterruptedException {
+        List<PendingChange> part = new ArrayList<>();
+        Set<DocumentKey> documents = new HashSet<>();
         long bytes = 0;
         for (long sequence : order) {
             FeedEvent stored = isIncluded.test(sequence)
@@ -411,20 +418,22 @@ final class LargeCommit {
                 continue;
             }
             ConnectorEvent event = change.change().event();
-            boolean followsOtherCommit =
-                    !part.isEmpty() && part.firstEntry().getValue().commit() != event.commit();
-            if (part.containsKey(event.key())
+            boolean followsOtherCommit = !part.isEmpty() && part.getFirst().commit() != event.commit();
+            boolean isFull = documents.contains(event.key())
                     || (deletesByWrite(event) && followsOtherCommit)
-                    || CONNECTOR_PUSH_BYTES.isReachedBy(bytes)) {
-                action.run(List.copyOf(part.values()));
+                    || CONNECTOR_PUSH_BYTES.isReachedBy(bytes);
+            if (isFull && !joinsPrevious.test(event)) {
+                action.run(List.copyOf(part));
                 part.clear();
+                documents.clear();
                 bytes = 0;
             }
-            part.put(event.key(), change);
+            part.add(change);
+            documents.add(event.key());
             bytes += gate.hasMarkers() ? WaitingWrite.sizeOf(event) : stored.sizeBytes();
         }
         if (!part.isEmpty()) {
-            action.run(List.copyOf(part.values()));
+            action.run(List.copyOf(part));
         }
     }
 }

@@ -266,7 +266,10 @@ final class RetryRun {
         }
         if (outcome == RetryOutcome.RETRIED) {
             RowChange change = changeOf(Objects.requireNonNull(RejectedWrite.find(keys, head, id)));
-            if (documents.tryWrite(change.table(), change.event().key(), decision.wanted()) == null) {
+            // The push adds up the increments under all names of a counter. Its echo updates the former ones.
+            if (documents.tryWrite(
+                            change.table().withoutFormerNames(), change.event().key(), decision.wanted())
+                    == null) {
                 documents.noteRetried(RejectionListing.sequenceOf(id), change.event());
                 marks.add(RejectionMarks.ofRetry(change.event()));
                 marks.add(RetryLedger.markOf(RejectionListing.sequenceOf(id), change));

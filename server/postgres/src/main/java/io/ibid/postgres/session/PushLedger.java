@@ -266,6 +266,8 @@ public final class PushLedger {
             return Map.of();
         }
         Map<UUID, Entry> found = find(sql, keys);
+        // The event before a losing insert has writes of the same actor, and does not make it a duplicate.
+        Map<UUID, Entry> stored = Map.copyOf(found);
         Map<Long, List<@Nullable Entry>> pushed = new HashMap<>();
         for (PendingChange pending : changes) {
             List<@Nullable Entry> entries = new ArrayList<>();
@@ -273,7 +275,8 @@ public final class PushLedger {
                 Entry ofAuthor = found.get(authors.get(write.dot().actor()));
                 boolean covers =
                         ofAuthor != null && ofAuthor.hlc() >= write.dot().hlc();
-                entries.add(covers ? ofAuthor : found.get(keyOf(pending.key(), write)));
+                Map<UUID, Entry> known = pending.change().event().isLosingInsert() ? stored : found;
+                entries.add(covers ? ofAuthor : known.get(keyOf(pending.key(), write)));
             }
             boolean isInheritedFromCopy =
                     pending.commit() == ConnectorEvents.COPY_COMMIT && pending.sequence() <= inheritedEnd;
@@ -287,7 +290,9 @@ public final class PushLedger {
 
     private static List<FieldWrite> repeatableWrites(PendingChange pending, long inheritedEnd) {
         ConnectorEvent event = pending.change().event();
-        return event.origin() == ConnectorEvent.Origin.STORE && pending.sequence() > inheritedEnd
+        return event.origin() == ConnectorEvent.Origin.STORE
+                        && !event.isLosingInsert()
+                        && pending.sequence() > inheritedEnd
                 ? List.of()
                 : event.writes();
     }

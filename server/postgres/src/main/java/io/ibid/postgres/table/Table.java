@@ -263,6 +263,16 @@ public final class Table {
                         history.columns().stream().anyMatch(KnownColumn::isHidden)));
     }
 
+    public Table withoutFormerNames() {
+        return new Table(
+                choice,
+                storage,
+                selection,
+                all,
+                new FieldNames(
+                        Map.of(), fieldNames.hidden, fieldNames.held, fieldNames.withdrawn, fieldNames.hasHidden));
+    }
+
     /** Returns the names that a column had earlier, under which an older app still reads and writes it. */
     public List<String> formerNames(Column column) {
         return fieldNames.former.getOrDefault(column.name(), List.of());

@@ -8,6 +8,7 @@ import io.ibid.core.crdt.Dot;
 import io.ibid.core.crdt.Edit;
 import io.ibid.core.crdt.Slot;
 import io.ibid.core.crdt.SlotKey;
+import io.ibid.core.crdt.Slots;
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.value.FieldType;
@@ -41,7 +42,7 @@ record ConcurrentInsert(Dot dot, Value.Struct values) {
                 continue;
             }
             if (old.vv().covers(dot)) {
-                keepsFirst |= isEarliest(dot, old.vv());
+                keepsFirst |= isEarliest(dot, old.vv()) || followsDeletion(dot, old);
             } else if (dot.hlc() != Edit.INITIAL_HLC) { // an initial document is meant to yield
                 brought = dot;
             }
@@ -79,6 +80,18 @@ record ConcurrentInsert(Dot dot, Value.Struct values) {
     /** Returns the fields of a document without all that the authors of these inserts have written. */
     static Value.Struct without(List<Dot> inserts, Document now) {
         return values(now, dot -> inserts.stream().noneMatch(insert -> Author.isSame(insert.actor(), dot.actor())));
+    }
+
+    /** Whether an insert has made a deleted document anew, so that no cell is older. */
+    private static boolean followsDeletion(Dot dot, Document document) {
+        Slots slots = document.slots();
+        for (int i = 0; i < slots.size(); i++) {
+            Slot slot = slots.slot(i);
+            if (slot.dot(0).hlc() < dot.hlc() && !CounterStarts.isStart(slot.dot(0), slot.cell(0))) {
+                return false;
+            }
+        }
+        return !document.reap().isEmpty();
     }
 
     /** Tells the first insert from a later upsert, with which another upsert may be concurrent. */

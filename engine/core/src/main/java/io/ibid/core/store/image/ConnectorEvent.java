@@ -133,7 +133,7 @@ public record ConnectorEvent(
 
     /**
      * Returns an event that changes nothing for each insert which has lost against a concurrent one before this merge
-     * has brought both. Its only write names the inserter, and no ledger may take it for a duplicate.
+     * has brought both. Its only write is the insert itself, since this event has the others.
      */
     public List<ConnectorEvent> losingInserts(@Nullable Record old, Record now) {
         if (concurrentInsert == null && winningInsert == null) {
@@ -150,6 +150,11 @@ public record ConnectorEvent(
                                 List.of(new FieldWrite(Path.ROOT, dot, null)))
                         .withConcurrentInsert(ConcurrentInsert.valuesOf(dot, now.document())))
                 .toList();
+    }
+
+    /** Whether this is one of the {@link #losingInserts}, which follow the event of their merge. */
+    public boolean isLosingInsert() {
+        return origin == Origin.STORE && concurrentInsert != null;
     }
 
     /** Returns this event with only its {@link #winningInsert}, and the writes whose values that has. */
