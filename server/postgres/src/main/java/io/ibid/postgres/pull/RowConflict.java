@@ -158,7 +158,10 @@ record RowConflict(
         for (String column : layout.columns.values()) {
             wanted = ColumnValues.isNull(pushed.get(column)) ? wanted : wanted.with(column, pushed.get(column));
         }
-        return differs(document, wanted) ? new Outcome(Reason.OVERWRITTEN_ROW, document, wanted) : Outcome.NONE;
+        // Two inserts of a sequence key mean two rows, so no retry may give one the values of the other.
+        Value.Struct replaced =
+                layout.hasSequenceKey && hasUndeliveredRoot() ? unknownWhereChanged(document, wanted) : document;
+        return differs(document, wanted) ? new Outcome(Reason.OVERWRITTEN_ROW, replaced, wanted) : Outcome.NONE;
     }
 
     /** A row may be older than any version of its document, or newer. So its values are listed, but no retry writes them. */

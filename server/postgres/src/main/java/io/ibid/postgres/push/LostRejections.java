@@ -130,6 +130,10 @@ final class LostRejections {
             PushLedger.Entry entry = entries.get(i);
             if (PushLedger.Entry.EVERYTHING.equals(entry)) {
                 answeredHlcs.merge(write.path(), write.dot().hlc(), Math::max);
+                if (change.table().hasSequenceKey() && (change.isInsert() || change.isCollision())) {
+                    // The rejection of a colliding insert rewrites its fields, and leaves its root.
+                    answeredHlcs.merge(Path.ROOT, write.dot().hlc(), Math::max);
+                }
             } else if (entry != null && (entry.covers(write) || (share != null && entry.hlc() > share.knownHlc()))) {
                 pushedDots.put(
                         write,
