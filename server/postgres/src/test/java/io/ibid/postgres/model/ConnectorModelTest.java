@@ -50,7 +50,7 @@ class ConnectorModelTest {
 
     static LongStream seeds() {
         return Stream.of(System.getProperty("ibid.seeds", Boolean.getBoolean("ibid.long") ? "1..200" : "1..24")
-                        .split(","))
+                        .split(",", -1))
                 .map(range -> range.split("\\.\\.", -1))
                 .flatMapToLong(
                         ends -> LongStream.rangeClosed(Long.parseLong(ends[0]), Long.parseLong(ends[ends.length - 1])));

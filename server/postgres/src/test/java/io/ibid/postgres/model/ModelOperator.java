@@ -79,8 +79,8 @@ final class ModelOperator {
             return;
         }
         oracle.onStep("PostgreSQL is rolled back");
+        oracle.onRollback(snapshotStep, rejections.outcome());
         world.postgres().rollBack(!world.oneIn(4));
-        oracle.onRollback(snapshotStep);
         outages.add(Outage.ROLLBACK);
         dropSnapshot();
     }

@@ -85,6 +85,9 @@ final class WriteOracle {
     /** The steps between a snapshot of PostgreSQL and the rollback to it. */
     private final Set<Integer> rolledBack = new HashSet<>();
 
+    /** The writes that had arrived, and whose row was deleted, in a history that PostgreSQL has lost. */
+    private final Set<Write> deletedBeforeRollback = new HashSet<>();
+
     private boolean hasKeptIbid;
 
     /** The step by which the last resync has certainly ended; 0 without one. */
@@ -129,7 +132,13 @@ final class WriteOracle {
         return evicted.contains(row);
     }
 
-    void onRollback(int snapshotStep) {
+    /** @param lost the outcome just before the rollback */
+    void onRollback(int snapshotStep, ModelOutcome lost) {
+        writes.stream()
+                .filter(write -> write.column() != null
+                        && hasArrived(write, lost)
+                        && !lost.rows().containsKey(write.row()))
+                .forEach(deletedBeforeRollback::add);
         IntStream.rangeClosed(snapshotStep, step()).forEach(rolledBack::add);
     }
 
@@ -275,11 +284,15 @@ final class WriteOracle {
             boolean isBlameless = writesTo(write.row())
                     .filter(other -> other.column() == column && other.value().equals(write.value()))
                     .allMatch(this::isValid);
-            return isBlameless && !isAbandoned(write) && !isStale(write, outcome) && !hasLostToRenewal(write, outcome)
+            return isBlameless
+                            && !isAbandoned(write)
+                            && !isOutdatedSwap(write)
+                            && !isStale(write, outcome)
+                            && !hasLostToRenewal(write, outcome)
                     ? "is valid, but was rejected"
                     : null;
         }
-        if (hasLaterWrite(write) || hasComeWithDeletion(write, outcome)) {
+        if (hasLaterWrite(write) || hasComeWithDeletion(write, outcome) || deletedBeforeRollback.contains(write)) {
             return null;
         }
         if (!hasArrived) {
@@ -355,6 +368,18 @@ final class WriteOracle {
         return writesTo(row)
                 .filter(write -> write.column() == column && write.value().equals(value))
                 .toList();
+    }
+
+    /** A swap waits if one of its rows does. If the device swaps again meanwhile, the earlier value may be listed. */
+    private boolean isOutdatedSwap(Write write) {
+        return List.of("name", "code").contains(write.column().name())
+                && hasLaterWrite(write)
+                && writes.stream()
+                        .anyMatch(other -> other.validity() == Validity.INVALID
+                                && other.row().table().equals("lists")
+                                && other.column().name().equals("tag")
+                                && other.row().id() / ModelSchema.IDS_PER_OWNER
+                                        == write.row().id() / ModelSchema.IDS_PER_OWNER);
     }
 
     /** Whether the device has deleted the row after an invalid write, which is then listed without being divided. */
