@@ -33,11 +33,13 @@ class ReleasedInterfaceTest {
     void every_released_command_and_flag_is_there_and_no_further_flag_is_required(String release) throws IOException {
         List<String> current = describe(Main.commandLine());
         // A command that no longer requires any flag, or a positional parameter, still accepts every released call.
+        // So does one whose flag has become repeatable, since a repetition was an error.
         assertThat(resource("commands-" + release + ".txt").lines())
                 .allSatisfy(line -> assertThat(current)
                         .containsAnyOf(
                                 line,
                                 line.replaceFirst(" requires .*", " requires []"),
+                                line.replaceFirst("( --\\S+ takes 1)$", "$1, repeatable"),
                                 line.replaceFirst("( #\\d+ takes) 1$", "$1 0..1")));
     }
 

@@ -83,7 +83,7 @@ class ArchitectureTest {
             "server",
                     ". forward admin undo feed transfer api metrics sync auth audit console filter routing admission database backup http tls threshold",
             "cluster", "node archive feed objects replica control placement .",
-            "postgres", ". wal table",
+            "postgres", ". undo pull push retry reference waiting session store change wal table",
             "transfer", ". date json csv file client message",
             "simulation",
                     ". intent team failover fault scenario workload oracle kernel machine network population disk contract",
