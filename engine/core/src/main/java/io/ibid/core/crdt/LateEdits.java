@@ -1,5 +1,7 @@
 package io.ibid.core.crdt;
 
+import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -89,11 +91,33 @@ public final class LateEdits {
         if (editor.hasOverwritten(key, theirs, standIn)) {
             return true;
         }
-        long mistakeHlc = joined.vv.get(UndoActors.reversalOf(standIn.actor())) - 1;
         return Amendment.isCounter(key)
                 && !isBridged
                 && !hasBegunAgain(key, standIn)
-                && editor.hasContinued(theirs, standIn, cell, mistakeHlc);
+                && editor.hasContinued(theirs, standIn, cell, unawareUntil(key, theirs, standIn));
+    }
+
+    /** Returns the time up to which the edited side has certainly not seen the removal of a share. */
+    private long unawareUntil(SlotKey key, @Nullable Slot theirs, Dot standIn) {
+        return !edited.vv().covers(standIn) && hasMissedRemoval(key, theirs, standIn)
+                ? edited.vv().maxHlc()
+                : joined.vv.get(UndoActors.reversalOf(standIn.actor())) - 1;
+    }
+
+    /**
+     * Whether the mistakes that the edited side has seen have left this counter alone. That side then still has a share of
+     * another writer that the undo has restored too. If it has never known one, a mistaken DELETE explains the stand-in.
+     */
+    private boolean hasMissedRemoval(SlotKey key, @Nullable Slot theirs, Dot standIn) {
+        List<Dot> others = Amendment.cellsOf(restored.slots().get(key)).keySet().stream()
+                .filter(dot -> UndoActors.isStandIn(dot.actor()) && !UndoActors.haveSameWriter(dot, standIn))
+                .toList();
+        Predicate<Dot> isKept = other -> Amendment.cellsOf(theirs).entrySet().stream()
+                .anyMatch(cell -> !(cell.getValue() instanceof Cell.Tomb)
+                        && UndoActors.haveSameWriter(cell.getKey(), other)
+                        && Long.compareUnsigned(cell.getKey().hlc(), other.hlc()) <= 0);
+        VersionVector deletions = restored.reap().filter(dot -> undone.contains(dot) && !known.contains(dot));
+        return others.stream().anyMatch(isKept) || (others.stream().noneMatch(known::contains) && deletions.size() > 0);
     }
 
     /** Whether the share's writer has made a mistake since, or had a newer share beside this one before the merge. */

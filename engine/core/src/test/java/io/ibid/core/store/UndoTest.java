@@ -27,6 +27,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The cases of an undo that {@link UndoModelTest} does not compare with a history without the mistake. */
@@ -201,6 +202,28 @@ class UndoTest {
             assertThat(hub.undo(mistake, mistake)).containsExactly(RESTORED);
         }
         assertEverywhere(ORIGINAL.replace("100", "90"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"delete, true, 100", "delete, false, 100", "unset, true, 100", "unset, false, 100", "delete, true, 0"})
+    void a_device_that_has_seen_only_a_mistake_in_another_field_counts_once(
+            String removal, boolean isUndoneApart, long start) {
+        if (start == 0) {
+            later(() -> till.update("x", unset("stock")));
+        }
+        later(() -> till.update("x", increment("stock", -3)));
+        connect();
+        long first = later(() -> server.update("x", set("price", "0")));
+        connect();
+        if (isUndoneApart) {
+            hub.undo(first, first);
+        }
+        long second = later(() -> removal.equals("delete") ? server.delete("x") : server.update("x", unset("stock")));
+        hub.undo(isUndoneApart ? second : first, second);
+
+        later(() -> till.update("x", increment("stock", -7)));
+
+        assertEverywhere(ORIGINAL.replace("100", String.valueOf(start - 10)));
     }
 
     @Test
