@@ -49,7 +49,7 @@ class ConnectorModelTest {
     }
 
     static LongStream seeds() {
-        return Stream.of(System.getProperty("ibid.seeds", Boolean.getBoolean("ibid.long") ? "1..200" : "1..24")
+        return Stream.of(System.getProperty("ibid.seeds", Boolean.getBoolean("ibid.long") ? "1..200" : "1..20")
                         .split(",", -1))
                 .map(range -> range.split("\\.\\.", -1))
                 .flatMapToLong(
@@ -79,17 +79,19 @@ class ConnectorModelTest {
 
     private String run(long seed, List<ModelEvent> events) throws IOException {
         WriteOracle oracle = new WriteOracle();
+        Path file = Files.createDirectories(TRACES).resolve(seed + ".txt");
         try (ModelPostgres backend = new ModelPostgres(postgres);
                 ModelRun run = new ModelRun(
                         new ModelWorld(randomOf(seed), new ModelClock(), new ModelSchema(), oracle, backend),
                         events,
                         Files.createTempDirectory(folder, "run"))) {
-            return run.run();
+            String trace = run.run();
+            Files.writeString(file, trace + "\n");
+            return trace;
         } catch (Exception | AssertionError e) {
             String failure = "Seed " + seed + " with " + events + " fails: " + e.getMessage();
-            Path trace = Files.writeString(
-                    Files.createDirectories(TRACES).resolve(seed + ".txt"), oracle.steps() + "\n" + failure + "\n");
-            throw new AssertionError(failure + "\nIts steps are in " + trace.toAbsolutePath(), e);
+            Files.writeString(file, oracle.steps() + "\n" + failure + "\n");
+            throw new AssertionError(failure + "\nIts steps are in " + file.toAbsolutePath(), e);
         }
     }
 

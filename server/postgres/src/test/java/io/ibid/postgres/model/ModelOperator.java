@@ -69,6 +69,9 @@ final class ModelOperator {
         oracle.onStep("the server is restored from its " + (losesNothing ? "archive" : "backup"));
         connector.restart(() -> server.restore(losesNothing ? server.backUp() : backup));
         outages.add(Outage.RESTORE);
+        if (!losesNothing) {
+            oracle.onRestoreOfBackup();
+        }
     }
 
     void snapshotOrRollBack() throws SQLException {

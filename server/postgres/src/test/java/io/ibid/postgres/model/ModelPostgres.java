@@ -121,8 +121,8 @@ final class ModelPostgres implements AutoCloseable {
     void markStream() throws SQLException {
         sql("UPDATE marks SET n = n + 1");
         String lsn = sql("SELECT pg_current_wal_flush_lsn()").getFirst();
-        awaitNone("SELECT pid FROM pg_stat_get_wal_senders() WHERE state IN ('catchup', 'streaming') AND sent_lsn < '"
-                + lsn + "'");
+        awaitNone("SELECT pid FROM pg_stat_get_wal_senders() WHERE state IN ('catchup', 'streaming')"
+                + " AND coalesce(sent_lsn, '0/0') < '" + lsn + "'");
     }
 
     /** Ends the connector's connections, and waits until PostgreSQL has released their locks and their slot. */

@@ -90,6 +90,9 @@ final class WriteOracle {
 
     private boolean hasKeptIbid;
 
+    /** The step of the last restore of an older backup; 0 without one. */
+    private int restoredStep;
+
     /** The step by which the last resync has certainly ended; 0 without one. */
     private int resyncedStep;
 
@@ -144,6 +147,10 @@ final class WriteOracle {
 
     boolean mayBeRolledBack(int step) {
         return rolledBack.contains(step);
+    }
+
+    void onRestoreOfBackup() {
+        restoredStep = step();
     }
 
     void onResync(boolean keepsIbid) {
@@ -260,12 +267,19 @@ final class WriteOracle {
 
     private @Nullable String checkDeletion(Write write, ModelOutcome outcome) {
         if (isListed(write, outcome, RejectionOracle::isDeletion)) {
-            return isValid(write) && !rewritten.contains(write.row()) ? "is valid, but was rejected" : null;
+            return isValid(write) && !rewritten.contains(write.row()) && !mayBeUnknownToBackup(write.row())
+                    ? "is valid, but was rejected"
+                    : null;
         }
         // The retry of an update inserts its document again.
         return outcome.rows().containsKey(write.row()) && !retried.contains(write.row())
                 ? "has not arrived, and is not listed"
                 : null;
+    }
+
+    /** The deletion of a document that the restored backup lacks is listed, since it may mean another insert. */
+    private boolean mayBeUnknownToBackup(Row row) {
+        return writesTo(row).anyMatch(write -> write.step() < restoredStep);
     }
 
     private @Nullable String checkAssignment(Write write, ModelOutcome outcome) {
@@ -346,12 +360,19 @@ final class WriteOracle {
      */
     private boolean hasComeWithDeletion(Write write, ModelOutcome outcome) {
         Row row = write.row();
-        boolean mayHaveWaited = writesTo(row).anyMatch(other -> other.validity() == Validity.INVALID)
-                && writesTo(row).anyMatch(other -> other.column() == null);
+        boolean mayHaveWaited =
+                writesTo(row).anyMatch(other -> other.validity() == Validity.INVALID || choosesLateParent(other))
+                        && writesTo(row).anyMatch(other -> other.column() == null);
         boolean mayBeResynced = write.step() < resyncedStep
                 && (!isOwned(row) || isRemoved(row))
                 && !outcome.versionsOf(row).isEmpty();
         return (mayHaveWaited || mayBeResynced) && !outcome.rows().containsKey(row);
+    }
+
+    private static boolean choosesLateParent(Write write) {
+        return write.validity() == Validity.DEPENDS
+                && write.column() != null
+                && List.of("list", "item").contains(write.column().name());
     }
 
     /** Only a fresh text shows which write it is from. An undo and the choice of Ibid bring values back on purpose. */
