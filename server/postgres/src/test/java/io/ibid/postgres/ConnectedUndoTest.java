@@ -128,6 +128,23 @@ class ConnectedUndoTest extends ConnectorFixture {
     }
 
     @Test
+    void an_update_of_the_backend_counts_that_precedes_the_push_of_the_deletion() throws Exception {
+        connectTables(
+                STOCKED + "ALTER TABLE stock ADD tags jsonb DEFAULT jsonb_build_object('a', 1, 'b', 2);", COUNTER);
+        sql(
+                "BEGIN; UPDATE stock SET shelf = 93, note = 'office', tags = tags - 'a' || '{\"c\": {\"d\": 3}}' WHERE id = 1");
+        long mistake = write(database, "DELETE FROM stock WHERE true");
+        span = "'from':" + mistake + ",'to':" + mistake;
+        sql("COMMIT");
+        waiting().untilTrue(() -> rows("stock").isEmpty());
+
+        undoTwice("");
+
+        assertThat(sql("SELECT concat_ws(' ', shelf, note, tags) FROM stock ORDER BY id"))
+                .containsExactly("93 office {\"b\": 2, \"c\": {\"d\": 3}}", "100 b {\"a\": 1, \"b\": 2}");
+    }
+
+    @Test
     void a_cascade_comes_back_and_a_later_deletion_stays() throws Exception {
         connectTables(FAMILY, FAMILY_OPTIONS);
         make("ibid DELETE FROM orders WHERE _id.id = 1");

@@ -80,6 +80,20 @@ final class Amendment {
         document.vv = document.vv.with(event);
     }
 
+    /** Records that the writer of a share has begun again from zero. */
+    void close(SlotKey key, Dot share) {
+        if (!isClosed(key, share)) {
+            record(UndoActors.closure(key.path(), share));
+            hasChanged = true;
+        }
+    }
+
+    boolean isClosed(SlotKey key, Dot share) {
+        return isCounter(key)
+                && UndoActors.isStandIn(share.actor())
+                && document.vv.covers(UndoActors.closure(key.path(), share));
+    }
+
     /** Whether the counter's epoch is that of an undone RESTART. */
     boolean isBridged(SlotKey key) {
         return key.type() == FieldType.COUNTER && document.vv.get(bridgeOf(key)) != 0;

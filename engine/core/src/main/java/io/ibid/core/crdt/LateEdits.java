@@ -1,6 +1,7 @@
 package io.ibid.core.crdt;
 
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -68,6 +69,10 @@ public final class LateEdits {
 
     private void settle(SlotKey key) {
         Slot theirs = edited.slots().get(key);
+        if (Amendment.isCounter(key)) {
+            closeRemovedShares(key, theirs);
+            closeRemovedShares(key, restored.slots().get(key));
+        }
         if (theirs == null && !edited.complete()) {
             return;
         }
@@ -82,6 +87,31 @@ public final class LateEdits {
         if (isBridged) {
             amendment.foldHiddenShares(key);
         }
+    }
+
+    /**
+     * A writer that increments after an undo begins a new share beside its restored one. If a further mistake removes only
+     * the restored share, the two would later look like one share and its continuation, so this merge records the fact.
+     */
+    private void closeRemovedShares(SlotKey key, @Nullable Slot side) {
+        Set<Dot> dots = Amendment.cellsOf(side).keySet();
+        Set<Dot> left = Amendment.cellsOf(joined.slots.get(key)).keySet();
+        for (Dot share : dots) {
+            Predicate<Dot> isNewShare = dot -> left.contains(dot)
+                    && UndoActors.standsInFor(share.actor(), dot.actor())
+                    && !CounterStarts.isShared(dot)
+                    && Long.compareUnsigned(dot.hlc(), share.hlc()) > 0;
+            if (!left.contains(share) && dots.stream().anyMatch(isNewShare) && !hasRemovalOfUndo(side, share)) {
+                amendment.close(key, share);
+            }
+        }
+    }
+
+    /** The first increment after an undo drops that cell. */
+    private static boolean hasRemovalOfUndo(@Nullable Slot slot, Dot standIn) {
+        return Amendment.cellsOf(slot).entrySet().stream()
+                .anyMatch(cell -> cell.getValue() instanceof Cell.Tomb
+                        && cell.getKey().actor().equals(UndoActors.reversalOf(standIn.actor())));
     }
 
     private boolean isSuperseded(SlotKey key, @Nullable Slot theirs, Dot standIn, Cell cell, boolean isBridged) {
@@ -123,6 +153,7 @@ public final class LateEdits {
     /** Whether the share's writer has made a mistake since, or had a newer share beside this one before the merge. */
     private boolean hasBegunAgain(SlotKey key, Dot standIn) {
         return undone.reaches(standIn)
+                || amendment.isClosed(key, standIn)
                 || Amendment.cellsOf(restored.slots().get(key)).entrySet().stream()
                         .anyMatch(cell -> !(cell.getValue() instanceof Cell.Tomb)
                                 && UndoActors.haveSameWriter(cell.getKey(), standIn)

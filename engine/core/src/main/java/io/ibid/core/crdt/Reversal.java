@@ -93,7 +93,9 @@ final class Reversal {
             damage.removed.forEach((dot, cell) -> {
                 if (present.stream().noneMatch(other -> UndoActors.areSameEvent(other, dot))
                         && !witness.hasOverwritten(damage.key, slot, dot)
-                        && (mistaken.hasWriterOf(dot) || !witness.hasContinued(slot, dot, cell, event.hlc()))) {
+                        && (mistaken.hasWriterOf(dot)
+                                || amendment.isClosed(damage.key, dot)
+                                || !witness.hasContinued(slot, dot, cell, event.hlc()))) {
                     cells.put(dot, cell);
                 }
             });

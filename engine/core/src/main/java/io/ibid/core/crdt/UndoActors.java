@@ -47,7 +47,7 @@ public final class UndoActors {
     }
 
     /** Whether the remote events include an undo that the local ones lack. */
-    public static boolean bringsUndo(VersionVector remote, VersionVector local) {
+    static boolean bringsUndo(VersionVector remote, VersionVector local) {
         return reversalsIn(remote.join(local)) > reversalsIn(local);
     }
 
@@ -66,6 +66,11 @@ public final class UndoActors {
             }
         }
         return false;
+    }
+
+    /** Whether an actor writes the restored cells of a statement's actor. */
+    public static boolean standsInFor(Actor actor, Actor writer) {
+        return isStandIn(actor) && !contains(writer) && fingerprint(actor) == fingerprint(writer);
     }
 
     static int reversalsIn(VersionVector vv) {
@@ -134,6 +139,13 @@ public final class UndoActors {
         restored.write(identity);
         edited.write(identity);
         return new Actor(SETTLEMENT, hash(identity));
+    }
+
+    /** Returns the event, without a cell, which states that no later share of its writer includes this one. */
+    static Dot closure(Path counter, Dot share) {
+        ByteWriter identity = new ByteWriter().varint(fingerprint(share.actor()));
+        CellCodec.writePath(identity, counter);
+        return new Dot(share.hlc(), new Actor(SETTLEMENT, hash(identity)));
     }
 
     /** Returns the actor whose entry covers a writer's undone events from a time on. */

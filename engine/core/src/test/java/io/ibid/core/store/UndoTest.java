@@ -13,10 +13,14 @@ import static io.ibid.core.store.decision.UndoDecision.Outcome.REVERTED;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.ibid.core.crdt.Document;
+import io.ibid.core.crdt.UndoActors;
 import io.ibid.core.query.data.Modification;
 import io.ibid.core.query.data.Target;
 import io.ibid.core.query.data.Typing;
+import io.ibid.core.store.change.Reception;
 import io.ibid.core.store.decision.Reaper;
+import io.ibid.core.store.image.FieldWrite;
 import io.ibid.core.store.undo.SpanCommit;
 import io.ibid.core.store.undo.SpanScan;
 import java.util.List;
@@ -224,6 +228,68 @@ class UndoTest {
         later(() -> till.update("x", increment("stock", -7)));
 
         assertEverywhere(ORIGINAL.replace("100", String.valueOf(start - 10)));
+    }
+
+    @Test
+    void increments_before_each_of_several_undone_deletions_count() {
+        for (int amount : new int[] {-1, -2, -4}) {
+            later(() -> till.update("x", increment("stock", amount)));
+            connect();
+            long mistake = later(() -> server.delete("x"));
+            hub.undo(mistake, mistake);
+            if (amount == -2) {
+                later(() -> till.update("x", increment("stock", -8)));
+            }
+            connect();
+        }
+
+        assertEverywhere(ORIGINAL.replace("100", "85"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, true", "true, false", "false, true", "false, false"})
+    void a_share_that_began_after_one_undo_adds_to_what_the_next_restores(boolean arrivesFirst, boolean receivesFirst) {
+        later(() -> till.update("x", increment("stock", -3)));
+        connect();
+        long first = later(() -> server.delete("x"));
+        hub.undo(first, first);
+        connect();
+        later(() -> till.update("x", increment("stock", -7)));
+        long second = later(() -> server.delete("x"));
+
+        if (!arrivesFirst) {
+            hub.undo(second, second);
+        }
+        if (receivesFirst) {
+            TestUnit unit = TestUnit.since(server, 0);
+            unit.reception = UndoneStore.settling(Reception.Settlement.OWN_EDITS);
+            TestUnit.pull(till, unit);
+        }
+        connect();
+        hub.undo(second, second);
+
+        assertEverywhere(ORIGINAL.replace("100", "90"));
+    }
+
+    @Test
+    void a_restored_server_sees_that_a_share_has_begun_again_after_an_undo() {
+        later(() -> till.update("x", increment("stock", -3)));
+        connect();
+        Document backup = server.record("x").document().copy();
+        later(() -> till.update("x", increment("stock", -1)));
+        connect();
+        long pushedHlc = server.record("x").vv().maxHlc();
+        long mistake = later(() -> server.delete("x"));
+        hub.undo(mistake, mistake);
+        connect();
+
+        later(() -> till.update("x", increment("stock", -7)));
+
+        assertThat(FieldWrite.between(backup, till.record("x").document()))
+                .filteredOn(write -> !UndoActors.contains(write.dot().actor()))
+                .extracting(FieldWrite::share)
+                .extracting(FieldWrite.Share::knownHlc, FieldWrite.Share::before, FieldWrite.Share::after)
+                .containsExactly(tuple(pushedHlc, 0L, -7L));
     }
 
     @Test

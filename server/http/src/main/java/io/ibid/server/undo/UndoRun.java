@@ -303,6 +303,7 @@ public final class UndoRun {
             begin("confirming");
             tables.awaitOutcomeOfMistakes();
             long rejections = tables.rejections();
+            tables.selected().forEach(collection -> forEachBatch(collection, this::addOvertakenUpdates));
             if (mistakes.hasRestartedCounter() || mayHaveTrail()) {
                 scanLaterCommits();
             }
@@ -326,6 +327,12 @@ public final class UndoRun {
                 connectors.forEach(ConnectorUndo::removeRestoredRejections);
             }
             return report(effects, null, null);
+        }
+
+        private void addOvertakenUpdates(SortedMap<DocumentKey, Mistake> batch) {
+            try (Published state = database.published()) {
+                batch.forEach((key, mistake) -> tables.trail().addOvertakenUpdate(state.image(), key, mistake));
+            }
         }
 
         private List<String> unconnected() {

@@ -79,6 +79,12 @@ final class PulledRows implements AutoCloseable {
         }
     }
 
+    /** Returns the last version of a row, or null if that is deleted or not in memory. */
+    Value.@Nullable Struct fieldsInMemory(Table table, Value id) {
+        RowImage row = inMemory.get(new Key(table.collection(), id));
+        return row == null ? null : row.fields();
+    }
+
     /** Returns the later version of a row, with the earlier one's values for the columns that it lacks. */
     private static RowImage combined(RowImage earlier, RowImage later) {
         Value.Struct old = earlier.fields();

@@ -1,7 +1,11 @@
 package io.ibid.postgres.pull;
 
+import io.ibid.core.error.IbidException;
+import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.Outbox;
+import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
 import io.ibid.postgres.session.ConnectorSession;
 import io.ibid.postgres.session.ConnectorTask;
@@ -10,6 +14,7 @@ import io.ibid.postgres.session.Worker;
 import io.ibid.postgres.store.ConnectorCheckpoint;
 import io.ibid.postgres.store.ConnectorStore;
 import io.ibid.postgres.store.CopyPlan;
+import io.ibid.postgres.store.OvertakenUpdates;
 import io.ibid.postgres.store.PreparedUpdate;
 import io.ibid.postgres.store.PullPosition;
 import io.ibid.postgres.store.Reread;
@@ -23,6 +28,7 @@ import io.ibid.postgres.wal.ChangeStream;
 import io.ibid.postgres.wal.WalMessage;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -57,6 +63,9 @@ public final class Puller implements ConnectorTask {
 
     /** The rows that others have changed before a push of the same commit, so that their values are no mere echo. */
     private final Set<Map.Entry<String, Value>> foreignRows = new HashSet<>();
+
+    /** The {@link OvertakenUpdates} of the foreign rows that the push of the same commit has deleted. */
+    private final List<SidePut> overtaken = new ArrayList<>();
 
     /** By collection, why its table must be read again. */
     private final Map<String, String> gaps = new HashMap<>();
@@ -231,6 +240,11 @@ public final class Puller implements ConnectorTask {
     }
 
     private void onRow(Table table, RowImage row, long xid, @Nullable Confirmation confirmation) {
+        if (confirmation != null
+                && row.fields() == null
+                && foreignRows.contains(Map.entry(table.collection(), row.id()))) {
+            keepOvertaken(table, row.id());
+        }
         rows.add(table, row);
         if (!table.locator().isEmpty()) {
             session.feed().read(image -> {
@@ -246,6 +260,26 @@ public final class Puller implements ConnectorTask {
         } else if (!rows.isFull()) {
             foreignRows.add(Map.entry(table.collection(), row.id()));
         }
+    }
+
+    private void keepOvertaken(Table table, Value id) {
+        Value.Struct last = rows.fieldsInMemory(table, id);
+        DocumentKey key;
+        try {
+            key = new DocumentKey(table.collection(), DocumentId.of(id));
+        } catch (IbidException invalid) {
+            return; // a cascade has deleted a row that has no document, and the commit lists it
+        }
+        if (last != null) {
+            overtaken.addAll(session.feed().read(image -> {
+                unconfirmed.catchUp(image);
+                return overtakenIn(image, table, key, last);
+            }));
+        }
+    }
+
+    private List<SidePut> overtakenIn(Image image, Table table, DocumentKey key, Value.Struct row) {
+        return OvertakenUpdates.of(session.feed().entries(), table, row, unconfirmed.eventsOf(image, key));
     }
 
     private void onReplaced(WalMessage.Replaced replaced, long xid, @Nullable Confirmation confirmation) {
@@ -306,13 +340,17 @@ public final class Puller implements ConnectorTask {
                             Value.Struct wanted =
                                     withoutUnsent(table, row, unconfirmed.replay(head, table, key, row.fields()));
                             documents.write(table, key, wanted);
-                            if (hasEchoes
-                                    && wanted != null
-                                    && !foreignRows.contains(Map.entry(table.collection(), row.id()))) {
+                            boolean isEcho =
+                                    hasEchoes && !foreignRows.contains(Map.entry(table.collection(), row.id()));
+                            Value.Struct fields = row.fields();
+                            if (!isEcho && wanted == null && fields != null) {
+                                documents.changeEntries((keys, image) -> overtakenIn(image, table, key, fields));
+                            } else if (isEcho && wanted != null) {
                                 documents.notes().onEchoed(key, wanted, session.ledger()::survivingWrites);
                             }
                         }
                     });
+                    documents.changeEntries((keys, image) -> overtaken);
                     documents.changeRowIds(located);
                     settled.write(documents);
                 });
@@ -328,6 +366,7 @@ public final class Puller implements ConnectorTask {
         hasOwnPosition = false;
         hasReadAhead = false;
         foreignRows.clear();
+        overtaken.clear();
     }
 
     /** Leaves out the columns that the row lacks, so that their fields keep their values, whatever patches are pending. */

@@ -8,6 +8,7 @@ import io.ibid.core.store.record.Keys;
 import io.ibid.core.value.ByteReader;
 import io.ibid.postgres.store.ConnectorEntries;
 import io.ibid.postgres.store.ConnectorFeed;
+import io.ibid.postgres.store.OvertakenUpdates;
 import io.ibid.postgres.store.RejectedWrite;
 import io.ibid.postgres.store.RetryNote;
 import io.ibid.postgres.store.UnappliedInsert;
@@ -21,8 +22,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
 
 /**
- * Removes the entries of unapplied inserts and of retries that are no longer needed, a page at a time. Confined to the
- * push's thread.
+ * Removes the entries of unapplied inserts, retries and overtaken updates that are no longer needed, a page at a time.
+ * Confined to the push's thread.
  */
 final class EntryExpiry {
     private static final int PAGE = 1_000;
@@ -44,6 +45,9 @@ final class EntryExpiry {
         removeNext(
                 ConnectorEntries.Kind.RETRY_NOTE,
                 (image, in) -> RetryNote.decode(in).retryHlcs().getLast() < oldestHlc);
+        removeNext(
+                ConnectorEntries.Kind.OVERTAKEN_UPDATE,
+                (image, in) -> OvertakenUpdates.decode(in).earliestHlc() < oldestHlc);
         removeNext(ConnectorEntries.Kind.UNAPPLIED_INSERT, (image, in) -> {
             UnappliedInsert insert = UnappliedInsert.decode(in);
             return insert.waits()

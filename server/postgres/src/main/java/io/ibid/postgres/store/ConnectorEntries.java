@@ -48,7 +48,9 @@ public record ConnectorEntries(int feed) {
         UNAPPLIED_INSERT,
 
         /** The {@link RetryNote} of a document, by its collection and its id. */
-        RETRY_NOTE
+        RETRY_NOTE,
+        /** One of the {@link OvertakenUpdates}, by its document. */
+        OVERTAKEN_UPDATE
     }
 
     public ByteWriter key(Kind kind) {

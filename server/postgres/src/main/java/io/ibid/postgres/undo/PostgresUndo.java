@@ -21,6 +21,7 @@ import io.ibid.postgres.session.SqlErrors;
 import io.ibid.postgres.store.ConnectorCheckpoint;
 import io.ibid.postgres.store.ConnectorEntries;
 import io.ibid.postgres.store.ConnectorFeed;
+import io.ibid.postgres.store.OvertakenUpdates;
 import io.ibid.postgres.store.RejectedWrite;
 import io.ibid.postgres.store.TableRecords;
 import io.ibid.postgres.table.Catalog;
@@ -127,6 +128,11 @@ public final class PostgresUndo implements ConnectorUndo {
         return Arrays.mismatch(put.key(), rejectedPrefix) == rejectedPrefix.length
                 ? RejectedWrite.eventOf(put.value())
                 : null;
+    }
+
+    @Override
+    public @Nullable ConnectorEvent overtakenUpdate(Image present, DocumentKey document) {
+        return OvertakenUpdates.find(feed.entries(), present, document);
     }
 
     @Override

@@ -582,7 +582,7 @@ public final class Apply {
         }
         return switch (((Change.Unit) change).unit().reception().settlement()) {
             case NONE -> false;
-            case OWN_EDITS -> UndoActors.bringsUndo(remote, local) && hasOwnEditBeyond(local, remote);
+            case OWN_EDITS -> hasOwnEditBeyond(local, remote);
             case ALL_EDITS -> true;
         };
     }

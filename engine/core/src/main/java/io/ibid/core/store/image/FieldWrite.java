@@ -7,6 +7,7 @@ import io.ibid.core.crdt.Document;
 import io.ibid.core.crdt.Dot;
 import io.ibid.core.crdt.Slot;
 import io.ibid.core.crdt.SlotKey;
+import io.ibid.core.crdt.UndoActors;
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
@@ -64,24 +65,38 @@ public record FieldWrite(Path path, Dot dot, @Nullable Share share) {
                     || CounterStarts.isStart(dot, slot.cell(i))) {
                 continue;
             }
-            Share share = total == null
-                    ? null
-                    : new Share(
-                            epochHlc,
-                            old.vv().get(dot.actor()),
-                            totalOf(old.slots().get(key), dot.actor(), epochHlc),
-                            total);
+            Share share = null;
+            if (total != null) {
+                long knownHlc = old.vv().get(dot.actor());
+                long restoredHlc = restoredHlc(slot, dot);
+                long before = totalOf(old.slots().get(key), dot.actor(), epochHlc, restoredHlc);
+                share = new Share(epochHlc, Math.max(knownHlc, restoredHlc), before, total);
+            }
             writes.add(new FieldWrite(key.path(), dot, share));
         }
+    }
+
+    /** Returns the time of the writer's last share that an undo has restored, or 0. Its present share counts from there. */
+    private static long restoredHlc(Slot slot, Dot share) {
+        long hlc = 0;
+        for (int i = 0; i < slot.size(); i++) {
+            if (UndoActors.standsInFor(slot.dot(i).actor(), share.actor())
+                    && slot.dot(i).hlc() < share.hlc()) {
+                hlc = Math.max(hlc, slot.dot(i).hlc());
+            }
+        }
+        return hlc;
     }
 
     private static long epochOf(Cell cell) {
         return cell instanceof Cell.Counter counter ? counter.epoch().hlc() : 0;
     }
 
-    private static long totalOf(@Nullable Slot slot, Actor actor, long epochHlc) {
+    private static long totalOf(@Nullable Slot slot, Actor actor, long epochHlc, long afterHlc) {
         for (int i = 0; slot != null && i < slot.size(); i++) {
-            Long total = slot.dot(i).actor().equals(actor) ? totalOf(slot.cell(i), epochHlc) : null;
+            Long total = slot.dot(i).actor().equals(actor) && slot.dot(i).hlc() > afterHlc
+                    ? totalOf(slot.cell(i), epochHlc)
+                    : null;
             if (total != null) {
                 return total;
             }

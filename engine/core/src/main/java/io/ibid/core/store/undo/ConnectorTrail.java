@@ -2,10 +2,12 @@ package io.ibid.core.store.undo;
 
 import io.ibid.core.crdt.Mistake;
 import io.ibid.core.crdt.UndoActors;
+import io.ibid.core.crdt.UnseenUpdate;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.store.image.ConnectorEvent;
 import io.ibid.core.store.image.FeedEvent;
 import io.ibid.core.store.image.Image;
+import io.ibid.core.store.record.AttachmentToken;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.value.ByteReader;
@@ -15,6 +17,7 @@ import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -41,6 +44,10 @@ public final class ConnectorTrail {
         /** Returns the rejected write that the connector stores by this put, or null. */
         @Nullable
         ConnectorEvent rejectedWrite(Batch.Put put);
+
+        /** Returns the update of a row that a pending deletion has kept from its document, with that deletion's writes. */
+        @Nullable
+        ConnectorEvent overtakenUpdate(Image present, DocumentKey document);
 
         /** Passes on the writes whose push a commit has confirmed. */
         void forEachConfirmed(Image before, Image after, Consumer<ConnectorEvent> action);
@@ -110,6 +117,18 @@ public final class ConnectorTrail {
                 && event.commit() > 0
                 && event.writes().stream()
                         .allMatch(write -> UndoActors.contains(write.dot().actor()));
+    }
+
+    /** Adds the updates that mistaken deletions have removed in PostgreSQL alone. Call it once, after their push. */
+    public void addOvertakenUpdate(Image present, DocumentKey key, Mistake mistake) {
+        for (ConnectorState connector : connectors) {
+            ConnectorEvent update = mistake.hasDeleted() ? connector.overtakenUpdate(present, key) : null;
+            if (update != null && isPartOf(mistake, update)) {
+                new UnseenUpdate(mistake, AttachmentToken::is)
+                        .add(Objects.requireNonNull(update.before()), Objects.requireNonNull(update.after()));
+                mistakes.put(key, mistake);
+            }
+        }
     }
 
     void onCommitEnd() {
